@@ -28,6 +28,12 @@ export interface Cgroups {
   remove(folders: string[]): boolean;
 }
 
+/**
+ * Returns the name of a pod's own cgroup. It begins like upstream's, because programs find the cgroup of a pod by its UID. It ends with
+ * the sandbox's id, because a pod may still have an old sandbox, whose removal must not affect the new one.
+ */
+export const podCgroupName = (uid: string, sandboxId: string): string => `pod${uid.replace(/[^\w-]/g, "_")}-${sandboxId}`;
+
 /** Manages control groups (v1 or v2) below `<root>/<parent>`. If they can't be written, containers run without limits. */
 export function openCgroups(parent: string, root = findRoot()): Cgroups {
   const v2 = existsSync(join(root, "cgroup.controllers"));

@@ -1,5 +1,5 @@
 export * from "./backend.ts";
-export { type Cgroups, openCgroups, readUsage } from "./cgroups.ts";
+export { type Cgroups, openCgroups, podCgroupName, readUsage } from "./cgroups.ts";
 export { podAttachment } from "./cni/attachment.ts";
 export { builtinPlugins } from "./cni/builtin/index.ts";
 export { isConnected } from "./cni/interfaces.ts";
@@ -20,5 +20,6 @@ export { CODE_ADDRESS, elfFile } from "./pause/elf.ts";
 export { installPause, pauseBinary } from "./pause/pause.ts";
 export { resolvConf } from "./resolv-conf.ts";
 export { serveCri } from "./server/serve.ts";
+export { LAST_OUTPUT_MS } from "./streaming/remote-command.ts";
 export { nanos } from "./time.ts";
 export { isExecutable, TOOL_ENV, tool } from "./tools.ts";

@@ -2,6 +2,12 @@ import type { Readable, Writable } from "node:stream";
 import { type CommandClient, exitStatus } from "@flotilla/streaming";
 import type { Session } from "../backend.ts";
 
+/**
+ * If a container's input stays open for other clients, a client is detached at the end of its own input, as by containerd. Until then it
+ * gets the container's output for so long, so that `echo question | kubectl attach -i` usually shows the answer.
+ */
+export const LAST_OUTPUT_MS = 5_000;
+
 /** Runs one exec or attach. The client gets the exit status last, after all output. */
 export async function serveSession(client: CommandClient, open: () => Promise<Session>): Promise<void> {
   let gone = false;

@@ -92,11 +92,12 @@ function about({ docker, network, version }: DockerContext) {
 
 function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }: Parts) {
   const inSandbox = async (id: string) => (await containers.list(undefined)).filter((c) => c.podSandboxId === id);
+  const withUid = async (id: string) => ({ id, uid: (await sandboxes.facts(id)).metadata.uid });
   return {
     ownsSandbox: (id) => exists(sandboxes.facts(id)),
     async runSandbox(sandbox) {
       const id = await lists.afterCreation("sandbox", sandboxes.run(sandbox));
-      podCgroups.create(id, sandbox.linux?.resources);
+      podCgroups.create({ id, uid: sandbox.metadata!.uid }, sandbox.linux?.resources);
       return id;
     },
     async stopSandbox(id) {
@@ -106,11 +107,13 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
     },
     async removeSandbox(id) {
       await Promise.all((await inSandbox(id)).map((c) => lists.afterChange("container", c.id, containers.remove(c.id))));
+      // A sandbox that is gone already has nothing left to remove.
+      const owner = await withUid(id).catch(() => undefined);
       await sandboxes.stop(id);
       await lists.afterChange("sandbox", id, sandboxes.remove(id));
-      podCgroups.remove(id);
+      if (owner) podCgroups.remove(owner);
     },
-    updateSandboxResources: async (id, resources) => podCgroups.update(id, resources),
+    updateSandboxResources: async (id, resources) => podCgroups.update(await withUid(id), resources),
     sandboxStatus: (id, verbose) => sandboxes.status(id, verbose),
     listSandboxes: (filter) => sandboxes.list(filter),
   } satisfies Partial<Backend>;

@@ -72,7 +72,7 @@ export class Containers {
     const resolv = this.files.resolvConfPath(sandboxId);
     const binds = resolv && !config.mounts.some((m) => m.containerPath === "/etc/resolv.conf") ? [`${resolv}:/etc/resolv.conf`] : [];
     const name = containerName(config.metadata.name, sandbox.metadata, config.metadata.attempt);
-    const cgroup = this.podCgroups.parentOf(sandboxId, sandbox.linux?.resources);
+    const cgroup = this.podCgroups.parentOf({ id: sandboxId, uid: sandbox.metadata.uid }, sandbox.linux?.resources);
     const made = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
       const labels = containerLabels(this.context.labels, sandboxId, { ...facts, ...(volumeImages.length > 0 ? { volumeImages } : {}) });
       const request = containerRequest({ ...config, mounts }, sandboxId, imageId, labels, binds, cgroup);

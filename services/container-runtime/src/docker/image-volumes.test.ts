@@ -55,8 +55,9 @@ test("limits of a pod as a whole apply to the cgroup around its containers", { s
   const config = podConfig(runtime, { linux: { securityContext, resources: resources(64 * 2 ** 20) } });
   const pod = await runPod(runtime, config, "docker");
   const id = await pod.run(busybox);
-  const folder = `/sys/fs/cgroup/memory/${group}/docker/${pod.id}`;
-  if (!existsSync(folder)) return; // the daemon uses other cgroups
+  const parent = `/sys/fs/cgroup/memory/${group}/docker`;
+  if (!existsSync(parent)) return; // the daemon uses other cgroups
+  const folder = join(parent, `pod${config.metadata!.uid}-${pod.id}`);
   const limit = () => Number(readFileSync(join(folder, "memory.limit_in_bytes"), "utf8"));
   assert.deepEqual([limit(), existsSync(join(folder, id))], [64 * 2 ** 20, true]);
   await runtime.call("updatePodSandboxResources", { podSandboxId: pod.id, resources: resources(128 * 2 ** 20) });

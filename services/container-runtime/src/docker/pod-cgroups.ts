@@ -1,9 +1,15 @@
 import { readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { criErrors, openCgroups } from "@flotilla/cri";
+import { criErrors, openCgroups, podCgroupName } from "@flotilla/cri";
 import type { LinuxContainerResources } from "@flotilla/cri/messages.ts";
 
 const ROOT = "/sys/fs/cgroup";
+
+/** A sandbox, and the UID of its pod. */
+interface Owner {
+  id: string;
+  uid: string;
+}
 
 /**
  * Manages the cgroups of pods that have limits as a whole. Docker has no such limits, so the cgroup is created here, and Docker
@@ -13,25 +19,25 @@ const ROOT = "/sys/fs/cgroup";
 export function createPodCgroups(parent: string | undefined) {
   const cgroups = parent === undefined ? undefined : openCgroups(parent.slice(1));
   return {
-    create(sandboxId: string, resources: LinuxContainerResources | undefined): void {
-      if (resources) cgroups?.create(sandboxId, resources);
+    create({ id, uid }: Owner, resources: LinuxContainerResources | undefined): void {
+      if (resources) cgroups?.create(podCgroupName(uid, id), resources);
     },
 
     /** Returns the parent of a new container's cgroup. */
-    parentOf: (sandboxId: string, resources: LinuxContainerResources | undefined): string | undefined =>
-      parent !== undefined && resources ? `${parent}/${sandboxId}` : parent,
+    parentOf: ({ id, uid }: Owner, resources: LinuxContainerResources | undefined): string | undefined =>
+      parent !== undefined && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
 
-    update(sandboxId: string, resources: LinuxContainerResources): void {
+    update({ id, uid }: Owner, resources: LinuxContainerResources): void {
       if (!cgroups || cgroups.problem) throw criErrors.unsupported("the daemon's cgroups leave no room for limits of a pod as a whole");
-      cgroups.create(sandboxId, resources);
+      cgroups.create(podCgroupName(uid, id), resources);
     },
 
     /** Removes the pod's cgroup from each hierarchy, because Docker leaves it there. */
-    remove(sandboxId: string): void {
+    remove({ id, uid }: Owner): void {
       if (parent === undefined) return;
       for (const folder of [ROOT, ...readdirSync(ROOT).map((name) => join(ROOT, name))]) {
         try {
-          rmdirSync(join(folder, parent, sandboxId));
+          rmdirSync(join(folder, parent, podCgroupName(uid, id)));
         } catch {
           // the pod has no cgroup in this hierarchy
         }

@@ -60,11 +60,13 @@ test("limits of a pod as a whole apply to all of its containers together, and ca
     securityContext,
     resources: { memoryLimitInBytes, cpuQuota: 50_000, cpuPeriod: 100_000 },
   });
-  const pod = await runPod(runtime, podConfig(runtime, { linux: linux(64 * 2 ** 20) }));
+  const config = podConfig(runtime, { linux: linux(64 * 2 ** 20) });
+  const pod = await runPod(runtime, config);
   await pod.run(busybox);
-  const file = (name: string) => join("/sys/fs/cgroup/memory", `flotilla-test-${process.pid}`, pod.id, name);
+  const parent = `/sys/fs/cgroup/memory/flotilla-test-${process.pid}`;
+  const file = (name: string) => join(parent, `pod${config.metadata!.uid}-${pod.id}`, name);
   const limit = () => Number(readFileSync(file("memory.limit_in_bytes"), "utf8"));
-  if (!existsSync(file(""))) return; // cgroups aren't writable here
+  if (!existsSync(parent)) return; // cgroups aren't writable here
   assert.equal(limit(), 64 * 2 ** 20);
   await runtime.call("updatePodSandboxResources", { podSandboxId: pod.id, resources: linux(128 * 2 ** 20).resources });
   assert.equal(limit(), 128 * 2 ** 20);

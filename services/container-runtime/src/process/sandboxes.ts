@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Readable } from "node:stream";
-import { type Attachment, criErrors, isConnected, podAttachment, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
+import { type Attachment, criErrors, isConnected, podAttachment, podCgroupName, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
 import { buildProgram } from "@flotilla/cri/launcher/program.ts";
 import { childrenOf, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/gen/cri/v1/api.ts";
@@ -57,7 +57,8 @@ export function createSandboxes(context: ProcessContext) {
           Object.assign(sandbox, await context.network.add(attachment(sandbox)));
           sandbox.networked = true;
         }
-        if (config.linux?.resources) sandbox.cgroups = context.cgroups.create(id, config.linux.resources);
+        if (config.linux?.resources)
+          sandbox.cgroups = context.cgroups.create(podCgroupName(config.metadata.uid, id), config.linux.resources);
         context.sandboxFolder.save(sandbox);
         const resolv = resolvConf(config.dnsConfig);
         if (resolv !== undefined) writeFileSync(context.sandboxFolder.path(id, "resolv.conf"), resolv);
