@@ -41,6 +41,11 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
     assert.match(await cluster.kubectl("logs", "looked-into", "-c", "dbg"), /httpd -f -p 8080/);
   });
 
+  test("exec takes a very long command line", async () => {
+    const word = "a".repeat(20_000);
+    assert.equal((await cluster.kubectl("exec", "looked-into", "--", "echo", word)).trim(), word);
+  });
+
   test("top shows the usage of nodes and pods", async () => {
     await eventually("all nodes are measured", async () =>
       /^NAME +CPU\(cores\)[^\n]*\n(\S+ +\d+m +\d+% +\d+Mi +\d+%\s+)+$/.test(await cluster.kubectl("top", "nodes")),

@@ -165,6 +165,18 @@ test("containers of another machine aren't listed", { skip }, async () => {
   assert.ok(!containers.some((c: { id: string }) => c.id === foreign));
 });
 
+test("without stdinOnce, the end of a client's input detaches the client, and the next one can go on", { skip }, async () => {
+  const id = await (await pod()).run({ ...image, args: ["while read line; do echo got $line; done"], stdin: true });
+  for (const word of ["one", "two"]) {
+    const stream = await openStream((await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url);
+    stream.send(0, `${word}\n`);
+    await eventually("the answer", async () => stream.text(1).includes(`got ${word}`));
+    if (word === "two") break;
+    stream.send(255, Uint8Array.of(0));
+    await stream.closed;
+  }
+});
+
 test("exec, attach and port-forward work as streams", { skip }, async () => {
   const p = await pod();
   const id = await p.run({ ...image, args: ["while read line; do echo got $line; done; echo end"], stdin: true, stdinOnce: true });

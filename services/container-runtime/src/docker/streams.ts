@@ -1,5 +1,5 @@
 import { type Duplex, PassThrough, Writable } from "node:stream";
-import { criErrors, type Session, type StreamOptions } from "@flotilla/cri";
+import { criErrors, LAST_OUTPUT_MS, type Session, type StreamOptions } from "@flotilla/cri";
 import type { ExecSyncResponse } from "@flotilla/cri/messages.ts";
 import type Docker from "dockerode";
 import { daemon } from "./api.ts";
@@ -145,11 +145,12 @@ async function collect(source: PassThrough): Promise<Buffer> {
 
 /**
  * Returns the stream for a client's input. The end of the input ends the container's stdin only if `stdinOnce` is set. Otherwise
- * Docker isn't told about it, because it would end the whole session, and further output would be lost.
+ * Docker ends the whole session, so it is told a moment later, when the container has had time to answer.
  */
-function inputOf(source: Duplex, stdinOnce: boolean): Writable {
+function inputOf({ clock }: DockerContext, source: Duplex, stdinOnce: boolean): Writable {
   if (stdinOnce) return source;
-  return new Writable({ write: (chunk, _encoding, done) => void source.write(chunk, () => done()) });
+  const input = new Writable({ write: (chunk, _encoding, done) => void source.write(chunk, () => done()) });
+  return input.on("finish", () => clock.setTimeout(() => source.end(), LAST_OUTPUT_MS));
 }
 
 export async function attachSession(context: DockerContext, id: string, options: StreamOptions & { stdinOnce: boolean }): Promise<Session> {
@@ -168,7 +169,7 @@ export async function attachSession(context: DockerContext, id: string, options:
   }
   return {
     ...outputs(source, options),
-    stdin: options.stdin ? inputOf(source, options.stdinOnce) : undefined,
+    stdin: options.stdin ? inputOf(context, source, options.stdinOnce) : undefined,
     resize: (columns, rows) => void container.resize({ w: columns, h: rows }).catch(() => {}),
     done: ended(source).then(() => 0),
     abandon: () => source.destroy(),

@@ -1,6 +1,6 @@
 import { closeSync, createWriteStream, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { PassThrough } from "node:stream";
-import type { Session, StreamOptions } from "@flotilla/cri";
+import { LAST_OUTPUT_MS, type Session, type StreamOptions } from "@flotilla/cri";
 import { resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { readStat } from "@flotilla/process/proc.ts";
 import type { Containers } from "./containers.ts";
@@ -10,7 +10,10 @@ import { closeStdin } from "./stdin.ts";
 const FOLLOW_MS = 25;
 const CHUNK_BYTES = 64 * 1024;
 
-/** Attaches to a running container: copies its raw output from now on, and writes input to its stdin FIFO. */
+/**
+ * Attaches to a running container: copies its raw output from now on, and writes input to its stdin FIFO. The end of the client's input
+ * ends the container's input if `stdinOnce` is set, and otherwise the session.
+ */
 export async function attachSession(context: ProcessContext, containers: Containers, id: string, options: StreamOptions): Promise<Session> {
   const record = needContainer(context, id);
   const main = containers.main(record);
@@ -27,7 +30,10 @@ export async function attachSession(context: ProcessContext, containers: Contain
   const stderr = options.stderr && !record.config.tty ? follow("stderr") : undefined;
   const stdin = options.stdin && existsSync(`${dir}/stdin`) ? createWriteStream(`${dir}/stdin`, { flags: "a" }) : undefined;
   stdin?.on("error", () => {}); // the container may close its end
-  if (record.config.stdinOnce) stdin?.on("close", () => closeStdin(record.id));
+  stdin?.on("close", () => {
+    if (record.config.stdinOnce) closeStdin(record.id);
+    else context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
+  });
   const done = Promise.all(followers.length > 0 ? followers : [untilEnd(context, ended)]).then(() =>
     record.phase.kind === "exited" ? record.phase.exit_code : 0,
   );

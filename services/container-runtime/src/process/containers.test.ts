@@ -199,6 +199,19 @@ test("attach transfers input and new output, and with stdinOnce the input ends w
   assert.equal((await exited(runtime, id)).exitCode, 0);
 });
 
+test("without stdinOnce, the end of a client's input detaches the client, and the next one can go on", { skip }, async () => {
+  const pod = await host();
+  const id = await pod.run({ ...image, command: ["sh", "-c", "while read line; do echo got $line; done"], stdin: true });
+  for (const word of ["one", "two"]) {
+    const stream = await openStream((await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url);
+    stream.send(0, `${word}\n`);
+    await eventually("the answer", async () => stream.text(1).includes(`got ${word}`));
+    if (word === "two") break;
+    stream.send(255, Uint8Array.of(0));
+    await stream.closed;
+  }
+});
+
 test("a container can have its own terminal", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sh", "-c", "tty; [ -t 2 ] && echo an error >&2; exit 2"], tty: true });

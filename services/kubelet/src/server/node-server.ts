@@ -44,6 +44,8 @@ export async function startNodeServer(
     // A client without a certificate may still have a token.
     rejectUnauthorized: false,
     headersTimeout: HEAD_MS_MAX,
+    // The URL of an exec request contains the whole command line. This is the limit of Go's net/http.
+    maxHeaderSize: 1024 * 1024,
   });
   server.on("request", (request: IncomingMessage, response: ServerResponse) => void servePage(arrive, request, response));
   const upgraded = new Set<Duplex>();
