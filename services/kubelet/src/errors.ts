@@ -44,6 +44,17 @@ export class SyncError extends Error {
   }
 }
 
+/** A pod can never run on this node. It fails with this reason, so that its controller makes another one. */
+export class PodRejection extends Error {
+  override name = "PodRejection";
+  readonly reason: "VolumeAttachmentLimitExceeded";
+
+  constructor(reason: PodRejection["reason"], message: string) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
 /** Returns the message of anything that was thrown. A gRPC error is formatted as upstream does it. */
 export function messageOf(error: unknown): string {
   if (error instanceof RpcError) return goError(error.code, error.message);

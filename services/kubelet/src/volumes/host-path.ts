@@ -61,13 +61,3 @@ export async function blockDevice(path: string): Promise<string> {
   if (!(await stat(found)).isBlockDevice()) throw new Error(`path "${path}" is not a block device, as volumeMode Block needs one`);
   return found;
 }
-
-/**
- * Checks the folder of a `local` volume. It isn't created if it is missing, because an empty folder would hide that a disk isn't
- * mounted. @throws Error
- */
-export async function prepareLocalPath(path: string): Promise<void> {
-  const found = await stat(path).catch(() => undefined);
-  if (!found) throw new Error(`path "${path}" does not exist`);
-  if (!found.isDirectory()) throw new Error(`path "${path}" is not a directory: only those can be mounted`);
-}

@@ -1,19 +1,21 @@
 import { existsSync, readdirSync } from "node:fs";
-import { chmod, chown, lstat, mkdir, readFile, rm } from "node:fs/promises";
+import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Pod, PROVISIONED_BY } from "@flotilla/api";
 import { type Clock, type Random, randomInt } from "@flotilla/base";
 import type { ImageSpec } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { useOf } from "../csi/requests.ts";
 import type { CsiSource, CsiVolumes } from "../csi/volumes.ts";
-import { messageOf, SyncError } from "../errors.ts";
+import { messageOf, PodRejection, SyncError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 import type { Volume } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import { type ClaimSource, type ResolvedVolume, resolveVolume } from "./claims.ts";
 import { type FileSources, volumeFiles } from "./files.ts";
-import { blockDevice, onHost, prepareHostPath, prepareLocalPath } from "./host-path.ts";
+import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
+import { mountLocal } from "./local.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
+import { mountPoints } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
 import { planVolume, podDirectory, type VolumePlan } from "./plan.ts";
@@ -56,7 +58,7 @@ export class VolumeManager {
     this.hostPathMounts = hostPathMounts;
   }
 
-  /** Mounts all volumes of a pod and returns them by name. @throws SyncError (FailedMount or FailedMapVolume) */
+  /** Mounts all volumes of a pod and returns them by name. @throws SyncError (FailedMount or FailedMapVolume), PodRejection */
   async mount(pod: Pod, sources: VolumeSources): Promise<Map<string, MountedVolume>> {
     await mkdir(podDirectory(this.root, pod.metadata.uid!), { recursive: true, mode: 0o750 });
     const volumes = pod.spec?.volumes ?? [];
@@ -66,6 +68,7 @@ export class VolumeManager {
         try {
           return await this.setUp(pod, planVolume(this.root, pod, one.volume), one, sources);
         } catch (error) {
+          if (error instanceof PodRejection) throw error;
           const name = one.persistent?.metadata.name ?? one.volume.name;
           if (one.block) throw new SyncError("FailedMapVolume", `MapVolume.SetUpDevice failed for volume "${name}" : ${messageOf(error)}`);
           throw new SyncError("FailedMount", `MountVolume.SetUp failed for volume "${name}" : ${messageOf(error)}`);
@@ -114,6 +117,7 @@ export class VolumeManager {
     sources: VolumeSources,
   ): Promise<string> {
     const fsGroup = pod.spec?.securityContext?.fsGroup;
+    const mountOptions = persistent?.spec?.mountOptions ?? [];
     switch (plan.kind) {
       case "emptyDir":
         // "memory" or "HugePages" would otherwise be a folder on the disk, and nobody would notice.
@@ -127,15 +131,14 @@ export class VolumeManager {
         return path;
       }
       case "local": {
-        const path = onHost(this.hostPathMounts, plan.path);
-        if (block) return blockDevice(path);
-        await prepareLocalPath(path);
+        const source = onHost(this.hostPathMounts, plan.source);
+        if (block) return blockDevice(source);
+        const path = await mountLocal(this.ports.exec, { path: source, fsType: plan.fsType, readOnly, mountOptions }, plan.path);
         await this.own(pod, volume.name, path, readOnly);
         return path;
       }
       case "nfs": {
         if (block) throw new Error("a share has no block device: volumeMode Block cannot be had");
-        const mountOptions = persistent?.spec?.mountOptions ?? [];
         await mountNfs(this.ports.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
         return plan.path;
       }
@@ -199,13 +202,7 @@ export class VolumeManager {
   }
 }
 
-async function mountsIn(directory: string): Promise<string[]> {
-  const mounts = await readFile("/proc/self/mounts", "utf8").catch(() => "");
-  return mounts
-    .split("\n")
-    .map((line) => line.split(" ")[1]?.replaceAll("\\040", " ") ?? "")
-    .filter((path) => path.startsWith(`${directory}/`));
-}
+const mountsIn = async (directory: string): Promise<string[]> => (await mountPoints()).filter((path) => path.startsWith(`${directory}/`));
 
 /** Returns a folder name that no earlier write has used. */
 const version = (ports: { clock: Clock; random: Random }): string =>

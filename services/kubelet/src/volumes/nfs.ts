@@ -1,6 +1,7 @@
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
+import { mountPoints } from "./mount-table.ts";
 
 export interface NfsShare {
   server: string;
@@ -15,8 +16,7 @@ const UNKNOWN = /unknown filesystem type|No such device/;
 /** Mounts an NFS share, unless this was done before. @throws Error that also says if the kernel doesn't support NFS */
 export async function mountNfs(exec: Exec, share: NfsShare, target: string): Promise<void> {
   await mkdir(target, { recursive: true, mode: 0o750 });
-  const mounts = await readFile("/proc/self/mounts", "utf8").catch(() => "");
-  if (mounts.split("\n").some((line) => line.split(" ")[1] === target.replaceAll(" ", "\\040"))) return;
+  if ((await mountPoints()).includes(target)) return;
   const options = [...share.mountOptions, ...(share.readOnly ? ["ro"] : [])];
   const server = share.server.includes(":") ? `[${share.server}]` : share.server;
   const args = ["-t", "nfs", ...(options.length > 0 ? ["-o", options.join(",")] : []), `${server}:${share.path}`, target];

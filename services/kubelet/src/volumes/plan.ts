@@ -8,8 +8,8 @@ export type VolumePlan =
   | { kind: "hostPath"; path: string; type: string }
   /** The files have the contents of API objects, and are updated with them. */
   | { kind: "files"; path: string; volume: Volume }
-  /** A folder of this node that belongs to a PersistentVolume. */
-  | { kind: "local"; path: string }
+  /** A folder or a disk of this node that belongs to a PersistentVolume. */
+  | { kind: "local"; path: string; source: string; fsType: string | undefined }
   | { kind: "nfs"; path: string; server: string; share: string }
   | { kind: "csi" }
   /** The runtime mounts the image itself, so the kubelet creates no folder. */
@@ -19,7 +19,7 @@ export type VolumePlan =
 export const podDirectory = (root: string, uid: string): string => join(root, "pods", uid);
 
 /** Returns the plan for a volume. Only volumes from a PersistentVolume can have the field `local`. */
-export function planVolume(root: string, pod: Pod, volume: Volume & { local?: { path: string } }): VolumePlan {
+export function planVolume(root: string, pod: Pod, volume: Volume & { local?: { path: string; fsType?: string } }): VolumePlan {
   const at = (plugin: string) => join(podDirectory(root, pod.metadata.uid!), "volumes", `kubernetes.io~${plugin}`, volume.name);
   if (volume.emptyDir) {
     const { medium, sizeLimit } = volume.emptyDir;
@@ -30,7 +30,7 @@ export function planVolume(root: string, pod: Pod, volume: Volume & { local?: { 
   if (volume.secret) return { kind: "files", path: at("secret"), volume };
   if (volume.downwardAPI) return { kind: "files", path: at("downward-api"), volume };
   if (volume.projected) return { kind: "files", path: at("projected"), volume };
-  if (volume.local) return { kind: "local", path: volume.local.path };
+  if (volume.local) return { kind: "local", path: at("local-volume"), source: volume.local.path, fsType: volume.local.fsType };
   if (volume.nfs) return { kind: "nfs", path: at("nfs"), server: volume.nfs.server, share: volume.nfs.path };
   if (volume.csi) return { kind: "csi" };
   if (volume.image) return { kind: "image" };
