@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
-import { CSIDrivers, CSINodes, Nodes, PersistentVolumeClaims, PersistentVolumes, Pods, VolumeAttachments } from "@flotilla/api";
+import { CSIDrivers, CSINodes, Nodes, PersistentVolumeClaims, PersistentVolumes, type Pod, Pods, VolumeAttachments } from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
 import { eventually } from "@flotilla/testing";
 import type { KubeletConfig } from "../config.ts";
@@ -165,6 +165,41 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.deepEqual(driver.requests[0].publishContext, { device: "/dev/x" });
   });
 
+  test("the resources of a pod that has ended are free, even if its volume can't be unmounted yet", async (t) => {
+    const k = await world(t, false, { nodeCapacity: { cpu: "1", memory: "1Gi" } });
+    const before = (call: string) => {
+      if (call === "unpublish") throw { code: 13, message: "busy" };
+    };
+    const driver = await startCsiDriver(k.kubeletRoot, NAME, { before });
+    t.after(() => driver.stop());
+    const large = (pod: Pod) => {
+      pod.spec!.containers[0]!.resources = { requests: { cpu: "600m" } };
+      return pod;
+    };
+    await k.api.create(Pods, large(k.usesIt("a")));
+    await k.running("a");
+    await k.api.patch(Pods, "a", { type: "merge", body: { spec: { activeDeadlineSeconds: 1 } } }, { namespace: "default" });
+    await eventually("a to fail", () => k.pod("a")?.status?.phase === "Failed");
+    await k.api.create(Pods, large(makePod("b")));
+    await eventually("b to leave Pending", () => ["Running", "Failed"].includes(k.pod("b")?.status?.phase ?? ""));
+    assert.equal(k.pod("b")!.status!.phase, "Running");
+  });
+
+  test("a pod fails if its node can't take another volume and the driver's limit can change", async (t) => {
+    const k = await world(t, true);
+    await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec: { nodeAllocatableUpdatePeriodSeconds: 600 } } });
+    const driver = await startCsiDriver(k.kubeletRoot, NAME);
+    t.after(() => driver.stop());
+    k.api.seed(VolumeAttachments, {
+      metadata: { name: attachmentName("disk-1", NAME, NODE) },
+      spec: { attacher: NAME, nodeName: NODE, source: { persistentVolumeName: "v" } },
+      status: { attached: false, attachError: { message: "no slot is free", errorCode: 8 } },
+    });
+    await k.api.create(Pods, k.usesIt("a"));
+    await eventually("the pod to fail", () => k.pod("a")?.status?.phase === "Failed");
+    assert.equal(k.pod("a")!.status!.reason, "VolumeAttachmentLimitExceeded");
+  });
+
   test("a larger volume is expanded while a pod uses it, or at the next mount if the driver needs this", async (t) => {
     const k = await world(t, false, { syncFrequency_ms: 100 });
     let refusal: object | undefined;
@@ -212,6 +247,23 @@ describe("storage drivers", { concurrency: true }, () => {
     await k.api.create(Pods, k.usesIt("b"));
     await has("3Gi");
     assert.match(expansions().at(-1).volumePath, /globalmount$/);
+  });
+
+  test("a claim tells that the driver can't expand its volume to this size", async (t) => {
+    const k = await world(t, false, { syncFrequency_ms: 100 });
+    const before = (call: string) => {
+      if (call === "expand") throw { code: 11, message: "too large" };
+    };
+    const driver = await startCsiDriver(k.kubeletRoot, NAME, { expands: true, before });
+    t.after(() => driver.stop());
+    await k.api.create(Pods, k.usesIt("a"));
+    await k.running("a");
+    const status = { capacity: { storage: "1Gi" }, allocatedResourceStatuses: { storage: "NodeResizePending" } };
+    await k.api.patch(PersistentVolumeClaims, "data", { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
+    await k.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { capacity: { storage: "2Gi" } } } });
+    const claim = () => k.api.all(PersistentVolumeClaims)[0]!.status!;
+    await eventually("the refusal", () => claim().allocatedResourceStatuses?.["storage"] === "NodeResizeInfeasible");
+    assert.match(claim().conditions!.find(({ type }) => type === "NodeResizeError")!.message!, /^failed to expand pvc with .*too large$/);
   });
 
   test("a driver provides a raw volume as a device", async (t) => {

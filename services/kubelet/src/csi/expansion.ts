@@ -2,13 +2,18 @@ import { compareQuantity, type PersistentVolumeClaim, type Pod, parseQuantity, q
 import { Code } from "@flotilla/rpc";
 import type { NodeExpandVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
 import { messageOf } from "../errors.ts";
-import type { CsiDriver } from "./driver.ts";
+import { type CsiDriver, isFinal } from "./driver.ts";
 import type { CsiUse } from "./requests.ts";
 
 export interface ExpansionPorts {
   nodeName: string;
   /** Writes the new size to the claim's status, and removes the condition that it waits for the node. */
   expanded(claim: PersistentVolumeClaim, storage: string): Promise<void>;
+  /**
+   * Writes to the claim's status how far the expansion has come on the node (KEP-1790).
+   * @param error the message of the condition NodeResizeError
+   */
+  progressed(claim: PersistentVolumeClaim, step: "NodeResizeInProgress" | "NodeResizeInfeasible", error?: string): Promise<void>;
   event(object: Pod | PersistentVolumeClaim, type: "Normal" | "Warning", reason: string, message: string): void;
 }
 
@@ -22,6 +27,11 @@ export interface Expansion {
   secrets(): Promise<Record<string, string>>;
 }
 
+/** With these codes, a driver says that another attempt with the same size is useless. The user may then ask for a smaller one. */
+const INFEASIBLE: readonly unknown[] = [Code.INVALID_ARGUMENT, Code.OUT_OF_RANGE, Code.NOT_FOUND];
+/** In these steps it is the node's turn. A controller that is older than KEP-1790 names no step. */
+const STEPS_OF_THE_NODE = [undefined, "NodeResizePending", "NodeResizeInProgress"];
+
 /** Does the node's part of an expansion: after a volume has grown, its driver enlarges the file system on it. */
 export class VolumeExpansion {
   private readonly ports: ExpansionPorts;
@@ -30,6 +40,8 @@ export class VolumeExpansion {
    * while it is in use.
    */
   private readonly settled = new Map<string, string>();
+  /** Volumes whose last expansion the driver has refused. */
+  private readonly refused = new Set<string>();
 
   constructor(ports: ExpansionPorts) {
     this.ports = ports;
@@ -39,7 +51,7 @@ export class VolumeExpansion {
   isDue(use: CsiUse, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const has = claim?.status?.capacity?.["storage"];
     if (has === undefined || use.readOnly || this.settled.get(keyOf(use)) === use.size) return false;
-    return compareQuantity(parseQuantity(has), parseQuantity(use.size)) < 0;
+    return STEPS_OF_THE_NODE.includes(stepOf(claim!)) && isSmaller(has, use.size);
   }
 
   /** Expands the file system if necessary. @throws Error if this fails for a volume that isn't mounted yet */
@@ -49,7 +61,8 @@ export class VolumeExpansion {
       // Drivers without this capability finish expansions in their controller.
       if (!(await driver.expands())) return;
       const capacityRange = { requiredBytes: quantityValue(use.size), limitBytes: 0 };
-      await driver.expand({ ...request, capacityRange, secrets: await secrets() });
+      if (stepOf(claim) === "NodeResizePending") await this.ports.progressed(claim, "NodeResizeInProgress");
+      await driver.expand({ ...request, capacityRange, secrets: await secrets() }).catch((error) => this.recordRefusal(use, claim, error));
       await this.ports.expanded(claim, use.size);
     } catch (error) {
       const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
@@ -61,8 +74,21 @@ export class VolumeExpansion {
       return;
     }
     this.settled.set(keyOf(use), use.size);
+    this.refused.delete(keyOf(use));
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.ports.nodeName}`;
     for (const object of [pod, claim]) this.ports.event(object, "Normal", "FileSystemResizeSuccessful", message);
+  }
+
+  /** Tells the claim's controller and its user that the driver has refused an expansion. @throws the driver's error */
+  private async recordRefusal(use: CsiUse, claim: PersistentVolumeClaim, error: unknown): Promise<never> {
+    if (stepOf(claim) === undefined || !isFinal(error)) throw error;
+    // If the user has asked for another size since the last refusal, the controller must get its turn again.
+    const wanted = claim.spec?.resources?.requests?.["storage"] ?? use.size;
+    const isGivenUp = this.refused.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
+    this.refused.add(keyOf(use));
+    const step = isGivenUp || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
+    await this.ports.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
+    throw error;
   }
 
   /**
@@ -70,7 +96,10 @@ export class VolumeExpansion {
    */
   forget(volume: Pick<CsiUse, "driver" | "handle">): void {
     this.settled.delete(keyOf(volume));
+    this.refused.delete(keyOf(volume));
   }
 }
 
+const stepOf = ({ status }: PersistentVolumeClaim): string | undefined => status?.allocatedResourceStatuses?.["storage"];
+const isSmaller = (a: string, b: string): boolean => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
 const keyOf = ({ driver, handle }: Pick<CsiUse, "driver" | "handle">): string => `${driver}^${handle}`;

@@ -1,9 +1,11 @@
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
-import { csiVolumeName } from "@flotilla/api";
+import { csiVolumeName, isApiError } from "@flotilla/api";
+import { Code } from "@flotilla/rpc";
 import { Checkpoint } from "../checkpoint.ts";
 import type { ObjectSource } from "../env/resolve.ts";
+import { PodRejection } from "../errors.ts";
 import { type CsiDriver, isFinal } from "./driver.ts";
 import { type ExpansionPorts, VolumeExpansion } from "./expansion.ts";
 import { attachmentName, type CsiUse, capabilityOf, type NamespacedName, podInfo, stagingFolder, takesGroup } from "./requests.ts";
@@ -25,6 +27,8 @@ export interface CsiPorts {
   driver(name: string): CsiDriver | undefined;
   /** Publishes which volumes are in use on this node, so that they aren't detached. */
   inUse(volumes: readonly string[]): Promise<void>;
+  /** Asks a driver how many volumes the node can hold, and publishes the answer. */
+  updateLimit(name: string, driver: CsiDriver): Promise<void>;
   expansion: Omit<ExpansionPorts, "nodeName">;
 }
 
@@ -95,7 +99,7 @@ export class CsiVolumes {
       checkMode(use, told);
       if (use.accessModes.includes("ReadWriteOncePod") && (await this.othersWith(pod.metadata.uid!, data)).length > 0)
         throw new Error("volume uses the ReadWriteOncePod access mode and is already in use by another pod");
-      const publishContext = use.inline || told?.spec?.attachRequired === false ? {} : await this.attached(use, sources.objects);
+      const publishContext = use.inline || told?.spec?.attachRequired === false ? {} : await this.attached(use, told, sources.objects);
       this.record(pod.metadata.uid!, use.name).save(data);
       await this.unused(data).remove();
       await this.tellInUse();
@@ -187,11 +191,23 @@ export class CsiVolumes {
     return (await Promise.all(staged)).flat();
   }
 
-  /** Returns the metadata that the attachment of the volume has produced. @throws Error if the volume isn't attached yet */
-  private async attached(use: CsiUse, source: CsiSource): Promise<Record<string, string>> {
-    const attachment = await source.attachment(attachmentName(use.handle, use.driver, this.nodeName));
+  /**
+   * Returns the metadata that the attachment of the volume has produced.
+   * @throws Error if the volume isn't attached yet; PodRejection if the node holds fewer volumes than the scheduler knew (KEP-4876)
+   */
+  private async attached(use: CsiUse, told: CSIDriver | undefined, source: CsiSource): Promise<Record<string, string>> {
+    const attachment = await source.attachment(attachmentName(use.handle, use.driver, this.nodeName)).catch((error) => {
+      // A node may only read its own attachments, so it is also refused one that doesn't exist yet.
+      if (isApiError(error, "Forbidden")) return undefined;
+      throw error;
+    });
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
-    const why = attachment?.status?.attachError?.message;
+    const { message: why, errorCode } = attachment?.status?.attachError ?? {};
+    if (errorCode === Code.RESOURCE_EXHAUSTED && told?.spec?.nodeAllocatableUpdatePeriodSeconds) {
+      await this.ports.updateLimit(use.driver, this.driver(use.driver));
+      const message = `Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${use.name}]: ${why}`;
+      throw new PodRejection("VolumeAttachmentLimitExceeded", message);
+    }
     throw new Error(why ? `volume is not attached: ${why}` : `waiting for the volume ${use.name} to be attached to node ${this.nodeName}`);
   }
 

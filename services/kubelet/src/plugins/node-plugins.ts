@@ -1,12 +1,12 @@
 import { join } from "node:path";
-import { CSIDrivers, Nodes, PersistentVolumeClaims } from "@flotilla/api";
+import { CSIDrivers, Nodes } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import type { KubeletConfig } from "../config.ts";
+import { claimStatusWriter } from "../csi/claim-status.ts";
 import { CsiNodeWriter } from "../csi/csi-node.ts";
 import type { CsiDriver } from "../csi/driver.ts";
 import { CsiDrivers } from "../csi/drivers.ts";
-import type { ExpansionPorts } from "../csi/expansion.ts";
 import { keepVolumeLimits } from "../csi/volume-limits.ts";
 import { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
@@ -16,8 +16,6 @@ import { PluginRegistry } from "./registry.ts";
 const RETRY_MS = 2_000;
 /** How often volumes are unstaged again whose driver has failed to do so. */
 const UNSTAGE_MS = 5_000;
-/** Conditions of a claim that are removed after its expansion. */
-const RESIZE_CONDITIONS = ["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"];
 
 export interface NodePlugins {
   volumes: CsiVolumes;
@@ -51,16 +49,13 @@ export function createNodePlugins(
   const inUse = async (volumesInUse: readonly string[]) => {
     await client.patch(Nodes, nodeName, { type: "merge", body: { status: { volumesInUse } } }, { subresource: "status" });
   };
-  const expanded: ExpansionPorts["expanded"] = async ({ metadata, status }, storage) => {
-    // The patch names each condition to delete, so that conditions which others write at the same time stay.
-    const conditions = RESIZE_CONDITIONS.map((type) => ({ type, $patch: "delete" }));
-    const steps = status?.allocatedResourceStatuses && { allocatedResourceStatuses: { storage: null } };
-    const body = { status: { capacity: { storage }, conditions, ...steps } };
-    const { namespace, name } = metadata;
-    await client.patch(PersistentVolumeClaims, name!, { type: "strategic", body }, { namespace, subresource: "status" });
-  };
   const volumes = new CsiVolumes(
-    { driver: (name) => drivers.registered.get(name), inUse, expansion: { expanded, event: recorder.event } },
+    {
+      driver: (name) => drivers.registered.get(name),
+      inUse,
+      updateLimit: joined,
+      expansion: { ...claimStatusWriter(client, clock), event: recorder.event },
+    },
     root,
     nodeName,
   );

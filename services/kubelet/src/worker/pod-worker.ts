@@ -1,6 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
-import { messageOf, SyncError } from "../errors.ts";
+import { messageOf, PodRejection, SyncError } from "../errors.ts";
 import { gracePeriodOf, isStaticPod } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
 import { killPod } from "./kill.ts";
@@ -234,6 +234,11 @@ export class PodWorker {
   }
 
   private failed(error: unknown): number {
+    if (error instanceof PodRejection) {
+      this.kit.events.emit(this.pod, "Warning", error.reason, error.message);
+      this.end(gracePeriodOf(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
+      return 0;
+    }
     if (this.current.signal.aborted && this.phase.kind === "ending" && !(error instanceof SyncError)) this.failures = 0;
     this.failures++;
     if (error instanceof SyncError) {

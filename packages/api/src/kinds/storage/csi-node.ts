@@ -15,10 +15,10 @@ export const csiNodes = defineResource(CSINodes, {
     allowUnconditionalUpdate: false,
     validate,
     validateUpdate({ spec }, old, errors) {
-      // A driver can only be added or removed as a whole. Nothing but its limit of volumes may change.
+      // A driver can only be added or removed as a whole. Nothing but its limit of volumes may change. An empty list is the same as none.
       for (const { allocatable: _, ...before } of old.spec?.drivers ?? []) {
         for (const { allocatable: __, ...driver } of spec?.drivers ?? []) {
-          if (driver.name === before.name && !jsonEqual(driver, before))
+          if (driver.name === before.name && !jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before }))
             errors.invalid("spec.drivers", internalForm("storage/v1.CSINodeDriver", driver), FIELD_IMMUTABLE);
         }
       }

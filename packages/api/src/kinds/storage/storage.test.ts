@@ -47,6 +47,7 @@ test("only the volume limit of a node's driver may change", () => {
   const node = { spec: { drivers: [{ name: "a", nodeID: "1" }] } };
   const changed = (change: object) => update("CSINode", node, ({ spec }) => Object.assign(spec.drivers[0], change)).causes;
   assert.deepEqual(changed({ allocatable: { count: 3 } }), []);
+  assert.deepEqual(changed({ allocatable: { count: 3 }, topologyKeys: [] }), []);
   assert.deepEqual(changed({ nodeID: "2" }), [
     'spec.drivers: Invalid value: {"Name":"a","NodeID":"2","TopologyKeys":null,"Allocatable":null}: field is immutable',
   ]);
