@@ -1,7 +1,7 @@
 import type { Pod } from "@flotilla/api";
 import type { ObservedPod } from "../cri/observed.ts";
 import { orphan } from "../pods/orphan.ts";
-import { isStaticPod, podKey } from "../pods/pod.ts";
+import { isStaticPod, isTerminalPhase, podKey } from "../pods/pod.ts";
 import type { Kit } from "./kit.ts";
 import { PodWorker, type WorkerCallbacks } from "./pod-worker.ts";
 import { compareWaiting } from "./resize/order.ts";
@@ -59,8 +59,13 @@ export class PodWorkers {
   /** Returns the other active pods, with the resources that they were given. */
   neighbours(pod: Pod): Pod[] {
     return this.active()
-      .filter((w) => w.pod.metadata.uid !== pod.metadata.uid)
+      .filter((w) => w.pod.metadata.uid !== pod.metadata.uid && !this.hasToldItsEnd(w))
       .map((w) => w.given);
+  }
+
+  /** The scheduler gives a pod's resources to others as soon as its final status is written, although its volumes may still be there. */
+  private hasToldItsEnd({ phase, pod }: PodWorker): boolean {
+    return phase.kind === "ending" && isTerminalPhase(this.kit.status.current(pod).phase);
   }
 
   update(pod: Pod): void {

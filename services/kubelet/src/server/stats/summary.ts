@@ -29,15 +29,7 @@ export async function summaryOf(usage: NodeUsage, facts: SummaryFacts, onlyCpuAn
     name: each.name,
     startTime: rfc3339(each.startedAt_ms),
     cpu: cpu(each.cpu_nanoCores, each.cpu_ns, each.cgroup?.pressures?.cpu),
-    memory: {
-      time,
-      usageBytes: each.cgroup?.memory.usage,
-      workingSetBytes: each.workingSet_bytes,
-      rssBytes: each.cgroup?.memory.rss,
-      pageFaults: each.cgroup?.faults.minor,
-      majorPageFaults: each.cgroup?.faults.major,
-      psi: each.cgroup?.pressures?.memory,
-    },
+    memory: { time, ...memoryOf([each]), psi: each.cgroup?.pressures?.memory },
     ...io(each.cgroup?.pressures?.io),
     ...(disk && { rootfs: { ...disk, usedBytes: each.writable.bytes, inodesUsed: each.writable.inodes } }),
   });
@@ -51,20 +43,36 @@ export async function summaryOf(usage: NodeUsage, facts: SummaryFacts, onlyCpuAn
         sum((one) => one.cpu_nanoCores),
         sum((one) => one.cpu_ns),
       ),
-      memory: { time, workingSetBytes: sum((one) => one.workingSet_bytes) },
+      memory: { time, ...memoryOf(each.containers) },
       ...(onlyCpuAndMemory ? {} : { network: networkOf(each.interfaces, time) }),
     };
   };
   const available = Math.max(0, facts.memory_bytes - usage.workingSet_bytes);
+  const memory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
   const node = {
     nodeName: facts.nodeName,
     startTime: rfc3339(facts.startedAt_ms),
     cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns, usage.pressures.cpu),
-    memory: { time, availableBytes: available, workingSetBytes: usage.workingSet_bytes, psi: usage.pressures.memory },
+    memory: { ...memory, psi: usage.pressures.memory },
     ...io(usage.pressures.io),
     ...(disk && { fs: disk, runtime: { imageFs: disk } }),
   };
   return { node, pods: usage.pods.map(pod) };
+}
+
+/**
+ * Returns what these containers use together. Clients expect all of these fields. If a container's cgroup can't be read, only its working
+ * set is known, which then also counts as its usage.
+ */
+function memoryOf(containers: readonly ContainerUsage[]): object {
+  const sum = (of: (container: ContainerUsage) => number | undefined) => containers.reduce((total, one) => total + (of(one) ?? 0), 0);
+  return {
+    usageBytes: sum((one) => one.cgroup?.memory.usage ?? one.workingSet_bytes),
+    workingSetBytes: sum((one) => one.workingSet_bytes),
+    rssBytes: sum((one) => one.cgroup?.memory.rss),
+    pageFaults: sum((one) => one.cgroup?.faults.minor),
+    majorPageFaults: sum((one) => one.cgroup?.faults.major),
+  };
 }
 
 async function diskOf(path: string, time: string): Promise<object | undefined> {

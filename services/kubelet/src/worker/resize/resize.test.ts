@@ -96,3 +96,15 @@ test("if the limits of the whole pod change, containers without their own limits
   const [larger, own] = ["update sandbox 20000 268435456", "update whole 20000 268435456"];
   assert.deepEqual([updates, status("whole")!.allocatedResources], [[larger, own, larger], both("200m", "256Mi").requests]);
 });
+
+test("a container that has its limit from its pod restarts for a new one, if its resizePolicy asks for this", async () => {
+  const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
+  const podOf = (cpu: string) => ({ resources: both(cpu), containers: [container("heir", {}, { resizePolicy })] });
+  await h.api.create(Pods, makePod("heir", podOf("10m") as never));
+  await eventually("Running", () => status("heir")?.phase === "Running");
+  await resizePod("heir", podOf("20m"));
+  await eventually(
+    "the restart",
+    () => status("heir")!.containerStatuses![0]!.restartCount === 1 && !condition("heir", "PodResizeInProgress"),
+  );
+});

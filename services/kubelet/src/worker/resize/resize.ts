@@ -140,7 +140,8 @@ export class PodResources {
 
   private async change(kit: StopKit, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
     const before = this.applied.get(current.id);
-    if (needsRestart(container, before, wanted)) {
+    // The pod's own change is finished last, so `applied` still has its old limits.
+    if (needsRestart(container, inherited(before, this.applied.get(WHOLE_POD)), inherited(wanted, pod.spec?.resources))) {
       const message = `Container ${container.name} resize requires restart`;
       await killContainer(kit, pod, current, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), message);
     } else {
@@ -151,9 +152,15 @@ export class PodResources {
   }
 }
 
+/** Returns a container's resources together with the limits that it has from its pod, because it has none of its own. */
+const inherited = (own: Requirements | undefined, pod: Requirements | undefined): Requirements => ({
+  ...own,
+  limits: { ...pod?.limits, ...own?.limits },
+});
+
 /** Whether the container's resizePolicy asks for a restart if one of these resources changes. */
-function needsRestart(container: Container, before: Requirements | undefined, wanted: Requirements): boolean {
-  const of = (r: Requirements | undefined, name: string) => [r?.requests?.[name], r?.limits?.[name]];
+function needsRestart(container: Container, before: Requirements, wanted: Requirements): boolean {
+  const of = (r: Requirements, name: string) => [r.requests?.[name], r.limits?.[name]];
   return (container.resizePolicy ?? []).some(
     (p) => p.restartPolicy === "RestartContainer" && !jsonEqual(of(before, p.resourceName), of(wanted, p.resourceName)),
   );
