@@ -3,11 +3,12 @@ import { test } from "node:test";
 import { PersistentVolumeClaims, PersistentVolumes, type Pod, Pods, VolumeAttributesClasses } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startAttributesClassProtection, startClaimProtection, startVolumeProtection } from "./controller.ts";
-import { claimsOf } from "./protection.ts";
+import { claimsOf, usesClaim } from "./protection.ts";
 
 const pod = (phase: string): Pod => ({
   metadata: { name: "p", namespace: "n" },
   spec: {
+    nodeName: "n1",
     containers: [{ name: "c", image: "i" }],
     volumes: [
       { name: "v", persistentVolumeClaim: { claimName: "data" } },
@@ -27,6 +28,14 @@ test("a pod uses its own claims and those of its ephemeral volumes", () => {
   assert.deepEqual(claimsOf(pod("Running")), ["data", "p-e"]);
 });
 
+test("a pod without a node holds no claim, and one that is shut down doesn't hold those of its ephemeral volumes", () => {
+  const { metadata, spec } = pod("Pending");
+  const held = (one: Pod) => ["data", "p-e"].filter((name) => usesClaim(one, name));
+  assert.deepEqual(held({ metadata, spec: { ...spec!, nodeName: "" } }), []);
+  assert.deepEqual(held({ metadata: { ...metadata, ...going, deletionGracePeriodSeconds: 30 }, spec }), ["data", "p-e"]);
+  assert.deepEqual(held({ metadata: { ...metadata, ...going, deletionGracePeriodSeconds: 0 }, spec }), ["data"]);
+});
+
 test("a deleted claim stays until no pod uses it", async () => {
   const c = startControllers([startClaimProtection]);
   c.api.seed(Pods, pod("Running"));
@@ -37,6 +46,9 @@ test("a deleted claim stays until no pod uses it", async () => {
   assert.deepEqual(finalizers("data"), ["kubernetes.io/pvc-protection", "keep.me/too"]);
   assert.deepEqual(finalizers("other"), ["keep.me/too"]);
   await c.api.updateStatus(Pods, pod("Succeeded"));
+  await c.run();
+  assert.deepEqual(finalizers("data"), ["kubernetes.io/pvc-protection", "keep.me/too"]);
+  await c.api.delete(Pods, "p", { namespace: "n", gracePeriodSeconds: 0 });
   await c.run();
   assert.deepEqual(finalizers("data"), ["keep.me/too"]);
   c.stop.abort();

@@ -1,11 +1,4 @@
-import {
-  attributesClassesOf,
-  isPodTerminal,
-  type ObjectMeta,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-} from "@flotilla/api";
+import { attributesClassesOf, type ObjectMeta, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "@flotilla/api";
 
 export const CLAIM_FINALIZER = "kubernetes.io/pvc-protection";
 export const VOLUME_FINALIZER = "kubernetes.io/pv-protection";
@@ -19,8 +12,17 @@ export function claimsOf(pod: Pod): string[] {
   ]);
 }
 
-/** Whether a pod uses a claim. Pods that have ended don't use any. */
-export const usesClaim = (pod: Pod, claim: string): boolean => !isPodTerminal(pod) && claimsOf(pod).includes(claim);
+/**
+ * Whether a deleted claim has to stay for a pod. That is so from when the pod has a node until it is gone, also if it has ended. But the
+ * claim of an ephemeral volume may go once the kubelet has let the pod go, because a deletion in the foreground keeps the pod until its
+ * claim is gone. Both would wait for each other otherwise.
+ */
+export function usesClaim(pod: Pod, claim: string): boolean {
+  if (!pod.spec?.nodeName) return false;
+  const isShutDown = pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
+  if (isShutDown) return (pod.spec.volumes ?? []).some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim);
+  return claimsOf(pod).includes(claim);
+}
 
 /** Returns the names of the VolumeAttributesClasses to which a claim or volume refers. */
 export const attributesOf = (object: PersistentVolumeClaim | PersistentVolume): string[] =>
