@@ -42,6 +42,8 @@ export interface CallStream {
   write(data: Buffer): void;
   /** Ends the response. Without a status, the call was successful. */
   end(status?: CallStatus): void;
+  /** Lends memory in which to build the answer, if that is faster than new memory. It is reused once the answer has been sent. */
+  borrow?(size_bytes: number): Buffer | undefined;
   /** Sends a complete successful response with a single message. */
   answer(data: Buffer): void;
   /** Sends a response that consists only of an error. */

@@ -7,7 +7,7 @@ import { randomInt, seededRandom } from "@flotilla/base";
 import { until } from "@flotilla/testing";
 import { callOnce } from "../client/call.ts";
 import { Http2Connection } from "../client/connection.ts";
-import { frame } from "../message-frames.ts";
+import { FRAME_HEADER_BYTES, frame, sealFrame } from "../message-frames.ts";
 import { Code, RpcError } from "../rpc-error.ts";
 import { startCall, unary } from "../testing/node-http2.ts";
 import { Listener } from "./listener.ts";
@@ -46,6 +46,27 @@ test("calls are answered completely, regardless of their size and the client's w
       assert.equal(await ask(session, "again"), "again");
     }, settings);
   }
+});
+
+test("the memory of a large answer is reused, but not while a slow client still waits for it", async () => {
+  const SIZE = 200_000;
+  await serve(
+    async (session, router) => {
+      const used = new Set<Buffer>();
+      router.unary("/t/echo", (request, call) => {
+        const memory = call.borrow(FRAME_HEADER_BYTES + SIZE)!;
+        used.add(memory);
+        call.replyFramed(sealFrame(memory.fill(request[0]!).subarray(0, FRAME_HEADER_BYTES + SIZE)));
+      });
+      for (const letters of ["abc", "def", "ghi"]) {
+        const answers = await Promise.all([...letters].map((letter) => ask(session, letter)));
+        for (const [i, answer] of answers.entries())
+          assert.ok(answer === letters[i]!.repeat(SIZE), `the answer to ${letters[i]} is damaged`);
+      }
+      assert.ok(used.size < 9, "every answer has had new memory");
+    },
+    { initialWindowSize: 1000 },
+  );
 });
 
 test("headers arrive as they were sent: with every character, repeated and changing", async () => {

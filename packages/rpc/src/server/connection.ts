@@ -64,6 +64,8 @@ export class Connection {
   private lastStream = 0;
   private out: Buffer[] = [];
   private out_bytes = 0;
+  /** Called when the kernel has everything that is in `out` now. */
+  private written: (() => void)[] | undefined;
   private scheduled = false;
   private leaving = false;
   /** How many times in a row `checkLife` was called without anything having been received in between. */
@@ -139,13 +141,20 @@ export class Connection {
     process.nextTick(flush, this);
   }
 
+  /** Calls `fn` when the socket doesn't need the bytes any more that have just been pushed. If the connection fails, it may not be called. */
+  whenWritten(fn: () => void): void {
+    this.written ??= [];
+    this.written.push(fn);
+  }
+
   flush(): void {
     this.scheduled = false;
-    const { out, out_bytes } = this;
+    const { out, out_bytes, written } = this;
     if (out.length === 0 || this.over) return;
     this.out = [];
     this.out_bytes = 0;
-    const taken = writePieces(this.socket, out, out_bytes);
+    this.written = undefined;
+    const taken = writePieces(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
     this.choked = !taken;
     if (taken) this.release();
   }

@@ -46,6 +46,11 @@ export class UnaryCall extends Call {
     };
   }
 
+  /** Returns memory in which to build a large reply, or undefined if new memory is as good. It must not be used after the reply. */
+  borrow(size_bytes: number): Buffer | undefined {
+    return this.stream.borrow?.(size_bytes);
+  }
+
   /** @param framed the message together with its frame header (`sealFrame`) */
   replyFramed(framed: Buffer): void {
     if (!this.stream.ended) {

@@ -1,6 +1,7 @@
 import { ERROR, FLAG, FRAME, frameOf, HEAD_BYTES, headOf, writeHead } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import type { Receiver } from "../http2/payloads.ts";
+import { AnswerMemory } from "./answer-memory.ts";
 import type { CallStatus, CallStream } from "./call-stream.ts";
 import type { Connection } from "./connection.ts";
 
@@ -10,6 +11,7 @@ const WHOLE_BYTES_MAX = 4096;
 const COPIED_BYTES_MAX = 4096;
 
 const ignore = () => {};
+const memory = new AnswerMemory();
 
 /**
  * The server's side of one call's stream (RFC 9113, §5). It keeps written data that doesn't fit into the flow-control windows
@@ -38,6 +40,7 @@ export class Stream implements CallStream, Receiver {
   waiting_bytes = 0;
   private queue: Buffer[] = [];
   private status: CallStatus | undefined;
+  private borrowed: Buffer | undefined;
 
   constructor(id: number, headers: Headers, connection: Connection, window_bytes: number) {
     this.id = id;
@@ -80,6 +83,11 @@ export class Stream implements CallStream, Receiver {
     this.ended = true;
     this.status = status;
     this.pump();
+  }
+
+  borrow(size_bytes: number): Buffer | undefined {
+    this.borrowed = memory.take(size_bytes);
+    return this.borrowed;
   }
 
   /** Sends a complete response. If it is small, as most responses are, it is sent in one piece. */
@@ -155,6 +163,8 @@ export class Stream implements CallStream, Receiver {
 
   /** Called when the response has been sent. If the client is still sending, it is asked to stop (§8.1). */
   private finish(): void {
+    const { borrowed } = this;
+    if (borrowed) this.connection.whenWritten(() => memory.giveBack(borrowed));
     if (!this.remoteEnded) this.connection.reset(this.id, ERROR.none);
     this.close();
   }

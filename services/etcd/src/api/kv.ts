@@ -1,4 +1,5 @@
 import { range, txn } from "@flotilla/mvcc";
+import type { Writer } from "@flotilla/rpc/protobuf/writer.ts";
 import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
 import type { AuthInfo } from "../auth/types.ts";
 import type { CommandKind } from "../codec/command.ts";
@@ -107,12 +108,8 @@ function answerRange(c: ApiContext, call: UnaryCall, who: AuthInfo, q: RangeRequ
     const result = range(store, q);
     let size = 64;
     for (const v of result.kvs) size += v.key.length + (q.keysOnly ? 0 : v.size) + 48;
-    call.replyFramed(
-      framed(size, (w) => {
-        c.header.write(w, store.revision, c.replica.node.term);
-        writeRange(w, result, q.keysOnly);
-      }),
-    );
+    const write = (w: Writer) => writeRange(c.header.write(w, store.revision, c.replica.node.term), result, q.keysOnly);
+    call.replyFramed(framed(size, write, call.borrow(size)));
   } catch (error) {
     call.fail(toRpcError(error));
   }

@@ -75,9 +75,12 @@ export function encodeEvent(v: Version, withPrev: boolean): Buffer {
   return w.finish();
 }
 
-/** Encodes a response as a complete gRPC frame. */
-export function framed(size: number, body: (w: Writer) => void): Buffer {
-  const w = new Writer(size + FRAME_HEADER_BYTES, FRAME_HEADER_BYTES);
+/**
+ * Encodes a response as a complete gRPC frame.
+ * @param memory where to write it, instead of into new memory
+ */
+export function framed(size: number, body: (w: Writer) => void, memory?: Buffer): Buffer {
+  const w = new Writer(size + FRAME_HEADER_BYTES, FRAME_HEADER_BYTES, memory);
   body(w);
   return sealFrame(w.finish());
 }

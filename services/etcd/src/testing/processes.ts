@@ -13,7 +13,11 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "../../../..");
 /** Which program to run: Flotilla's store as built for clusters, Flotilla's store as tests run it, or the real etcd. */
 export type Kind = "bundle" | "source" | "etcd";
 
-export const hasRealEtcd = () => spawnSync("etcd", ["--version"]).status === 0;
+/** Returns the version of the real etcd on the PATH, such as "3.6.13", or undefined if there is none. */
+export const realEtcdVersion = (): string | undefined =>
+  /Version: (\S+)/.exec(spawnSync("etcd", ["--version"], { encoding: "utf8" }).stdout ?? "")?.[1];
+
+export const hasRealEtcd = () => realEtcdVersion() !== undefined;
 
 export interface Member {
   readonly name: string;
