@@ -25,17 +25,24 @@ export const memberWith = (below: FieldSet | undefined): FieldSet =>
   below === undefined || isEmptySet(below) || below[SELF] !== undefined ? (below ?? {}) : { [SELF]: {}, ...below };
 
 /**
- * Combines two sets element by element.
+ * Combines two sets element by element. What only one of them has is taken over as a whole, or not at all.
  * @param keeps decides whether an element is in the result, from whether it is in each of the sets
  */
 function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) => boolean): FieldSet {
   const result: FieldSet = {};
-  for (const element of new Set([...Object.keys(a), ...Object.keys(b)])) {
+  const [keepsA, keepsB] = [keeps(true, false), keeps(false, true)];
+  for (const element in a) {
     if (element === SELF) continue;
-    const below = combine(a[element] ?? {}, b[element] ?? {}, keeps);
-    if (keeps(isMember(a[element]), isMember(b[element]))) result[element] = memberWith(below);
+    const [inA, inB] = [a[element]!, b[element]];
+    if (inB === undefined) {
+      if (keepsA) result[element] = inA;
+      continue;
+    }
+    const below = combine(inA, inB, keeps);
+    if (keeps(isMember(inA), isMember(inB))) result[element] = memberWith(below);
     else if (!isEmptySet(below)) result[element] = below;
   }
+  if (keepsB) for (const element in b) if (element !== SELF && a[element] === undefined) result[element] = b[element]!;
   return result;
 }
 

@@ -125,8 +125,10 @@ export function trackManagedFields(def: ResourceDefinition, obj: KubeObject, old
  * Returns whether a list has an item that lacks all fields by which such items are told apart, such as a ServiceAccount's secret without
  * a name. Nobody can own such an item, so upstream records no owner for any field of the object.
  */
-const hasItemWithoutKey = (fields: FieldSet): boolean =>
-  Object.entries(fields).some(([element, parts]) => element === "k:{}" || hasItemWithoutKey(parts));
+function hasItemWithoutKey(fields: FieldSet): boolean {
+  for (const element in fields) if (element === "k:{}" || hasItemWithoutKey(fields[element]!)) return true;
+  return false;
+}
 
 function at({ time: _, ...entry }: ManagerEntry, time: string | undefined): ManagerEntry {
   return time === undefined ? entry : { ...entry, time };
@@ -154,6 +156,7 @@ function conflictsOf(others: readonly ManagerEntry[], { added, modified }: Compa
 
 /** Takes all changed fields away from their managers. A manager that owns nothing any more has no entry. */
 function disown(entries: readonly ManagerEntry[], { added, modified, removed }: Comparison): ManagerEntry[] {
+  if (entries.length === 0) return [];
   const gone = union(union(added, modified), removed);
   if (isEmptySet(gone)) return [...entries];
   return entries.flatMap((entry) => {
@@ -190,9 +193,9 @@ const hasStatus = (def: ResourceDefinition): boolean => def.subresources.some(({
  */
 function within(def: ResourceDefinition, subresource: string | undefined, fields: FieldSet): FieldSet {
   if (subresource === undefined) {
-    const { "f:spec": _, ...others } = fields;
-    const { "f:status": __, ...kept } = def.strategy.specHasNoManagers ? others : fields;
-    return hasStatus(def) ? kept : fields;
+    if (!hasStatus(def)) return fields;
+    const { "f:spec": spec, "f:status": _, ...others } = fields;
+    return spec && !def.strategy.specHasNoManagers ? { ...others, "f:spec": spec } : others;
   }
   const { "f:status": status, "f:metadata": metadata } = fields;
   if (subresource !== "status") return fields;

@@ -123,8 +123,8 @@ export class Reader<B extends Uint8Array = Uint8Array> {
   skip(tag: number): void {
     switch (tag & 7) {
       case 0:
-        this.big();
-        return;
+        for (let i = 0; i < VARINT_BYTES_MAX; i++) if (this.byte() < 128) return;
+        throw new WireError("proto: integer overflow");
       case 1:
         return this.advance(8);
       case 2:
@@ -154,12 +154,13 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     return this.buffer[this.at++]!;
   }
 
+  /** Collects the bits in three small numbers, since each operation with a bigint allocates memory. */
   private big(): bigint {
-    let result = 0n;
+    const parts: [number, number, number] = [0, 0, 0];
     for (let i = 0; i < VARINT_BYTES_MAX; i++) {
       const byte = this.byte();
-      result |= BigInt(byte & 127) << BigInt(7 * i);
-      if (byte < 128) return result;
+      parts[i >> 2]! |= (byte & 127) << (7 * (i & 3));
+      if (byte < 128) return BigInt(parts[0]) | (BigInt(parts[1]) << 28n) | (BigInt(parts[2]) << 56n);
     }
     throw new WireError("proto: integer overflow");
   }

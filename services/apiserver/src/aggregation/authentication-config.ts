@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { type ConfigMap, jsonEqual } from "@flotilla/api";
+import { jsonEqual } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { RequestHeaderConfig } from "../authn/request-header.ts";
@@ -51,8 +51,8 @@ export async function startAuthenticationConfig(
       written.resolve();
     },
   });
-  const isIt = ({ metadata }: ConfigMap) => metadata.name === NAME && metadata.namespace === NAMESPACE;
-  controller.watch(cachedChanges(store, "configmaps"), (map) => (isIt(map) ? KEY : undefined), { settle_ms: SETTLE_MS });
+  const changes = cachedChanges(store, "configmaps", { namespace: NAMESPACE, name: NAME });
+  controller.watch(changes, () => KEY, { settle_ms: SETTLE_MS });
   certificates.onRenewed(() => controller.queue.add(KEY));
   controller.queue.add(KEY);
   controller.start(signal);

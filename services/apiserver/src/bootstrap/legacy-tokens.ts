@@ -4,7 +4,7 @@ import { Reconciler } from "@flotilla/controller";
 import { ensure } from "../registry/ensure.ts";
 import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
-import { cachedEvents } from "../storage/cached.ts";
+import { cachedChanges } from "../storage/cached.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "kube-apiserver-legacy-service-account-token-tracking";
@@ -79,8 +79,7 @@ export function startLegacyTokenTracking(kernel: LoadedKernel, signal: AbortSign
       });
     },
   });
-  const isIt = ({ metadata }: ConfigMap) => metadata.name === NAME && metadata.namespace === NAMESPACE;
-  controller.watch(cachedEvents(kernel.store, "configmaps"), (map) => (isIt(map) ? NAME : undefined));
+  controller.watch(cachedChanges(kernel.store, "configmaps", { namespace: NAMESPACE, name: NAME }), () => NAME);
   controller.queue.add(NAME);
   controller.start(signal);
 }

@@ -26,8 +26,8 @@ export interface RenderOptions {
   now_ms: number;
 }
 
-const FIRST_ITEM = Buffer.from("{");
-const NEXT_ITEM = Buffer.from(",{");
+const COMMA = 0x2c;
+const BRACE = 0x7b;
 /** Go's JSON encoder writes a line break after every value, and so does this server. */
 const NEWLINE = Buffer.from("\n");
 const LIST_END = Buffer.from("]}\n");
@@ -118,17 +118,28 @@ function listJson(def: ResourceDefinition, entries: readonly StoredObject[], met
   // Lists of custom resources always have this field, as upstream's.
   const shown = def.custom ? { continue: "", ...metadata } : metadata;
   const head = JSON.stringify({ kind: def.listKind, apiVersion: apiVersionOf(def), metadata: shown });
-  const parts: Buffer[] = [Buffer.from(`${head.slice(0, -1)},"items":[`)];
+  const start = Buffer.from(`${head.slice(0, -1)},"items":[`);
   // This server writes kind and apiVersion first, so they can be cut off without parsing the object.
   const opening = Buffer.from(def.custom ? "{" : `{"kind":"${def.kind}","apiVersion":"${apiVersionOf(def)}",`);
-  for (const [index, entry] of entries.entries()) {
-    const { json } = entry;
-    const opens = json.subarray(0, opening.length).equals(opening);
-    const fields = opens ? json.subarray(opening.length) : Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1);
-    parts.push(index > 0 ? NEXT_ITEM : FIRST_ITEM, fields);
+  const texts = entries.map((entry) => {
+    if (startsWith(entry.json, opening)) return entry.json;
+    return Buffer.concat([opening, Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1)]);
+  });
+  // Each item is copied once, straight to its place. It gets a new opening brace, and all but the first get a comma.
+  const size = texts.reduce((sum, text) => sum + text.length - opening.length + 2, start.length + LIST_END.length);
+  const body = Buffer.allocUnsafe(size);
+  let at = start.copy(body);
+  for (const text of texts) {
+    if (at > start.length) body[at++] = COMMA;
+    body[at++] = BRACE;
+    at += text.copy(body, at, opening.length);
   }
-  parts.push(LIST_END);
-  return Buffer.concat(parts);
+  return body.subarray(0, at + LIST_END.copy(body, at));
+}
+
+function startsWith(bytes: Buffer, start: Buffer): boolean {
+  for (let i = 0; i < start.length; i++) if (bytes[i] !== start[i]) return false;
+  return true;
 }
 
 /** Returns an object as an item of a list. As in upstream, only custom resources name their kind there. */

@@ -102,7 +102,7 @@ class ResponseSink implements WatchSink {
 
   flush(): void {
     if (this.parts.length === 0 || this.response.destroyed) return;
-    const batch = Buffer.concat(this.parts);
+    const batch = joined(this.parts);
     this.parts = [];
     this.response.write(batch);
   }
@@ -132,6 +132,18 @@ class ResponseSink implements WatchSink {
     this.headersSent = true;
     return table;
   }
+}
+
+/** What another watch has just sent, for as long as the caches tell all watches of the same changes. */
+let latest: { parts: readonly Buffer[]; bytes: Buffer } | undefined;
+
+/** Joins the parts of a batch. Watches with the same events share the same bytes, so that these are copied only once. */
+function joined(parts: readonly Buffer[]): Buffer {
+  if (latest?.parts.length === parts.length && latest.parts.every((part, i) => part === parts[i])) return latest.bytes;
+  const bytes = Buffer.concat(parts);
+  if (!latest) queueMicrotask(() => (latest = undefined));
+  latest = { parts, bytes };
+  return bytes;
 }
 
 const frame = (type: string, object: object): Buffer => Buffer.from(watchFrame(type, protobufOf(object)));

@@ -124,12 +124,21 @@ export function cachedObject<K extends keyof Kinds>(
   return store.cache(resource).get(folderPrefix(resource, namespace) + name)?.object as Kinds[K] | undefined;
 }
 
-/** Reports changes to the objects of a kind from now on, in the form that controllers use. Existing objects aren't reported. */
-export function cachedChanges<K extends keyof Kinds>(store: Pick<CacheReader, "cache">, resource: K): EventSource<Kinds[K]> {
+/**
+ * Reports changes to the objects of a kind from now on, in the form that controllers use. Existing objects aren't reported.
+ * @param only reports a single object. The others aren't even parsed, which matters for kinds with many objects
+ */
+export function cachedChanges<K extends keyof Kinds>(
+  store: Pick<CacheReader, "cache">,
+  resource: K,
+  only?: { namespace: string; name: string },
+): EventSource<Kinds[K]> {
+  const key = only && folderPrefix(resource, only.namespace) + only.name;
   return {
     subscribe(handler) {
       const cache = store.cache(resource);
       return cache.subscribe(cache.lastRevision, ({ type, entry, previous }) => {
+        if (key !== undefined && entry.key !== key) return;
         const object = entry.object as Kinds[K];
         if (type === "ADDED") handler.add?.(object);
         else if (type === "DELETED") handler.delete?.(object);

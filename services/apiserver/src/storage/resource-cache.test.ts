@@ -101,3 +101,12 @@ test("the resourceVersion is inserted into the stored bytes", () => {
   const foreign = entryOfStored(`${folderPrefix("x")}a`, Buffer.from(`{"spec":{"pad":"${"p".repeat(400)}"},"metadata":{"name":"a"}}`), 7);
   assert.equal(foreign.object.metadata.resourceVersion, "7");
 });
+
+test("the objects after a key are counted without those that were deleted, and without those of other namespaces", () => {
+  const cache = cacheWith("a", "b", "c", "d", "e");
+  for (const namespace of ["c", "e"]) cache.load(entryOfStored(`${folderPrefix("pods", namespace)}x`, Buffer.from('{"metadata":{}}'), 5));
+  cache.remove(`${PODS}a`, 11);
+  cache.remove(`${PODS}d`, 12);
+  const counts = ["", `${PODS}b`, `${PODS}d`, `${PODS}e`, `${folderPrefix("pods", "e")}y`].map((after) => cache.count(PODS, after));
+  assert.deepEqual(counts, [3, 2, 1, 0, 0]);
+});

@@ -89,6 +89,15 @@ export class ResourceCache {
     return this.readable(prefix, after);
   }
 
+  /** Returns how many entries `scan` would return, without visiting them. So the pages of a long list don't each walk through all of it. */
+  count(prefix: string, after = ""): number {
+    const keys = this.sortedKeys();
+    const isBefore = (key: string) => key < prefix || key <= after;
+    let count = firstNot(keys, (key) => isBefore(key) || key.startsWith(prefix)) - firstNot(keys, isBefore);
+    for (const key of this.keysGone) if (key > after && key.startsWith(prefix)) count--;
+    return count;
+  }
+
   /** Like `scan`, but returns only the entries whose label has this value. */
   scanLabelled(label: string, value: string, prefix: string, after = ""): Entry[] {
     this.checkReadable(prefix);
@@ -104,10 +113,10 @@ export class ResourceCache {
   /** Like `scan`, but leaves out what can't be read. */
   *readable(prefix: string, after = ""): Generator<Entry> {
     const keys = this.sortedKeys();
-    for (let i = lowerBound(keys, after > prefix ? after : prefix); i < keys.length; i++) {
+    for (let i = firstNot(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
       const key = keys[i]!;
       if (!key.startsWith(prefix)) return;
-      if (key === after || (this.unreadable.size > 0 && this.unreadable.has(key))) continue;
+      if (this.unreadable.size > 0 && this.unreadable.has(key)) continue;
       const entry = this.entries.get(key);
       if (entry) yield entry;
     }
@@ -195,7 +204,7 @@ export class ResourceCache {
     if (revision < this.forgotten) {
       throw apiError("Expired", `too old resource version: ${revision} (${this.forgotten})`);
     }
-    for (let i = this.historyIndexAfter(revision); i < this.history.length; i++) listener(this.history[i]!);
+    for (let i = firstNot(this.history, (change) => change.revision <= revision); i < this.history.length; i++) listener(this.history[i]!);
     const later: Listener = (change) => {
       if (change.revision > revision) listener(change);
     };
@@ -230,17 +239,6 @@ export class ResourceCache {
     if (failure) throw failure;
   }
 
-  private historyIndexAfter(revision: number): number {
-    let low = 0;
-    let high = this.history.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.history[middle]!.revision > revision) high = middle;
-      else low = middle + 1;
-    }
-    return low;
-  }
-
   private addKey(key: string): void {
     if (this.keysGone.delete(key)) return;
     const last = this.keys.at(-1);
@@ -270,13 +268,13 @@ function corrupt(values: readonly [string, Unreadable][]): ApiError {
   return apiError("InternalError", `Internal error occurred: ${[...named, ...more].join("; ")}`);
 }
 
-/** Returns the index of the first key that isn't less than `bound`. */
-function lowerBound(keys: string[], bound: string): number {
+/** Returns the index of the first item for which `isBefore` is false, by a binary search. All items for which it is true must come first. */
+function firstNot<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0;
-  let high = keys.length;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (keys[middle]! < bound) low = middle + 1;
+    if (isBefore(items[middle]!)) low = middle + 1;
     else high = middle;
   }
   return low;

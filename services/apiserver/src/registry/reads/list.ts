@@ -127,34 +127,22 @@ async function cachePage(kernel: Kernel, def: ResourceDefinition, filter: Filter
   if (filter.empty) {
     // Without selectors, only the objects of the page need to be converted.
     const page = choosePage(stored, filter, plan);
-    return { ...page, entries: [...(await viewsOf(def, page.entries))] };
+    const remaining = page.more ? cache.count(filter.prefix, page.last) : 0;
+    return { ...page, remaining, entries: [...(await viewsOf(def, page.entries))] };
   }
   const views = viewsOf(def, stored);
   return choosePage(views instanceof Promise ? await views : views, filter, plan);
 }
 
-/** Returns the first objects that match, at most `plan.limit`, and how many others there are. */
+/** Returns the first objects that match, at most `plan.limit`, and whether there are more. */
 function choosePage(candidates: Iterable<Entry>, filter: Filter, plan: Plan): Page {
   const entries: Entry[] = [];
-  let last = "";
-  let more = false;
-  let remaining = 0;
   for (const entry of candidates) {
-    if (more) {
-      remaining++;
-      continue;
-    }
     if (!filter.empty && !filter.matches(entry)) continue;
-    if (plan.limit > 0 && entries.length === plan.limit) {
-      more = true;
-      remaining = 1;
-      if (!filter.empty) break;
-      continue;
-    }
+    if (plan.limit > 0 && entries.length === plan.limit) return { entries, more: true, last: entries.at(-1)!.key };
     entries.push(entry);
-    last = entry.key;
   }
-  return { entries, more, last, remaining };
+  return { entries, more: false, last: "" };
 }
 
 async function storePage(kernel: Kernel, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {

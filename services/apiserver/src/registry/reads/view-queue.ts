@@ -29,6 +29,11 @@ export class ViewQueue {
     this.watch = watch;
   }
 
+  /** Whether the client uses the version in which the objects are stored, so that they needn't be added here. */
+  get unchanged(): boolean {
+    return !this.def.storage?.fromStored;
+  }
+
   /** Whether everything that was added has been shown. Otherwise a bookmark would promise events that the client hasn't got yet. */
   get idle(): boolean {
     return !this.converting;

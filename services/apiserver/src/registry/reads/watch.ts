@@ -104,7 +104,7 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
     if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, kernel.store.revision), false);
   };
   const deliver = (change: Change, entry: Entry, previous: Entry | undefined) => {
-    const event = visible(plan.filter, change, entry, previous);
+    const event = stopped ? undefined : visible(plan.filter, change, entry, previous);
     if (!event) return;
     sink.event(event.type, event.entry);
     dirty = true;
@@ -124,9 +124,8 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
       const { entry, previous } = change;
       if (!entry.key.startsWith(plan.filter.prefix)) return;
       try {
-        views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => {
-          if (!stopped) deliver(change, now!, before);
-        });
+        if (views.unchanged) return deliver(change, entry, previous);
+        views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => deliver(change, now!, before));
       } catch (error) {
         // The value can't be read. The client learns that from its next list.
         end();

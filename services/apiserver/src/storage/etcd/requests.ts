@@ -1,13 +1,20 @@
 import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import {
+  Compare,
   Compare_CompareResult,
   Compare_CompareTarget,
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
-  TxnRequest,
+  type RequestOp,
+  type TxnRequest,
   type TxnResponse,
 } from "@flotilla/rpc/gen/etcd/rpc.ts";
+
+/** Empty messages with all their fields. Copying them is faster than completing each new message. */
+const RANGE = RangeRequest.create();
+const PUT = PutRequest.create();
+const COMPARE = Compare.create();
 
 /** A change of one key that is only made if the key still has this revision, where 0 means that it doesn't exist. */
 export interface Step {
@@ -20,25 +27,26 @@ export interface Step {
 
 /** Returns a transaction that makes all changes or, if one of the keys has another revision, none. Then it reads the first key. */
 export function guarded(steps: readonly [Step, ...Step[]]): TxnRequest {
-  const read = RangeRequest.create({ key: Buffer.from(steps[0].key) });
-  return TxnRequest.create({
+  const read = { ...RANGE, key: Buffer.from(steps[0].key) };
+  return {
     compare: steps.map(unchanged),
     success: steps.map(change),
     failure: [{ request: { $case: "requestRange", value: read } }],
-  });
+  };
 }
 
-const unchanged = ({ key, revision }: Step) => ({
+const unchanged = ({ key, revision }: Step): Compare => ({
+  ...COMPARE,
   result: Compare_CompareResult.EQUAL,
   target: Compare_CompareTarget.MOD,
   key: Buffer.from(key),
-  targetUnion: { $case: "modRevision" as const, value: revision },
+  targetUnion: { $case: "modRevision", value: revision },
 });
 
-function change({ key, value, lease }: Step) {
+function change({ key, value, lease }: Step): RequestOp {
   const name = Buffer.from(key);
-  if (!value) return { request: { $case: "requestDeleteRange" as const, value: DeleteRangeRequest.create({ key: name }) } };
-  return { request: { $case: "requestPut" as const, value: PutRequest.create({ key: name, value, ...(lease ? { lease } : {}) }) } };
+  if (!value) return { request: { $case: "requestDeleteRange", value: DeleteRangeRequest.create({ key: name }) } };
+  return { request: { $case: "requestPut", value: { ...PUT, key: name, value, lease: lease ?? PUT.lease } } };
 }
 
 /** Returns the value that a refused `guarded` transaction has read. */
