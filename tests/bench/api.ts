@@ -1,16 +1,19 @@
 // Measures the API server with 32 TLS connections, objects of 1 KB and a store with one member: the performance of one server,
-// how it scales to three, and the cost of 5,000 idle watches. The goals are the results of a real kube-apiserver 1.20 with one
-// etcd on two cores. If one is installed (or named by KUBE_APISERVER), it is measured in the same run.
+// how it scales to three, and the cost of 5,000 idle watches. If upstream's kube-apiserver is installed (or named by
+// KUBE_APISERVER), it is measured in the same run on a real etcd. The goal is three times its rate for every kind of request.
 //   npm run bench -- api [etcd] [create get patch list labels delete alone scale idle]
+import { realEtcdVersion } from "../../services/etcd/src/testing/processes.ts";
 import { type Identity, Pool } from "./api-client.ts";
 import { figures, type Load, load, type Measured, memory_mb } from "./api-load.ts";
-import { BenchApiServer, type BenchOptions, upstreamVersion } from "./api-server.ts";
+import { BenchApiServer, type BenchOptions, type Program, upstreamVersion } from "./api-server.ts";
 import { idleConnections, idleStreams, watchDelays } from "./api-watchers.ts";
-import { percentile, round } from "./measure.ts";
+import { medians, percentile, round } from "./measure.ts";
 
 const CONNECTIONS = 32;
 const WATCHERS = 20;
-const SECONDS = 4;
+const SECONDS = 3;
+/** Both servers are measured so often, in turn. Each figure is the median of these runs. */
+const RUNS = 3;
 const LISTED = 500;
 /** Among the first 2,000 objects, every twentieth has the label that the requests select. */
 const LABELLED_AMONG = 2_000;
@@ -23,22 +26,7 @@ const REPLICAS = 3;
 const NAMESPACE = "/api/v1/namespaces/default/configmaps";
 const DATA = { payload: "x".repeat(900) };
 const MERGE = "application/merge-patch+json";
-const GOALS = {
-  create_per_s: 1925,
-  create_p50_ms: 15,
-  get_per_s: 5350,
-  patch_per_s: 2980,
-  list500_per_s: 166,
-  list500_p50_ms: 20,
-  labels_per_s: 73,
-  delete_per_s: 2960,
-  createAlone_p50_ms: 0.9,
-  ready_ms: 3900,
-  memory_mb: 320,
-  watchDelay_p50_ms: 20,
-  watchDelay_p99_ms: 65,
-  idleWatches_mb: 200,
-};
+const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2_mb: "<= 200" };
 
 export default async function api(args: string[] = []): Promise<Record<string, unknown>> {
   const store = args[0] === "etcd" ? "etcd" : "bundle";
@@ -46,11 +34,16 @@ export default async function api(args: string[] = []): Promise<Record<string, u
   const wanted = (phase: string) => phases.length === 0 || phases.includes(phase);
   const single = ["create", "get", "patch", "list", "labels", "delete", "alone"].some(wanted);
   const version = upstreamVersion();
-  const ours = single ? await oneServer({ store }, wanted) : {};
-  const upstream = single && version ? await oneServer({ program: "upstream", store: "etcd" }, wanted) : undefined;
+  const runs: Record<Program, Figures[]> = { ours: [], upstream: [] };
+  for (let run = 0; single && run < RUNS; run++) {
+    runs.ours.push(await oneServer({ store }, wanted));
+    if (version) runs.upstream.push(await oneServer({ program: "upstream", store: "etcd" }, wanted));
+  }
+  const ours = single ? medians(runs.ours) : {};
+  const upstream = runs.upstream.length > 0 ? medians(runs.upstream) : undefined;
   return {
     ...ours,
-    ...(upstream ? { reference: { version, ...upstream }, ratios: ratios(ours, upstream) } : {}),
+    ...(upstream ? { reference: { version, etcd: realEtcdVersion(), ...upstream }, ratios: ratios(ours, upstream) } : {}),
     ...(wanted("scale") ? { scale: await scale(store) } : {}),
     ...(wanted("idle") ? { idleWatches: await idle(store) } : {}),
     goals: GOALS,

@@ -5,6 +5,15 @@ export function median(values: number[]): number {
   return sorted.length % 2 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
+/** Returns figures of the same form as those of each run, in which every number is the median of the runs. The rest is from the first run. */
+export function medians<T>(runs: readonly T[]): T {
+  const first = runs[0]!;
+  if (typeof first === "number") return median(runs as readonly unknown[] as number[]) as T;
+  if (typeof first !== "object" || Array.isArray(first)) return first;
+  const of = (name: string) => runs.map((run) => (run as Record<string, unknown>)[name]).filter((value) => value !== undefined);
+  return Object.fromEntries([...new Set(runs.flatMap((run) => Object.keys(run!)))].map((name) => [name, medians(of(name))])) as T;
+}
+
 /** Returns the value below which `share` (0 to 1) of the samples are (nearest-rank method). */
 export function percentile(values: number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);

@@ -1,18 +1,19 @@
 // Compares the store with real etcd in the same run, each with three members and the same flags and clients. `--quick` leaves out
-// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from eight minutes to one and a
-// half.
+// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from ten minutes to four.
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { StoreClient, waitForLeader } from "../../services/etcd/src/testing/client.ts";
-import { hasRealEtcd, type Kind, StoreCluster } from "../../services/etcd/src/testing/processes.ts";
-import { median, round } from "./measure.ts";
+import { hasRealEtcd, type Kind, realEtcdVersion, StoreCluster } from "../../services/etcd/src/testing/processes.ts";
+import { median, medians, round } from "./measure.ts";
 import { killLeader_ms, restart_s, transfer_ms } from "./store-failover.ts";
 import { clientLoad, type LoadFigures } from "./store-load.ts";
 import { checkPerf, type PerfFigures, type PerfLoad } from "./store-perf.ts";
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), "../..");
-const LOAD_S = 3;
+const LOAD_S = 2;
+/** Each figure but those of `check perf` is the median of so many runs. */
+const RUNS = 3;
 const LOADS: PerfLoad[] = ["m", "l", "xl"];
 
 interface Figures extends LoadFigures {
@@ -31,23 +32,26 @@ export default async function store(args: string[] = []): Promise<Record<string,
   const perf: Partial<Record<Kind, Figures["checkPerf"]>> = { bundle: {}, etcd: {} };
   // The two kinds alternate with each load, so that other work on the machine affects both equally.
   for (const load of quick ? [] : LOADS) for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
-  const ours: Figures = { ...(await measure("bundle")), checkPerf: perf.bundle! };
+  const runs: Partial<Record<Kind, Omit<Figures, "checkPerf">[]>> = { bundle: [], etcd: [] };
+  for (let run = 0; run < RUNS; run++) for (const kind of kinds) runs[kind]!.push(await measure(kind));
+  const ours: Figures = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
   if (kinds.length === 1) return { ...ours, reference: "etcd is not installed" };
-  const etcd: Figures = { ...(await measure("etcd")), checkPerf: perf.etcd! };
-  return { ratio: ratios(ours, etcd), goal: GOALS, ours, etcd };
+  const etcd: Figures = { ...medians(runs.etcd!), checkPerf: perf.etcd! };
+  return { reference: `etcd ${realEtcdVersion()}`, ratio: ratios(ours, etcd), goal: GOALS, ours, etcd };
 }
 
 const GOALS = {
   writes: ">= 1",
   writeP99: "<= 1",
   reads: ">= 0.7",
-  ranges500: ">= 0.7",
+  ranges500: ">= 1",
   kubernetesTxns: ">= 1",
   watchEvents: ">= 1",
   aloneWriteP50: "<= 1.2",
   memoryAfterXl: "<= 0.5",
   killLeader_ms: "<= 300",
   transfer_ms: "<= 30",
+  restart200k: "<= 1",
   restart200k_s: "<= 3",
   elections: 0,
 };
