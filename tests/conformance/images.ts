@@ -46,6 +46,7 @@ const DRIVER_PROGRAMS = [
   "csi-snapshotter",
   "hostpathplugin",
   "livenessprobe",
+  "sample-device-plugin",
 ];
 
 /** The suite makes pods busy with it, to see whether autoscalers notice. */

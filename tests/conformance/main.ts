@@ -35,6 +35,8 @@ const PUBLISHED = join(import.meta.dirname, "results.jsonl");
 const RUNTIMES = ["docker", "process", "containerd"];
 /** Where the images are served, if the port is free. */
 const REGISTRY_PORT = 5136;
+/** Specs that are no part of Conformance expect these settings, which upstream's clusters for tests have, too. */
+const FLAGS_FOR_ALL = ["--kubelet-flag=enable-system-log-query=true", "--controller-manager-flag=terminated-pod-gc-threshold=100"];
 
 type ResultFileOf = (runtime: string, published: readonly Results[]) => ResultFile;
 
@@ -108,7 +110,7 @@ export default async function conformance(argv: string[]): Promise<number> {
 /** Starts a cluster and, if the suite's images can be made here, a registry from which it pulls them. */
 async function onNewCluster(
   runtime: string,
-  isDual: boolean,
+  isForAll: boolean,
   programs: Programs,
   folder: string,
   run: (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>,
@@ -125,8 +127,9 @@ async function onNewCluster(
     }
     console.error(`starting a cluster with the runtime ${runtime}`);
     // Many specs that are no part of Conformance are about Services with IPv4 and IPv6 addresses.
-    const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${isDual ? "dual" : "ipv4"}}\n`;
-    await cluster.flotilla(["up", "--control-planes", "1", "--workers", "2", "--runtime", runtime, "--config", "-"], { stdin });
+    const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${isForAll ? "dual" : "ipv4"}}\n`;
+    const size = ["--control-planes", "1", "--workers", "2"];
+    await cluster.flotilla(["up", ...size, "--runtime", runtime, ...(isForAll ? FLAGS_FOR_ALL : []), "--config", "-"], { stdin });
     endSnapshots = await addSnapshots(folder, cluster);
     await run({ kubeconfig: cluster.kubeconfig, environment });
   } finally {

@@ -17,6 +17,15 @@ export interface Pace {
 const BATCH = 12;
 
 /**
+ * Returns the names in an order in which neighbours are far apart. Specs with similar names take similarly long, and a batch of only slow
+ * ones would end long after all others.
+ */
+function mixed(names: readonly string[]): string[] {
+  const batches = Math.ceil(names.length / BATCH);
+  return Array.from({ length: batches }, (_, batch) => names.filter((_, at) => at % batches === batch)).flat();
+}
+
+/**
  * Runs the specs that allow it in parallel, then the serial ones. Specs that failed in parallel are repeated alone, since the busy
  * machine may have been the cause.
  */
@@ -39,7 +48,7 @@ export async function runAll(
     );
 
   async function runSome(names: readonly string[], atOnce: number): Promise<void> {
-    const queue = [...names];
+    const queue = mixed(names);
     const worker = async () => {
       while (queue.length > 0 && performance.now() < until_ms && !interrupted.aborted) {
         const batch = queue.splice(0, Math.min(BATCH, Math.ceil(queue.length / atOnce)));

@@ -98,7 +98,11 @@ export async function runSpecs(suite: Suite, names: readonly string[]): Promise<
   );
 }
 
-export const logName = (name: string): string => `${name.replace(/[^\w]+/g, "-").slice(0, 200)}.log`;
+/** Returns the name of a spec's log. Many specs begin alike, so of a long name the end is kept, too. */
+export const logName = (name: string): string => `${withoutMiddle(name.replace(/[^\w]+/g, "-").replace(/^-|-$/g, ""), 240, "--")}.log`;
+
+const withoutMiddle = (text: string, length_max: number, gap: string): string =>
+  text.length <= length_max ? text : text.slice(0, length_max / 3) + gap + text.slice((-2 * length_max) / 3);
 
 /** @param problem why the suite did not run the specs, if it ran none */
 export function outcomeOf(report: SpecReport | undefined, problem: string): Outcome {
@@ -113,7 +117,8 @@ export function outcomeOf(report: SpecReport | undefined, problem: string): Outc
 function reasonOf(message: string): string {
   const [, refusal] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
   const text = refusal ? `${message.trim().split("\n")[0]}: ${refusal.replace(/\\(.)/g, "$1")}` : message;
-  return text.replace(/\s+/g, " ").trim().slice(0, 600);
+  // The suite often prints a whole object, and then what is wrong with it.
+  return withoutMiddle(text.replace(/\s+/g, " ").trim(), 600, " … ");
 }
 
 function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport): string {
