@@ -4,14 +4,16 @@ import fc from "fast-check";
 import type { Pod, ResourceQuota } from "../kinds/core/types.ts";
 import type { KubeObject } from "../types.ts";
 import { chargeQuota, missingRequirements, quotaResources, refundQuota, usageDelta } from "./charge.ts";
+import type { DeviceObjects } from "./device-usage.ts";
 import { quotaUsage } from "./usage.ts";
 
+const NO_DEVICES: DeviceObjects = { deviceClass: () => undefined, pod: () => undefined, claims: () => [] };
 const PODS = { group: "", resource: "pods" };
 const SERVICES = { group: "", resource: "services" };
 
 function uses(what: string, target: { group: string; resource: string }, body: object, expected: Record<string, string>): void {
   test(`${what} uses ${JSON.stringify(expected)}`, () => {
-    assert.deepEqual(quotaUsage(target, { metadata: {}, ...body } as KubeObject, 0), expected);
+    assert.deepEqual(quotaUsage(target, { metadata: {}, ...body } as KubeObject, 0, NO_DEVICES), expected);
   });
 }
 
@@ -37,6 +39,8 @@ uses(
     "count/resourceclaims.resource.k8s.io": "1",
     "gpu.deviceclass.resource.k8s.io/devices": "6",
     "nic.deviceclass.resource.k8s.io/devices": "32",
+    "requests.deviceclass.resource.kubernetes.io/gpu": "6",
+    "requests.deviceclass.resource.kubernetes.io/nic": "32",
   },
 );
 uses("a deployment", { group: "apps", resource: "deployments" }, {}, { "count/deployments.apps": "1" });
@@ -149,4 +153,23 @@ test("usage never exceeds the hard limit, and a refund restores the old usage", 
       assert.deepEqual(used, { cpu: "0" });
     }),
   );
+});
+
+test("devices that a pod asks for as an extended resource are counted once, and a forged second claim is counted in full", () => {
+  const GPU = "example.com/gpu";
+  const pod = { metadata: { name: "p", uid: "1" }, spec: containers([{ [GPU]: "2" }]) } as Pod;
+  const claimOf = (name: string) => ({
+    metadata: {
+      name,
+      annotations: { "resource.kubernetes.io/extended-resource-claim": "true" },
+      ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid: "1", controller: true }],
+    },
+    spec: { devices: { requests: [{ name: "r", exactly: gpus(2) }] } },
+  });
+  const claims = [claimOf("a"), claimOf("b")];
+  const devices = { deviceClass: () => ({ metadata: {}, spec: { extendedResourceName: GPU } }), pod: () => pod, claims: () => claims };
+  const used = claims.map(
+    (claim) => quotaUsage({ group: "resource.k8s.io", resource: "resourceclaims" }, claim, 0, devices)[`requests.${GPU}`],
+  );
+  assert.deepEqual([quotaUsage(PODS, pod, 0, devices)[`requests.${GPU}`], ...used], ["2", undefined, "2"]);
 });

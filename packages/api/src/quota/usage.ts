@@ -7,9 +7,9 @@ import { podLimits, podRequests } from "../kinds/core/pod-spec/resources.ts";
 import type { PersistentVolumeClaim, Pod, PodSpec, Service } from "../kinds/core/types.ts";
 import type { ResourceClaim } from "../kinds/resource/types.ts";
 import { isExtendedResourceName } from "../names.ts";
-import { addResourceLists, formatQuantity, maxResourceLists, parseQuantity, type ResourceList } from "../quantity.ts";
+import { addResourceLists, formatQuantity, maxResourceLists, parseQuantity, type ResourceList, subtractQuantity } from "../quantity.ts";
 import type { KubeObject } from "../types.ts";
-import { deviceUsage, isDeviceQuota } from "./device-usage.ts";
+import { DEVICE_CLASS_PREFIX, type DeviceObjects, deviceUsage, extendedUsage, isDeviceQuota, podOfExtendedClaim } from "./device-usage.ts";
 
 /** Group and plural name of a kind, from which its names in quotas are made. */
 export interface QuotaTarget {
@@ -30,10 +30,13 @@ export const countName = ({ group, resource }: QuotaTarget): string => `count/${
 
 const isDeviceClaim = ({ group, resource }: QuotaTarget): boolean => group === "resource.k8s.io" && resource === "resourceclaims";
 
+/** Whether pods ask for a number of devices by this resource. */
+const isDeviceResource = (name: string): boolean => isExtendedResourceName(name) || name.startsWith(DEVICE_CLASS_PREFIX);
+
 /** Returns how much the object uses of each resource in a quota. */
-export function quotaUsage(target: QuotaTarget, object: KubeObject, now_ms: number): ResourceList {
+export function quotaUsage(target: QuotaTarget, object: KubeObject, now_ms: number, devices: DeviceObjects): ResourceList {
   const usage: ResourceList = { [countName(target)]: "1" };
-  if (isDeviceClaim(target)) return { ...usage, ...deviceUsage(object as ResourceClaim) };
+  if (isDeviceClaim(target)) return { ...usage, ...deviceClaimUsage(object as ResourceClaim, now_ms, devices) };
   if (target.group !== "") return usage;
   if (PLAIN_COUNTS.has(target.resource)) usage[target.resource] = "1";
   switch (target.resource) {
@@ -50,7 +53,9 @@ export function quotaUsage(target: QuotaTarget, object: KubeObject, now_ms: numb
 
 /** Returns whether objects of this kind can use the quota's resource `name` at all. */
 export function usesQuotaResource(target: QuotaTarget, name: string): boolean {
-  if (name === countName(target) || (isDeviceClaim(target) && isDeviceQuota(name))) return true;
+  if (name === countName(target)) return true;
+  if (isDeviceClaim(target))
+    return isDeviceQuota(name) || (name.startsWith("requests.") && isDeviceResource(name.slice("requests.".length)));
   if (target.group !== "") return false;
   switch (target.resource) {
     case "pods":
@@ -68,7 +73,7 @@ function isPodResource(name: string): boolean {
   if (name === "pods" || PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-")) return true;
   const [, which, rest = ""] = /^(requests|limits)\.(.+)$/.exec(name) ?? [];
   if (which === "limits") return LIMITED.has(rest);
-  return which === "requests" && (PLAIN_REQUESTS.has(rest) || rest.startsWith("hugepages-") || isExtendedResourceName(rest));
+  return which === "requests" && (PLAIN_REQUESTS.has(rest) || rest.startsWith("hugepages-") || isDeviceResource(rest));
 }
 
 /** Returns a pod's usage. A pod that has ended, or whose grace period is over, counts as an object but uses nothing else. */
@@ -89,9 +94,21 @@ export function resourcesUsage(requests: ResourceList, limits: ResourceList): Re
   const usage: ResourceList = {};
   for (const [name, amount] of Object.entries(requests)) {
     if (PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-")) usage[name] = amount;
-    if (PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-") || isExtendedResourceName(name)) usage[`requests.${name}`] = amount;
+    if (PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-") || isDeviceResource(name)) usage[`requests.${name}`] = amount;
   }
   for (const [name, amount] of Object.entries(limits)) if (LIMITED.has(name)) usage[`limits.${name}`] = amount;
+  return usage;
+}
+
+/** Devices that a pod has asked for as extended resources are counted for the pod already, so its claim only adds what it has beyond them. */
+function deviceClaimUsage(claim: ResourceClaim, now_ms: number, devices: DeviceObjects): ResourceList {
+  const pod = podOfExtendedClaim(claim, devices);
+  const counted = pod ? podUsage(pod, now_ms) : {};
+  const usage = deviceUsage(claim);
+  for (const [name, count] of Object.entries(extendedUsage(claim, devices))) {
+    const beyond = subtractQuantity(parseQuantity(count), parseQuantity(counted[name] ?? "0"));
+    if (beyond.nanos > 0n) usage[name] = formatQuantity(beyond);
+  }
   return usage;
 }
 

@@ -5,6 +5,7 @@ import type {
   ConfigMap,
   CSIDriver,
   CustomResourceDefinition,
+  DeviceClass,
   EndpointSlice,
   Endpoints,
   FlowSchema,
@@ -21,6 +22,7 @@ import type {
   Pod,
   PriorityClass,
   PriorityLevelConfiguration,
+  ResourceClaim,
   ResourceQuota,
   ResourceSlice,
   Role,
@@ -48,6 +50,7 @@ interface Kinds {
   configmaps: ConfigMap;
   csidrivers: CSIDriver;
   customresourcedefinitions: CustomResourceDefinition;
+  deviceclasses: DeviceClass;
   endpoints: Endpoints;
   endpointslices: EndpointSlice;
   flowschemas: FlowSchema;
@@ -66,6 +69,7 @@ interface Kinds {
   pods: Pod;
   priorityclasses: PriorityClass;
   prioritylevelconfigurations: PriorityLevelConfiguration;
+  resourceclaims: ResourceClaim;
   resourcequotas: ResourceQuota;
   resourceslices: ResourceSlice;
   rolebindings: RoleBinding;

@@ -82,7 +82,7 @@ function world(random: Random) {
     const spec = type === Pods ? { containers: [{ name: "c", image: "i", resources: { requests } }] } : undefined;
     const object = { kind: type.kind, metadata: { name: `o${made++}`, namespace: "n" }, spec } as KubeObject;
     const { metadata, status } = quota();
-    const usage = quotaUsage(type, object, c.clock.now());
+    const usage = quotaUsage(type, object, c.clock.now(), { deviceClass: () => undefined, pod: () => undefined, claims: () => [] });
     const delta = Object.fromEntries(Object.entries(usage).filter(([name]) => status?.used?.[name] !== undefined));
     const charge = chargeQuota(metadata.name!, status?.hard ?? {}, status?.used ?? {}, delta);
     if (!status?.used || !charge.ok) return;

@@ -1,5 +1,6 @@
 import {
   countName,
+  type DeviceObjects,
   inQuotaScopes,
   type KubeObject,
   parseQuantity,
@@ -15,6 +16,8 @@ import {
 export interface Counted {
   target: QuotaTarget;
   objects: readonly KubeObject[];
+  /** What the usage of claims for devices depends on. */
+  devices: DeviceObjects;
 }
 
 export interface QuotaStatus {
@@ -36,8 +39,8 @@ export function planStatus(
   const names = Object.keys(hard);
   const usages = counted
     .filter(({ target }) => concerns(names, target))
-    .flatMap(({ target, objects }) =>
-      objects.filter((object) => inQuotaScopes(quota, target, object)).map((object) => quotaUsage(target, object, now_ms)),
+    .flatMap(({ target, objects, devices }) =>
+      objects.filter((object) => inQuotaScopes(quota, target, object)).map((object) => quotaUsage(target, object, now_ms, devices)),
     );
   const before = quota.status?.used ?? {};
   const missing = new Set(unknown.map(countName));

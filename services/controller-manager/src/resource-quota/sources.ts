@@ -1,4 +1,14 @@
-import { Events, type KubeObject, type QuotaTarget, type ResourceType } from "@flotilla/api";
+import {
+  type DeviceClass,
+  DeviceClasses,
+  type DeviceObjects,
+  Events,
+  type KubeObject,
+  Pods,
+  type QuotaTarget,
+  ResourceClaims,
+  type ResourceType,
+} from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
@@ -27,6 +37,7 @@ export interface SourceHandler {
 export class QuotaSources {
   private readonly context: Needs<"client" | "informers">;
   private readonly builtIn: Source[];
+  private readonly classes: Informer<DeviceClass>;
   private readonly custom: CustomTypes;
   private readonly extensions: ExtensionKinds;
   private readonly passing = new Map<ResourceType<KubeObject>, Source & PassingInformer>();
@@ -38,12 +49,13 @@ export class QuotaSources {
       target: targetOf(type),
       informer: context.informers.informer(type),
     }));
+    this.classes = context.informers.informer(DeviceClasses);
     this.custom = new CustomTypes(context);
     this.extensions = new ExtensionKinds(context, "resource_quota_controller");
   }
 
   get informers(): Informer<any>[] {
-    return [this.custom.informer, ...this.builtIn.map(({ informer }) => informer)];
+    return [this.custom.informer, this.classes, ...this.builtIn.map(({ informer }) => informer)];
   }
 
   subscribe(handler: SourceHandler): void {
@@ -67,9 +79,15 @@ export class QuotaSources {
    */
   objectsFor(names: readonly string[], namespace: string | undefined): { counted: Counted[]; unknown: QuotaTarget[] } {
     const passing = this.passingFor(names);
+    const { informers } = this.context;
+    const devices: DeviceObjects = {
+      deviceClass: (name) => this.classes.lister.get(name),
+      pod: (name) => informers.informer(Pods).lister.get(name, namespace),
+      claims: () => informers.informer(ResourceClaims).lister.list({ namespace }),
+    };
     const counted = [...this.builtIn, ...passing]
       .filter(({ target }) => concerns(names, target))
-      .map(({ target, informer }) => ({ target, objects: informer.lister.list({ namespace }) }));
+      .map(({ target, informer }) => ({ target, objects: informer.lister.list({ namespace }), devices }));
     return { counted, unknown: passing.filter(({ informer }) => !informer.hasSynced()).map(({ target }) => target) };
   }
 

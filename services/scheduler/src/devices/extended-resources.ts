@@ -1,10 +1,14 @@
-import { type Container, type DeviceClass, type Pod, type PodSpec, quantityValue, type ResourceClaim } from "@flotilla/api";
+import {
+  type Container,
+  DEVICE_CLASS_PREFIX,
+  type DeviceClass,
+  EXTENDED_RESOURCE_CLAIM,
+  type Pod,
+  type PodSpec,
+  quantityValue,
+  type ResourceClaim,
+} from "@flotilla/api";
 import type { Request } from "./request.ts";
-
-/** A resource with this prefix and the name of a class stands for devices of that class. */
-const CLASS_PREFIX = "deviceclass.resource.kubernetes.io/";
-/** Marks the claim that was created for a pod's extended resources. */
-const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 
 export type Mapping = NonNullable<NonNullable<Pod["status"]>["extendedResourceClaimStatus"]>["requestMappings"][number];
 
@@ -16,7 +20,7 @@ export interface DeviceNeeds {
 
 /** Returns the class whose devices are offered as this extended resource. If there are several classes, the newest one counts. */
 export function classOffering(resource: string, classes: readonly DeviceClass[]): DeviceClass | undefined {
-  if (resource.startsWith(CLASS_PREFIX)) return classes.find(({ metadata }) => CLASS_PREFIX + metadata.name === resource);
+  if (resource.startsWith(DEVICE_CLASS_PREFIX)) return classes.find(({ metadata }) => DEVICE_CLASS_PREFIX + metadata.name === resource);
   const age = ({ metadata }: DeviceClass) => [metadata.creationTimestamp ?? "", metadata.name!] as const;
   return classes
     .filter(({ spec }) => spec.extendedResourceName === resource)
@@ -30,7 +34,7 @@ export function extendedClaim({ metadata }: Pod, requests: Request[]): ResourceC
     metadata: {
       generateName: `${name}-extended-resources-`,
       namespace,
-      annotations: { [EXTENDED_CLAIM]: "true" },
+      annotations: { [EXTENDED_RESOURCE_CLAIM]: "true" },
       ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: name!, uid: uid!, controller: true }],
     },
     spec: { devices: { requests } },
@@ -39,7 +43,8 @@ export function extendedClaim({ metadata }: Pod, requests: Request[]): ResourceC
 
 /** Whether a claim was created for the extended resources of this pod. */
 export const isExtendedClaimOf = ({ metadata }: ResourceClaim, pod: Pod): boolean =>
-  metadata.annotations?.[EXTENDED_CLAIM] === "true" && metadata.ownerReferences?.some(({ uid }) => uid === pod.metadata.uid) === true;
+  metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true" &&
+  metadata.ownerReferences?.some(({ uid }) => uid === pod.metadata.uid) === true;
 
 interface Part {
   container: Container;

@@ -1,5 +1,6 @@
 import {
   chargeQuota,
+  type DeviceObjects,
   isTerminating,
   type KubeObject,
   missingRequirements,
@@ -14,7 +15,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { forbidden } from "../../request/errors.ts";
-import { cachedObjects } from "../../storage/cached.ts";
+import { cachedObject, cachedObjects } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { folderPrefix } from "../../storage/keys.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
@@ -46,7 +47,12 @@ export function resourceQuota({ store, clock }: { store: Pick<EtcdStore, "cache"
       if (!object || !(concerns(attributes) || (attributes.subresource === "" && changesScope(attributes, object, old)))) return;
       const quotas = cachedObjects(store, "resourcequotas", attributes.namespace);
       if (quotas.length === 0) return;
-      const due = dueOf(attributes, quotas, object, old, clock.now());
+      const devices: DeviceObjects = {
+        deviceClass: (name) => cachedObject(store, "deviceclasses", "", name),
+        pod: (name) => cachedObject(store, "pods", attributes.namespace, name),
+        claims: () => cachedObjects(store, "resourceclaims", attributes.namespace),
+      };
+      const due = dueOf(attributes, quotas, object, old, clock.now(), devices);
       if (due.length === 0) return;
       return attributes.dryRun ? foresee(attributes, due) : reserve(ledger, attributes, due);
     },
@@ -70,6 +76,7 @@ function dueOf(
   object: KubeObject,
   old: KubeObject | undefined,
   now_ms: number,
+  devices: DeviceObjects,
 ): Due[] {
   const { definition, name } = attributes;
   const target: QuotaTarget = { group: definition.group, resource: definition.resource };
@@ -85,10 +92,10 @@ function dueOf(
     concerned.push({ quota, names });
   }
   if (concerned.length === 0) return [];
-  const usage = quotaUsage(target, object, now_ms);
+  const usage = quotaUsage(target, object, now_ms, devices);
   const negative = negativeNames(usage);
   if (negative.length > 0) throw forbidden(definition, name, `quota usage is negative for resource(s): ${negative.join(",")}`);
-  const before = old ? quotaUsage(target, old, now_ms) : {};
+  const before = old ? quotaUsage(target, old, now_ms, devices) : {};
   return concerned
     .map(({ quota, names }) => {
       // If the old object was outside of the quota's scope, it hasn't been charged to this quota yet.
