@@ -206,9 +206,17 @@ test("a pod that requests more than is available is refused with OutOfcpu", asyn
   assert.match(h.pod("greedy")!.status!.message ?? "", /requested: 3000, used: \d+, capacity: 2000$/);
 });
 
+test("a pod doesn't wait for a volume that none of its containers uses", async () => {
+  await start(makePod("modest", { volumes: [{ name: "unused", configMap: { name: "never" } }] }));
+  await eventually("Ready", () => isReady("modest"));
+});
+
 test("a pod waits for a missing ConfigMap until it exists", async () => {
   const volumes = [{ name: "late", configMap: { name: "late" } }];
-  await start(makePod("patient", { volumes, containers: [{ name: "late", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }));
+  const volumeMounts = [{ name: "late", mountPath: "/late" }];
+  await start(
+    makePod("patient", { volumes, containers: [{ name: "late", image: "app:v1", imagePullPolicy: "IfNotPresent", volumeMounts }] }),
+  );
   const event = await eventually("FailedMount", () => h.events("FailedMount")[0]);
   assert.equal(event.message, 'MountVolume.SetUp failed for volume "late" : configmap "late" not found');
   h.api.seed(ConfigMaps, { metadata: { name: "late", namespace: "default" }, data: { a: "1" } });

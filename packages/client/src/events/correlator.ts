@@ -34,7 +34,8 @@ export const COMBINED = "(combined from similar events): ";
  * Decides what to do with a report, like client-go's EventCorrelator:
  * - Reports with the same object, reason and message raise the count of one Event.
  * - More than ten different messages in ten minutes are combined into one Event.
- * - If a source floods one object, reports are dropped (allowed are 25 at once, then one every five minutes).
+ * - If a source floods one object, reports are dropped (allowed are 25 at once, then one every five minutes). Warnings are
+ *   counted apart, so that a failing probe doesn't hide that its container was stopped.
  */
 export class EventCorrelator {
   private readonly known = new Lru<KnownEvent>(KEYS_MAX);
@@ -42,7 +43,7 @@ export class EventCorrelator {
   private readonly buckets = new Lru<{ tokens: number; at_ms: number }>(KEYS_MAX);
 
   correlate(report: Report, now_ms: number): Correlation {
-    if (!this.allow(report.object, now_ms)) return { kind: "drop" };
+    if (!this.allow(`${report.object}\n${report.type}`, now_ms)) return { kind: "drop" };
     const group = [report.object, report.type, report.reason].join("\n");
     const folded = this.isFlood(group, report.message, now_ms);
     const key = folded ? group : `${group}\n${report.message}`;
@@ -70,11 +71,11 @@ export class EventCorrelator {
     return entry.messages.size >= SIMILAR_MAX;
   }
 
-  private allow(object: string, now_ms: number): boolean {
-    const bucket = this.buckets.get(object) ?? { tokens: BURST, at_ms: now_ms };
+  private allow(key: string, now_ms: number): boolean {
+    const bucket = this.buckets.get(key) ?? { tokens: BURST, at_ms: now_ms };
     const tokens = Math.min(BURST, bucket.tokens + (now_ms - bucket.at_ms) / REFILL_MS);
     const allowed = tokens >= 1;
-    this.buckets.set(object, { tokens: allowed ? tokens - 1 : tokens, at_ms: now_ms });
+    this.buckets.set(key, { tokens: allowed ? tokens - 1 : tokens, at_ms: now_ms });
     return allowed;
   }
 }

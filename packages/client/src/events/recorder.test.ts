@@ -33,6 +33,9 @@ test("many different messages are combined into one event, and a flood is droppe
   await recorder.flush();
   assert.equal(events().length, 10);
   assert.deepEqual(events().at(-1), ["a", "Made", "(combined from similar events): m24", 16]);
+  recorder.event(pod, "Warning", "Other", "a warning has a limit of its own");
+  await recorder.flush();
+  assert.equal(events().length, 11);
 });
 
 test("a report is retried during an outage, but not after a refusal", async () => {

@@ -91,6 +91,10 @@ disabled_plugins = [
 [grpc]
 address = ${text(paths.socket)}
 
+# Since version 2 it is on by default, and all containerds of a host would share its socket.
+[plugins."io.containerd.nri.v1.nri"]
+disable = true
+
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "${PAUSE.repository}:${PAUSE.tag}"
 netns_mounts_under_state_dir = true

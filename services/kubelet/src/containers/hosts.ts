@@ -50,5 +50,5 @@ export function kernelHostname(pod: Pod, { hostname, domain }: ReturnType<typeof
   const full = `${hostname}.${domain}`;
   if (full.length <= KERNEL_HOSTNAME_MAX) return full;
   const why = `FQDN ${full} is too long (${KERNEL_HOSTNAME_MAX} characters is the max, ${full.length} characters requested)`;
-  throw new Error(`Failed to construct FQDN from Pod hostname and cluster domain, ${why}`);
+  throw new Error(`failed to construct FQDN from pod hostname and cluster domain, ${why}`);
 }

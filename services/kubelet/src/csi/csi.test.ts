@@ -7,7 +7,7 @@ import { Code } from "@flotilla/rpc";
 import { eventually } from "@flotilla/testing";
 import type { KubeletConfig } from "../config.ts";
 import { startCsiDriver } from "../testing/csi-driver.ts";
-import { makePod, NODE, startHarness } from "../testing/harness.ts";
+import { makePod, makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 import { attachmentName } from "./requests.ts";
 
 const NAME = "toy.example.com";
@@ -35,7 +35,7 @@ async function world(t: TestContext, attachRequired: boolean, config: Partial<Ku
     },
   });
   const root = join(k.root, "kubelet");
-  const usesIt = (name: string) => makePod(name, { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }] });
+  const usesIt = (name: string) => makePodWithClaim(name, "data");
   const running = (name: string) => eventually(`${name} to run`, () => k.pod(name)?.status?.phase === "Running");
   const gone = (name: string) => eventually(`${name} to go`, () => !k.pod(name));
   return { ...k, kubeletRoot: root, usesIt, running, gone };
@@ -271,7 +271,7 @@ describe("storage drivers", { concurrency: true }, () => {
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
     const pod = k.usesIt("a");
-    pod.spec!.containers[0]!.volumeDevices = [{ name: "d", devicePath: "/dev/data" }];
+    Object.assign(pod.spec!.containers[0]!, { volumeMounts: [], volumeDevices: [{ name: "d", devicePath: "/dev/data" }] });
     await k.api.create(Pods, pod);
     await k.running("a");
     const { targetPath, volumeCapability } = driver.requests.at(-1);

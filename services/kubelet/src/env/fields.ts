@@ -63,7 +63,7 @@ export function resourceValue(
   ref: { resource: string; divisor?: string },
   allocatable: Record<string, string>,
 ): string | undefined {
-  const match = /^(limits|requests)\.(cpu|memory|ephemeral-storage)$/.exec(ref.resource);
+  const match = /^(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.+)$/.exec(ref.resource);
   if (!match) return undefined;
   const resources = container.resources ?? {};
   const name = match[2]!;

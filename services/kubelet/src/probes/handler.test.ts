@@ -55,7 +55,7 @@ test("a TCP probe only needs a connection, and finds a port by its name", async 
   const ports = [{ name: "sql", containerPort: port }];
   assert.equal(await probe({ tcpSocket: { port } }), "ok");
   assert.equal(await probe({ tcpSocket: { port: "sql" } }, { ports }), "ok");
-  assert.equal(await probe({ tcpSocket: { port: "web" } }, { ports }), "couldn't find port for probe");
+  assert.equal(await probe({ tcpSocket: { port: "web" } }, { ports }), 'strconv.Atoi: parsing "web": invalid syntax');
   assert.match(await probe({ tcpSocket: { port: 1 } }), /^dial tcp 127\.0\.0\.1:1: connect: connection refused$/);
 });
 
@@ -66,4 +66,20 @@ test("a probe without a handler says nothing about the container", async () => {
     output: "missing probe handler",
     unknown: true,
   });
+});
+
+test("the command of a probe can use the container's variables", async () => {
+  const commands: string[][] = [];
+  const execSync = async (_id: string, command: string[]) => {
+    commands.push(command);
+    return { exitCode: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+  };
+  const container = { name: "c", env: [{ name: "PORT", value: "80" }] } as Container;
+  await runProbe(
+    reachBy({ execSync }),
+    { exec: { command: ["check", "$(PORT)", "$(OTHER)"] } },
+    { container, containerId: "", podIP: "" },
+    1_000,
+  );
+  assert.deepEqual(commands, [["check", "80", "$(OTHER)"]]);
 });

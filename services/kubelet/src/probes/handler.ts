@@ -1,6 +1,7 @@
 import type { Container } from "@flotilla/api";
 import { joinHostPort } from "@flotilla/base";
 import type { Runtime } from "../cri/runtime.ts";
+import { expand } from "../env/expand.ts";
 import { messageOf } from "../errors.ts";
 import { type HttpTarget, httpTarget, resolvePort } from "./targets.ts";
 import type { ProbeSpec } from "./thresholds.ts";
@@ -49,17 +50,23 @@ type Handler<Type extends keyof ProbeSpec> = (
 
 const failure = (output: string): ProbeResult => ({ success: false, output });
 
+/** Upstream reads a name that none of the container's ports has as a number, and users search for this message. */
+const unknownPort = (name: unknown): ProbeResult => ({ ...failure(`strconv.Atoi: parsing "${name}": invalid syntax`), unknown: true });
+
 /** All types of probes. An error that a handler throws is a failure of the probe. */
 const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<Type> } = {
-  async exec({ command = [] }, reach, { containerId }, timeout_ms) {
-    const result = await reach.execSync(containerId, command, Math.ceil(timeout_ms / 1000));
+  async exec({ command = [] }, reach, { container, containerId }, timeout_ms) {
+    // As in upstream, only the values that stand in the pod's spec are filled in.
+    const values = new Map(container.env?.map(({ name, value = "" }) => [name, value]));
+    const words = command.map((word) => expand(word, values));
+    const result = await reach.execSync(containerId, words, Math.ceil(timeout_ms / 1000));
     const output = Buffer.concat([result.stdout, result.stderr]).toString("utf8");
     return { success: result.exitCode === 0, output };
   },
 
   async httpGet(settings, reach, { container, podIP }, timeout_ms) {
     const to = httpTarget(settings, container, podIP);
-    if (!to) return failure("couldn't find port for probe");
+    if (!to) return unknownPort(settings.port);
     const { status, body } = await reach.httpGet(to, timeout_ms);
     // Redirects to the same host were followed, so this one leads to another host.
     if (status >= 300 && status < 400)
@@ -70,13 +77,17 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
 
   async tcpSocket(settings, reach, { container, podIP }, timeout_ms) {
     const port = resolvePort(settings.port, container);
-    if (port === undefined) return failure("couldn't find port for probe");
+    if (port === undefined) return unknownPort(settings.port);
     await reach.tcpConnect(settings.host || podIP, port, timeout_ms);
     return { success: true, output: "" };
   },
 
   async grpc({ port, service = "" }, reach, { podIP }, timeout_ms) {
-    const status = await reach.checkHealth(joinHostPort(podIP, port), service, timeout_ms);
+    const address = joinHostPort(podIP, port);
+    const status = await reach.checkHealth(address, service, timeout_ms).catch((error) => {
+      if ((error as { code?: unknown }).code !== UNAVAILABLE) throw error;
+      throw new Error(`timeout: failed to connect service "${address}" within ${timeout_ms / 1000}s: context deadline exceeded`);
+    });
     return status === "SERVING" ? { success: true, output: "" } : failure(`service unhealthy (responded with "${status}")`);
   },
 };
@@ -93,7 +104,8 @@ export async function runProbe(reach: Reach, spec: ProbeSpec, target: ProbeTarge
   } catch (error) {
     const code = (error as { code?: unknown }).code;
     if (type === "exec" && (code === UNAVAILABLE || code === CANCELLED)) return undefined;
-    if (type === "exec" && code === DEADLINE_EXCEEDED) return failure(`command timed out after ${timeout_ms / 1000}s`);
+    if (type === "exec" && code === DEADLINE_EXCEEDED)
+      return failure(`command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeout_ms / 1000}s`);
     return { ...failure(messageOf(error)), ...(type === "exec" ? { unknown: true } : {}) };
   }
 }

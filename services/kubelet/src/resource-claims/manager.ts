@@ -176,6 +176,10 @@ export class ClaimManager {
     const claim = await this.ports.client.get(ResourceClaims, name, { namespace });
     if (!claim.status?.reservedFor?.some((user) => user.uid === uid))
       throw new Error(`pod ${describePod(pod)} is not allowed to use ResourceClaim ${name}(${claim.metadata.uid})`);
+    // Both claims may have the same devices, which the old one's pod still uses.
+    const old = [...this.claims.values()].find((one) => one.namespace === namespace && one.name === name && one.uid !== claim.metadata.uid);
+    if (old)
+      throw new Error(`old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`);
     const prepared = this.claims.get(claim.metadata.uid!) ?? newClaim(claim);
     // A claim is only recorded once all drivers are there. Otherwise the pod couldn't be deleted without them.
     for (const [driver, devices] of Object.entries(prepared.devices)) if (!devices) this.driver(driver);

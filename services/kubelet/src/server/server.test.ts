@@ -13,7 +13,7 @@ import { createAuthority, issue } from "@flotilla/pki";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
-import { makePod, NODE, startHarness } from "../testing/harness.ts";
+import { makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 
 const env = { now_ms: Date.now(), random: seededRandom(3) };
 const authority = createAuthority("kubernetes", env);
@@ -55,7 +55,7 @@ before(async () => {
   ];
   h.api.seed(PersistentVolumeClaims, { metadata, spec: { volumeName: "v" }, status: { phase: "Bound" } });
   h.api.seed(PersistentVolumes, { metadata: { name: "v" }, spec: { hostPath: { path: h.root }, claimRef } });
-  await h.api.create(Pods, makePod("web", { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }] }));
+  await h.api.create(Pods, makePodWithClaim("web", "data"));
   await eventually("Running", () => h.pod("web")?.status?.phase === "Running");
   const { logPath } = await h.runtime.containerStatus(h.runtime.byName("app")!.id);
   mkdirSync(dirname(logPath), { recursive: true });

@@ -3,6 +3,7 @@ import { rfc3339 } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { ephemeralContainers, initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
+import { UNKNOWN_END } from "./ended.ts";
 
 export interface StartFailure {
   reason: string;
@@ -22,6 +23,8 @@ export interface ContainerFacts {
   devices(container: Container): ContainerStatus["allocatedResourcesStatus"];
   /** Whether all containers are being removed, so that they start again (RestartAllContainers). */
   startsOver?: boolean;
+  /** Whether the pod was stopped for good. */
+  terminal?: boolean;
 }
 
 /** 128 plus the number of SIGKILL. */
@@ -143,7 +146,7 @@ function willRestart(pod: Pod, container: Container, current: ObservedContainer)
  */
 function explainWaiting(status: ContainerStatus, name: string, facts: ContainerFacts): void {
   const failure = facts.startFailure(name);
-  if (!failure) return;
+  if (!failure || facts.terminal) return;
   if (status.state?.terminated) status.lastState = status.state;
   status.state = { waiting: { ...failure } };
 }
@@ -163,12 +166,7 @@ function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, 
     if (restartsAfter(pod, container, before.state.terminated.exitCode)) explainWaiting(status, container.name, facts);
     return status;
   }
-  const terminated = {
-    exitCode: KILLED,
-    reason: "ContainerStatusUnknown",
-    message: "The container could not be located when the pod was terminated",
-    containerID: before.containerID,
-  } as NonNullable<State["terminated"]>;
+  const terminated = { ...UNKNOWN_END, containerID: before.containerID };
   return { ...before, ready: false, started: false, state: { terminated } };
 }
 

@@ -15,6 +15,7 @@ import { ephemeralContainers, initContainers, isTerminalPhase, usesHostNetwork }
 import { restartSources } from "../pods/restart.ts";
 import { DISRUPTION_TARGET, podConditions, type Verdict } from "./conditions.ts";
 import { type ContainerFacts, containerStatuses } from "./containers.ts";
+import { asEnded } from "./ended.ts";
 import { type PodPhase, podPhase } from "./phase.ts";
 
 /** Why a pod has ended although its containers didn't, such as Evicted, DeadlineExceeded or OutOfcpu. */
@@ -40,8 +41,6 @@ export interface StatusInput extends ContainerFacts {
   now_ms: number;
   failure?: PodFailure;
   resize?: ResizeFacts;
-  /** Whether the pod was stopped for good. */
-  terminal?: boolean;
 }
 
 const RESTARTING = "AllContainersRestarting";
@@ -64,7 +63,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
   const sandbox = observed.sandboxes.find((s) => s.ready);
   const ips = podIPs(pod, observed, input);
   const why = failure ?? (input.previous.reason ? { reason: input.previous.reason, message: input.previous.message ?? "" } : undefined);
-  return {
+  const status: PodStatus = {
     ...observedGeneration(pod),
     phase,
     ...(why ? { reason: why.reason, message: why.message } : {}),
@@ -85,6 +84,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
       : {}),
     qosClass: podQosClass(pod.spec!),
   };
+  return input.terminal && !running ? asEnded(pod, status, input.previous) : status;
 }
 
 /**
@@ -106,8 +106,9 @@ function wholePod({ spec }: Pod, resize: ResizeFacts | undefined): Pick<PodStatu
 /** Returns the condition AllContainersRestarting. Only pods with a rule for this have it. */
 function restartCondition({ spec }: Pod, phase: PodPhase, restarting: boolean): Verdict[] {
   if (!spec || !featuresToRun(spec).includes(RESTART_ALL_CONTAINERS)) return [];
-  if (isTerminalPhase(phase)) return [{ type: RESTARTING, status: false, reason: `Pod${phase === "Failed" ? "Failed" : "Completed"}` }];
-  return [{ type: RESTARTING, status: restarting }];
+  const about = { type: RESTARTING, generation: undefined };
+  if (isTerminalPhase(phase)) return [{ ...about, status: false, reason: `Pod${phase === "Failed" ? "Failed" : "Completed"}` }];
+  return [{ ...about, status: restarting }];
 }
 
 function extraConditions({ resize = {}, failure }: StatusInput): Verdict[] {

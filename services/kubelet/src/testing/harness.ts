@@ -122,3 +122,10 @@ export function makePod(name: string, changes: Partial<PodSpec> = {}): Pod {
     status: { phase: "Pending", qosClass: podQosClass(spec) },
   };
 }
+
+/** Returns a pod whose container mounts a claim as the volume "d". */
+export function makePodWithClaim(name: string, claimName: string): Pod {
+  const pod = makePod(name, { volumes: [{ name: "d", persistentVolumeClaim: { claimName } }] });
+  pod.spec!.containers[0]!.volumeMounts = [{ name: "d", mountPath: "/d" }];
+  return pod;
+}

@@ -16,6 +16,7 @@ const DATA = "..data";
  *   ..2026_01_01_12_00_00.7/config.yaml   the file
  *   ..data -> ..2026_01_01_12_00_00.7     replaced by one rename
  *   config.yaml -> ..data/config.yaml     the name that containers use
+ * @param mode the permissions of `directory`
  * @returns whether anything was written
  */
 export async function writeAtomically(
@@ -23,9 +24,15 @@ export async function writeAtomically(
   files: ReadonlyMap<string, FileEntry>,
   version: string,
   gid?: number,
+  mode = 0o755,
 ): Promise<boolean> {
-  await mkdir(directory, { recursive: true, mode: 0o755 });
   const current = await readlink(join(directory, DATA)).catch(() => undefined);
+  if (current === undefined) {
+    await mkdir(directory, { recursive: true });
+    if (gid !== undefined) await chown(directory, 0, gid);
+    // With the set-group-ID bit, the folders inside get the group and that bit, too.
+    await chmod(directory, mode | (gid === undefined ? 0 : 0o2000));
+  }
   if (current !== undefined && (await same(join(directory, current), files))) return false;
   const fresh = `..${version}`;
   await rm(join(directory, fresh), { recursive: true, force: true });

@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { chmod, mkdir, realpath, stat, writeFile } from "node:fs/promises";
-import { join, normalize } from "node:path";
+import { dirname, join, normalize } from "node:path";
 
 /** Returns where a path of this machine is on its host. The innermost mount that contains it decides. */
 export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
@@ -31,6 +32,7 @@ export async function prepareHostPath(path: string, type: string, provisioned = 
       } else if (!found.isDirectory()) throw failed("a directory");
       return;
     case "FileOrCreate":
+      if (!found && !existsSync(dirname(path))) throw new Error(`open ${path}: no such file or directory`);
       if (!found) await writeFile(path, "", { mode: 0o644 });
       else if (!found.isFile()) throw failed("a file");
       return;
@@ -41,7 +43,7 @@ export async function prepareHostPath(path: string, type: string, provisioned = 
       if (!found?.isFile()) throw failed("a file");
       return;
     case "Socket":
-      if (!found?.isSocket()) throw failed("a socket");
+      if (!found?.isSocket()) throw failed("a socket file");
       return;
     case "CharDevice":
       if (!found?.isCharacterDevice()) throw failed("a character device");

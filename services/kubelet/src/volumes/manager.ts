@@ -18,7 +18,7 @@ import { memoryDir_bytes } from "./memory-size.ts";
 import { mountPoints } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
-import { planVolume, podDirectory, type VolumePlan } from "./plan.ts";
+import { planVolume, podDirectory, usedVolumes, type VolumePlan } from "./plan.ts";
 
 /** A volume that containers can mount. */
 export interface MountedVolume {
@@ -58,10 +58,10 @@ export class VolumeManager {
     this.hostPathMounts = hostPathMounts;
   }
 
-  /** Mounts all volumes of a pod and returns them by name. @throws SyncError (FailedMount or FailedMapVolume), PodRejection */
+  /** Mounts the volumes that a pod uses and returns them by name. @throws SyncError (FailedMount or FailedMapVolume), PodRejection */
   async mount(pod: Pod, sources: VolumeSources): Promise<Map<string, MountedVolume>> {
     await mkdir(podDirectory(this.root, pod.metadata.uid!), { recursive: true, mode: 0o750 });
-    const volumes = pod.spec?.volumes ?? [];
+    const volumes = usedVolumes(pod);
     const resolved = await this.resolve(pod, volumes, sources);
     const paths = await Promise.all(
       resolved.map(async (one) => {
@@ -142,9 +142,12 @@ export class VolumeManager {
         await mountNfs(this.ports.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
         return plan.path;
       }
-      case "files":
-        await writeAtomically(plan.path, await volumeFiles(pod, plan.volume, sources), version(this.ports), fsGroup);
+      case "files": {
+        // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
+        const mode = volume.configMap ? 0o777 : 0o1777;
+        await writeAtomically(plan.path, await volumeFiles(pod, plan.volume, sources), version(this.ports), fsGroup, mode);
         return plan.path;
+      }
       case "csi": {
         if (!this.ports.csi) throw new Error("no API server to ask for storage drivers");
         const { path, takesGroup } = await this.ports.csi.mount(pod, useOf(pod, volume, persistent, readOnly, block), sources);

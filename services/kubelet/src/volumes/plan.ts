@@ -1,6 +1,6 @@
 import { join, normalize } from "node:path";
 import type { Pod } from "@flotilla/api";
-import type { Volume } from "../pods/pod.ts";
+import { allContainers, type Volume } from "../pods/pod.ts";
 
 /** How a volume of a pod is created. `path` is where it is on this machine. */
 export type VolumePlan =
@@ -17,6 +17,15 @@ export type VolumePlan =
   | { kind: "unsupported"; plugin: string };
 
 export const podDirectory = (root: string, uid: string): string => join(root, "pods", uid);
+
+/** Returns the volumes that a container mounts, or from which it reads variables. A pod doesn't wait for the others. */
+export function usedVolumes(pod: Pod): Volume[] {
+  const names = allContainers(pod).flatMap(({ volumeMounts = [], volumeDevices = [], env = [] }) => [
+    ...[...volumeMounts, ...volumeDevices].map(({ name }) => name),
+    ...env.map(({ valueFrom }) => valueFrom?.fileKeyRef?.volumeName),
+  ]);
+  return (pod.spec?.volumes ?? []).filter(({ name }) => names.includes(name));
+}
 
 /** Returns the plan for a volume. Only volumes from a PersistentVolume can have the field `local`. */
 export function planVolume(root: string, pod: Pod, volume: Volume & { local?: { path: string; fsType?: string } }): VolumePlan {

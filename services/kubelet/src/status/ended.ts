@@ -1,0 +1,29 @@
+import { type ContainerStatus, isConditionTrue, type Pod, type PodStatus } from "@flotilla/api";
+import { isStaticPod, isTerminalPhase } from "../pods/pod.ts";
+
+/** The end of a container of which the runtime has no record. The exit code is that of SIGKILL. */
+export const UNKNOWN_END = {
+  exitCode: 137,
+  reason: "ContainerStatusUnknown",
+  message: "The container could not be located when the pod was terminated",
+};
+
+/**
+ * Completes the last status of a pod that was stopped for good. Jobs and other controllers wait until such a pod has succeeded or failed
+ * (KEP-3329), so one that has never started fails. Containers whose turn had come count as killed.
+ */
+export function asEnded(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
+  const { initContainerStatuses: init, containerStatuses: main = [] } = status;
+  const hasBegun = ({ state, lastState }: ContainerStatus) => !state?.waiting || lastState?.terminated !== undefined;
+  // An init container that was stopped just now may have ended with 0, too. So the status before counts.
+  const isInitialized = !init || isConditionTrue(previous.conditions, "Initialized");
+  const killed = (one: ContainerStatus): ContainerStatus => (one.state?.terminated ? one : { ...one, state: { terminated: UNKNOWN_END } });
+  const begun = Math.max(0, init?.findLastIndex(hasBegun) ?? 0);
+  return {
+    ...status,
+    // A static pod starts again with the same uid if its manifest comes back.
+    phase: isTerminalPhase(status.phase) || isStaticPod(pod) ? status.phase : "Failed",
+    ...(init && { initContainerStatuses: init.map((one, at) => (at <= begun ? killed(one) : one)) }),
+    containerStatuses: isInitialized ? main.map(killed) : main,
+  };
+}
