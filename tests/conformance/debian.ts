@@ -24,8 +24,8 @@ export async function unpackPackages(packages: readonly string[], root: string, 
   }
   link(root, "usr/bin/awk", "mawk");
   link(root, "bin/nc", "nc.openbsd");
-  for (const folder of ["etc", "root", "tmp"]) mkdirSync(join(root, folder), { recursive: true });
-  chmodSync(join(root, "tmp"), 0o1777);
+  for (const folder of ["etc", "root", "tmp", "var/tmp"]) mkdirSync(join(root, folder), { recursive: true });
+  for (const folder of ["tmp", "var/tmp"]) chmodSync(join(root, folder), 0o1777);
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n");
   writeFileSync(join(root, "etc/group"), "root:x:0:\nnogroup:x:65534:\n");
 }

@@ -19,6 +19,7 @@ const TOOLS = [
   "dash",
   "findutils",
   "grep",
+  "gzip",
   "hostname",
   "iperf",
   "iproute2",
@@ -46,7 +47,6 @@ const DRIVER_PROGRAMS = [
   "csi-snapshotter",
   "hostpathplugin",
   "livenessprobe",
-  "sample-device-plugin",
 ];
 
 /** The suite makes pods busy with it, to see whether autoscalers notice. */
@@ -115,6 +115,9 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
       writeFileSync(join(root, "localhost.crt"), cert);
       writeFileSync(join(root, "localhost.key"), key);
       mkdirSync(join(root, "uploads"));
+      // Specs use `[[ … ]]` with sh, which BusyBox has and Debian's sh lacks.
+      mkdirSync(join(root, "usr/local/bin"), { recursive: true });
+      writeFileSync(join(root, "usr/local/bin/[["), `#!/bin/bash\ntest "\${@:1:$#-1}"\n`, { mode: 0o755 });
       mkdirSync(join(root, "etc"));
       writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/root:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n");
       const groups = ["root:x:0:", "user-defined-in-image:x:1000:", "group-defined-in-image:x:50000:user-defined-in-image", ""];

@@ -58,6 +58,11 @@ const EXPLAINED: readonly Explanation[] = [
     },
   },
   {
+    why: "A node that is ready again loses its two taints one after the other. Whether a pod gets onto it in between is chance",
+    resources: ["events"],
+    apply: ({ reason, message }) => (reason === "TaintManagerEviction" && message.startsWith("Cancelling") ? "only-there" : undefined),
+  },
+  {
     why: "How many writes it took to follow the pods is chance, and the last of them may have had no time to tell",
     resources: ["endpoints", "endpointslices", "events"],
     apply({ metadata, reason }) {

@@ -7,10 +7,17 @@ const CHANGING: [text: RegExp, same: string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
   [/\b[0-9a-f]{64}\b/g, "<id>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
-  [/\b(10|172)\.\d+\.\d+\.\d+\b/g, "<ip>"],
+  [/(?<![\d.])(10|172)\.\d+\.\d+\.\d+\b/g, "<ip>"],
   [/\bkube-api-access-\w{5}\b/g, "<token volume>"],
   [/\bworker[12]\b/g, "<node>"],
-  [/\b(ours|upstream)\b/g, "<namespace>"],
+  [/(?<![a-mo-z])(ours|upstream)(?![a-z])/g, "<namespace>"],
+  // Whether the token's volume was mounted by then is chance.
+  [/<token volume> (?=v\b)|(?<=\bv) <token volume>/g, ""],
+  // If the whole pod ends with a container, upstream doesn't say why it stops the container. Ours does.
+  [/^(Container \S+ failed \w+ probe|Stopping container \S+|killing|The container is removed .*)$/g, "<why it is stopped>"],
+  [/\d+(?= characters requested)/g, "<length with the namespace>"],
+  // Upstream's kubelet can't run the cluster's own pods of its node.
+  [/(?<=requested: \d+, used: )\d+/g, "<used>"],
   // How long a pull, a back-off or a wait took.
   [/\b(\d+h)?(\d+m)?\d+(\.\d+)?(ms|µs|s)\b/g, "<duration>"],
 ];
@@ -18,15 +25,27 @@ const CHANGING: [text: RegExp, same: string][] = [
 /** Upstream reports this number for pods without a limit, on machines with version 1 of the control groups. */
 const NO_LIMIT = "9007199254740988Ki";
 
+/** Whether a probe meets a container that is just ending, or a mount a pod that is, is chance. */
+const TOO_LATE =
+  /probe errored .*(no running task|CONTAINER_EXITED|stopped state|ttrpc: closed|container not running)|probe failed: $|" not registered$/;
+
 /** Returns a pod's status without what each kubelet chooses itself. */
 export function statusLines({ metadata, status }: Json): string[] {
   if (status.resources?.limits?.memory === NO_LIMIT) delete status.resources.limits.memory;
+  // Upstream reads the resources of a whole pod from its cgroup, or from its spec, or finds none, depending on when the pod has ended.
+  if (["Succeeded", "Failed"].includes(status.phase)) delete status.resources;
   // Ours doesn't write the status again when a pod that has ended is deleted, and so its last generation isn't observed.
   if (metadata.deletionTimestamp && ["Succeeded", "Failed"].includes(status.phase)) {
     for (const each of [status, ...(status.conditions ?? [])]) delete each.observedGeneration;
   }
+  // When a refused pod is deleted, upstream's kubelet describes it as if it had waited for its containers. Ours leaves it as it is.
+  if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected")) return [`${metadata.name}: ${status.phase}`];
   for (const list of ["containerStatuses", "initContainerStatuses"]) {
     for (const each of status[list] ?? []) {
+      // Ours shows the back-off at once. Upstream's shows the container's end, and the back-off only if it syncs the pod meanwhile.
+      if (each.lastState?.terminated && ["CrashLoopBackOff", "RunContainerError"].includes(each.state?.waiting?.reason))
+        each.state = each.lastState;
+      if (each.state?.terminated) delete each.lastState;
       // How often a container has crashed by now depends on the moment.
       if (each.restartCount > 1) each.restartCount = "several";
     }
@@ -40,6 +59,7 @@ export function eventLines(events: readonly Json[]): string[] {
     .filter(({ involvedObject, source, reportingComponent }) => {
       return involvedObject.kind === "Pod" && (source?.component === "kubelet" || reportingComponent === "kubelet");
     })
+    .filter(({ message }) => !TOO_LATE.test(message))
     .map(({ involvedObject: { name, fieldPath = "" }, type, reason, message }) => {
       return `${name}: event ${type} ${reason} ${fieldPath}: ${same(message.replace("(combined from similar events): ", ""))}`;
     });

@@ -51,19 +51,21 @@ export class Nodes {
   /** Pauses the kubelet of a machine and starts upstream's in its place, with the same settings and rights. */
   private async replace(machine: string, program: string): Promise<void> {
     const { cluster } = this;
-    const { components } = await cluster.status();
-    const pidOf = (name: string) => components.find((each) => each.name === `${name}-${machine}`)!.pid;
-    const words = readFileSync(`/proc/${pidOf("kubelet")}/cmdline`, "utf8").split("\0");
+    const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${machine}`)!.pid;
+    const words = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
     const flag = (name: string) => words.find((word) => word.startsWith(`--${name}=`))!.slice(name.length + 3);
     const folder = join(cluster.home, "upstream-kubelet");
     mkdirSync(folder);
     const config = join(folder, "config.json");
     writeFileSync(config, JSON.stringify(configuration(folder, flag)));
     await cluster.flotilla(["pause", `kubelet@${machine}`]);
+    // containerd stops working when somebody who has asked for its events doesn't read them. A new one doesn't know the paused kubelet.
+    await cluster.flotilla(["restart", `containerd@${machine}`]);
+    const containerd = await eventually("the new containerd", () => pidOf("containerd"));
     const log = openSync(join(folder, "log"), "a");
     const flags = ["kubeconfig", "hostname-override", "node-ip"].map((name) => `--${name}=${flag(name)}`);
     // What the kubelet mounts must be visible to containerd, so both are in the same namespaces.
-    const inside = ["--target", String(pidOf("containerd")), "--net", "--uts", "--mount", "--"];
+    const inside = ["--target", String(containerd), "--net", "--uts", "--mount", "--"];
     const args = [...inside, program, `--config=${config}`, `--root-dir=${join(folder, "root")}`, `--cert-dir=${folder}`, ...flags];
     this.kubelet = spawn("nsenter", args, { stdio: ["ignore", log, log] });
     await eventually(

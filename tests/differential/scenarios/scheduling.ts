@@ -82,6 +82,7 @@ export const SCHEDULING: Scenario[] = [
         await stage.remove("pods", "mixed");
         await stage.patch("nodes", "n1", { spec: { taints: null } });
         await stage.patch("nodes", "n2", { spec: { unschedulable: null } });
+        await stage.until("n2 has no taint", async () => !(await stage.get("nodes", "n2")).spec.taints?.length);
         await stage.create("pods", "selector", podOf({ nodeSelector: { disk: "ssd" } }));
         await refused(stage, "selector");
         await stage.patch("nodes", "n3", { metadata: { labels: { disk: "ssd" } } });

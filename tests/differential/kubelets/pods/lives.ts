@@ -1,22 +1,7 @@
-// Pods whose statuses and events depend on the kubelet. Each one shows a single behavior.
-import { BUSYBOX } from "../../support/images.ts";
-import type { Json } from "../api.ts";
+// Pods that start, end and fail in many ways. Each one shows a single behavior.
+import { container, DEAF, endsWith, environment, exec, FOREVER, init, mounted, once, type Pods, pod, probed, sidecar } from "./build.ts";
 
-const container = (script: string, more: object = {}): Json => ({ name: "c", image: BUSYBOX, command: ["sh", "-c", script], ...more });
-const FOREVER = "trap 'exit 0' TERM; while :; do sleep 0.2; done";
-const pod = (script: string, spec: object = {}, more: object = {}): Json => ({ containers: [container(script, more)], ...spec });
-const once = (script: string, more: object = {}): Json => pod(script, { restartPolicy: "Never" }, more);
-const init = (script: string, more: object = {}): Json => ({ ...container(script, more), name: (more as Json).name ?? "i" });
-const probed = (kind: string, probe: object, script = FOREVER): Json =>
-  pod(script, {}, { [kind]: { periodSeconds: 1, failureThreshold: 2, ...probe } });
-const exec = (script: string): object => ({ exec: { command: ["sh", "-c", script] } });
-const sidecar = (script: string, more: object = {}): Json => init(script, { name: "side", restartPolicy: "Always", ...more });
-const mounted = (volume: object, mount: object = {}): Json =>
-  pod(FOREVER, { volumes: [{ name: "v", ...volume }] }, { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] });
-const environment = (...env: object[]): Json => pod(FOREVER, {}, { env: env.map((each, i) => ({ name: `E${i}`, ...each })) });
-
-/** The specs of the pods by their names. */
-export const PODS: Readonly<Record<string, Json>> = {
+export const LIVES: Pods = {
   runs: pod(FOREVER),
   succeeds: once("exit 0"),
   fails: once("exit 3"),
@@ -50,9 +35,9 @@ export const PODS: Readonly<Record<string, Json>> = {
   "sidecar-ends-with-its-pod": { ...once("sleep 1"), initContainers: [sidecar(FOREVER)] },
   "sidecar-crashes": pod(FOREVER, { initContainers: [sidecar("exit 1")] }),
   "sidecar-never-started": pod(FOREVER, {
-    initContainers: [sidecar(FOREVER, { startupProbe: { ...exec("exit 1"), periodSeconds: 1, failureThreshold: 100 } })],
+    initContainers: [sidecar(FOREVER, { startupProbe: { ...exec("exit 1"), periodSeconds: 3, failureThreshold: 100 } })],
   }),
-  "sidecar-not-ready": pod(FOREVER, { initContainers: [sidecar(FOREVER, { readinessProbe: { ...exec("exit 1"), periodSeconds: 1 } })] }),
+  "sidecar-not-ready": pod(FOREVER, { initContainers: [sidecar(FOREVER, { readinessProbe: { ...exec("exit 1"), periodSeconds: 3 } })] }),
 
   "not-ready": probed("readinessProbe", exec("echo no; exit 1")),
   "ready-by-exec": probed("readinessProbe", exec("exit 0")),
@@ -87,8 +72,8 @@ export const PODS: Readonly<Record<string, Json>> = {
   "post-start-fails": pod(FOREVER, {}, { lifecycle: { postStart: exec("echo why; exit 4") } }),
   "pre-stop-fails": pod(FOREVER, {}, { lifecycle: { preStop: exec("echo why; exit 4") } }),
   "pre-stop-too-long": pod(FOREVER, { terminationGracePeriodSeconds: 2 }, { lifecycle: { preStop: exec("sleep 60") } }),
-  "deaf-to-signals": pod("trap '' TERM; while :; do sleep 0.2; done", { terminationGracePeriodSeconds: 2 }),
-  "ends-badly": pod("trap 'exit 7' TERM; while :; do sleep 0.2; done"),
+  "deaf-to-signals": pod(DEAF, { terminationGracePeriodSeconds: 2 }),
+  "ends-badly": pod(endsWith(7)),
 
   guaranteed: pod(FOREVER, {}, { resources: { limits: { cpu: "100m", memory: "50Mi" } } }),
   burstable: pod(FOREVER, {}, { resources: { requests: { cpu: "10m" }, limits: { memory: "50Mi" } } }),
