@@ -4,30 +4,44 @@ import { countEach, countLeftOut, countOf, whyLeftOut } from "./left-out.ts";
 import type { Result, Results } from "./results.ts";
 import { logName, type Spec } from "./suite.ts";
 
-/** Specs that fail on some machines, with the reason. */
-const EXPLAINED: readonly [name: RegExp, reason: string][] = [
+/** Failures whose reason is known. The pattern is matched with the spec's name, and with the suite's message in a second line. */
+const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
+  // What the machine lacks.
   [/^\[sig-node\] PrivilegedPod /, "It makes a network card of the type dummy, for which the machine's kernel needs a module."],
-  [/^\[sig-node\] Mount propagation /, "It looks for a process named kubelet on the host. Here, all nodes share one host."],
   [/^\[sig-node\] ImageVolume /, "With containerd, it needs version 2.1, the first that can mount images."],
-  [
-    /\] PLR (guaranteed|pod-level)|^\[sig-node\] PLR /,
-    "They look for the pod's cgroup at a path that the machine doesn't have, or expect a negative oom_score_adj, which it refuses.",
-  ],
+  [/not equal to expected -997/, "They expect a negative oom_score_adj, which this machine refuses: it lacks CAP_SYS_RESOURCE."],
   [/SCTP|: sctp/, "They need the kernel's module for SCTP."],
   [/^\[sig-network\] Networking should provider? Internet/, "They need the internet."],
-  [/ should run iperf2$/, "Debian's iperf prints other columns than upstream's image."],
-  [/ configurable pod resolv\.conf$/, "It starts CoreDNS, which images made from Debian's packages lack."],
-  [/ Deploy clustered applications /, "They need images of databases from upstream's registry."],
-  [/ volumeMode should not mount \/ map unused /, "They look into the kubelet's folder on the host. Here, all nodes share one host."],
+  [/ should run iperf2\n/, "Debian's iperf prints other columns than upstream's image."],
+  [/ configurable pod resolv\.conf\n| DNS configMap nameserver /, "They start CoreDNS, which images made from Debian's packages lack."],
+  [
+    / Deploy clustered applications | DynamicProvisioner External | any volume data source |"example.com\/resource" to be allocatable/,
+    "They need images from upstream's registry that can't be made from its programs alone, or whose registry the suite can't change.",
+  ],
+  // What the suite expects of a cluster.
+  [/error reading SSH key/, "It logs in to the node by SSH."],
+  [/No such container: kind-control-plane/, "It only works in a cluster of kind."],
+  [/RuntimeClass with scheduling with taints/, "It needs the runtime handler `test-handler` of upstream's own test clusters."],
+  [/ no default IngressClass /, "Flotilla's clusters have a default IngressClass."],
+  // What is different in Flotilla.
+  [/^\[sig-node\] Mount propagation /, "It looks into /var/lib/kubelet on the host. Here, all nodes share one host and have their own folders."],
+  [/ pull from private registry with secret /, "Its registry listens on 127.0.0.1 of the node. Flotilla's own runtime pulls from the host's network."],
   [
     / LoadBalancer Service without NodePort /,
     "Flotilla's load balancer forwards to node ports, so it refuses a Service without them, and an event says so.",
+  ],
+  [/cannot get any/, "A pod that was started without limits as a whole can't get any, and its condition PodResizeInProgress says so."],
+  [/ loopback local block volume should support online expansion/, "Flotilla's kubelet only expands the volumes of CSI drivers."],
+  [
+    / AttachRequired changes from true to false /,
+    "The test's driver only mounts attached volumes, and Flotilla detaches this one sooner than upstream.",
   ],
 ];
 
 const REASON_CHARACTERS_MAX = 200;
 
-const explanationOf = (name: string): string | undefined => EXPLAINED.find(([pattern]) => pattern.test(name))?.[1];
+const explanationOf = (name: string, { reason = "" }: Result): string | undefined =>
+  EXPLAINED.find(([pattern]) => pattern.test(`${name}\n${reason}`))?.[1];
 
 const areaOf = (name: string): string => /\[sig-([\w-]+)\]/.exec(name)?.[1] ?? "none";
 
@@ -43,7 +57,7 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
   for (const { name } of specs) {
     const result = results[name];
     if (result?.state === "failed")
-      lines.push("", `failed: ${name}`, `  ${explanationOf(name) ?? result.reason}`, `  ${join(logs, logName(name))}`);
+      lines.push("", `failed: ${name}`, `  ${explanationOf(name, result) ?? result.reason}`, `  ${join(logs, logName(name))}`);
     else if (result?.state === "passed" && result.attempts > 1) lines.push("", `passed at attempt ${result.attempts}: ${name}`);
   }
   const skipped = specs.flatMap(({ name }) => (results[name]?.state === "skipped" ? (results[name].reason ?? "") : []));
@@ -128,7 +142,7 @@ function failureLines(names: readonly string[], results: readonly Results[]): st
       return result?.state === "failed" ? [[each.runtime, result]] : [];
     });
     if (failed.length === 0) continue;
-    const explained = explanationOf(name);
+    const explained = explanationOf(name, failed[0]![1]);
     const where = failed.map(([runtime]) => `${runtime}: failed`).join(", ");
     const key = explained === undefined ? name : `${explained} ${where}`;
     const group = groups.get(key) ?? { why: explained ?? shorten(failed[0]![1].reason ?? ""), where, names: [] };
