@@ -89,7 +89,7 @@ test("a run ends with a table by area and the reasons", () => {
   const text = summary([POD, JOB], docker, "logs");
   assert.match(text, /^\| apps \| 1 \| 0 \| 1 \| 0 \| 0 \|$/m);
   assert.match(text, /^\| all \| 2 \| 1 \| 1 \| 0 \| 0 \|$/m);
-  assert.match(text, /failed: \[sig-apps\] Job ends\n {2}late\n {2}logs\/-sig-apps-Job-ends.log/);
+  assert.match(text, /failed: \[sig-apps\] Job ends\n {2}late\n {2}logs\/sig-apps-Job-ends.log/);
 });
 
 test("a failure that depends on the machine is explained", () => {

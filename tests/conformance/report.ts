@@ -24,8 +24,14 @@ const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
   [/RuntimeClass with scheduling with taints/, "It needs the runtime handler `test-handler` of upstream's own test clusters."],
   [/ no default IngressClass /, "Flotilla's clusters have a default IngressClass."],
   // What is different in Flotilla.
-  [/^\[sig-node\] Mount propagation /, "It looks into /var/lib/kubelet on the host. Here, all nodes share one host and have their own folders."],
-  [/ pull from private registry with secret /, "Its registry listens on 127.0.0.1 of the node. Flotilla's own runtime pulls from the host's network."],
+  [
+    /^\[sig-node\] Mount propagation /,
+    "It looks into /var/lib/kubelet on the host. Here, all nodes share one host and have their own folders.",
+  ],
+  [
+    / pull from private registry with secret /,
+    "Its registry listens on 127.0.0.1 of the node. Flotilla's own runtime pulls from the host's network.",
+  ],
   [
     / LoadBalancer Service without NodePort /,
     "Flotilla's load balancer forwards to node ports, so it refuses a Service without them, and an event says so.",

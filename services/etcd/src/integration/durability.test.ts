@@ -62,20 +62,24 @@ test("a full disk ends the member with a clear message, and with free space it s
   await allThere();
 });
 
-test("a leader whose syncs take seconds delays only its own clients, gives up its leadership, and loses nothing", async () => {
+test("a leader whose syncs take seconds delays only its own clients, gives up its leadership, and loses nothing", async (t) => {
   const leader = await waitForLeader(clients);
   const slow = new FaultsClient(cluster.members[leader]!.peerUrl);
+  t.after(async () => {
+    await slow.clear();
+    slow.close();
+  });
   await faults(leader, { sync_delay_ms: 4000 });
   const from = performance.now();
   await write(20, others(leader));
   const took_ms = performance.now() - from;
   assert.ok(took_ms < 40_000, `through that disk 20 writes would take 80 s, they took ${took_ms.toFixed(0)} ms`);
+  // The leader only notices its slow disk while it has something to write.
   await until(async () => {
     await write(1, others(leader));
-    await waitForLeader(others(leader));
+    await waitForLeader(others(leader), 500);
   });
   await slow.clear();
-  slow.close();
   await allThere();
 });
 

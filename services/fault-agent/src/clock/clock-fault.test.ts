@@ -67,7 +67,8 @@ test("all functions of the C library have the wrong clock, and so have copies of
 
 test("a program that starts later gets the wrong clock, too", { skip }, async (t) => {
   const { child, offBy } = start(t, "bash", "-c", `read -r; "$0" -e '${CLOCK}'; :`, process.execPath);
-  const fault = await begin(child.pid!, HOUR_S * 1000);
+  // While the kernel is still loading bash, the process has no vDSO.
+  const fault = await eventually("the fault", async () => begin(child.pid!, HOUR_S * 1000));
   child.stdin!.write("\n");
   await eventually("the wrong time", async () => (await offBy()) === HOUR_S);
   await fault.stop();
