@@ -134,10 +134,9 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
     for await (const [name, lines] of comparison.inBatches(names, AT_ONCE)) {
       if (lines.length === 0) console.log(`same      ${name}`);
       else doubtful.push(name);
-      if (process.env["FIRST"] && lines.length) console.log([`DIFFERENT ${name}`, ...lines.map((line) => `    ${line}`)].join("\n"));
     }
     // With many pods at once, a kubelet may only have been late.
-    for await (const [name, lines] of comparison.inBatches(process.env["FIRST"] ? [] : doubtful, AT_ONCE_AGAIN)) {
+    for await (const [name, lines] of comparison.inBatches(doubtful, AT_ONCE_AGAIN)) {
       if (lines.length > 0) different.add(name);
       console.log([`${lines.length > 0 ? "DIFFERENT" : "same     "} ${name}`, ...lines.map((line) => `    ${line}`)].join("\n"));
     }
