@@ -1,6 +1,6 @@
 // Runs specs with the suite's own program, and reads its JSON reports.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { ok, run } from "../support/run.ts";
 import type { Programs } from "./programs.ts";
@@ -113,12 +113,15 @@ export function outcomeOf(report: SpecReport | undefined, problem: string): Outc
   return { state: report.State === "skipped" ? "skipped" : "failed", seconds, reason: reasonOf(message) };
 }
 
-/** Returns a failure's message as one line. Of an error of the API server, only its own message is shown. */
+/**
+ * Returns a failure's message as one line. Of an error of the API server, only its own message is shown.
+ * Results are published, so the user's home folder is written as ~.
+ */
 function reasonOf(message: string): string {
   const [, refusal] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
   const text = refusal ? `${message.trim().split("\n")[0]}: ${refusal.replace(/\\(.)/g, "$1")}` : message;
   // The suite often prints a whole object, and then what is wrong with it.
-  return withoutMiddle(text.replace(/\s+/g, " ").trim(), 600, " … ");
+  return withoutMiddle(text.replaceAll(`${homedir()}/`, "~/").replace(/\s+/g, " ").trim(), 600, " … ");
 }
 
 function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport): string {
