@@ -33,6 +33,8 @@ function sizeNewSet(rollout: Rollout): boolean {
 function shrinkOldSets(rollout: Rollout): boolean {
   const all = sum(rollout.allSets, replicasOf);
   if (sum(rollout.oldSets, replicasOf) === 0) return false;
+  // The status of a ReplicaSet that has just been scaled down still counts pods that are about to go. The next step waits for its new status.
+  if (rollout.oldSets.some((set) => replicasOf(set) > 0 && availableOf(set) > replicasOf(set))) return false;
   const newSet = rollout.newSet!;
   const minAvailable = rollout.desired - rollout.maxUnavailable;
   // New pods that are not available yet may still fail, so they don't allow the removal of old pods.
