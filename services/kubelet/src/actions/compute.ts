@@ -96,7 +96,7 @@ function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: s
 
 const RESTARTED = ", will be restarted";
 
-/** Returns why a running container has to end. The message says whether it starts again afterwards. */
+/** Returns why a running container has to end. For a main container, the message says whether it starts again afterwards. */
 function replaceReason(
   pod: Pod,
   container: Container,
@@ -104,12 +104,13 @@ function replaceReason(
   probes: ProbeVerdicts,
 ): Omit<Kill, "container"> | undefined {
   const { name, livenessProbe, startupProbe } = container;
-  if (current.hash !== "" && current.hash !== containerHash(container)) {
-    return { message: `Container ${name} definition changed${RESTARTED}` };
-  }
-  const restarted = restartPolicyOf(pod, container) === "Never" ? "" : RESTARTED;
+  const message = (what: string, restarts: boolean) =>
+    initContainers(pod).some((init) => init.name === name)
+      ? `Init container ${name} ${what}`
+      : `Container ${name} ${what}${restarts ? RESTARTED : ""}`;
+  if (current.hash !== "" && current.hash !== containerHash(container)) return { message: message("definition changed", true) };
   const failed = (kind: string, probe: typeof livenessProbe) => ({
-    message: `Container ${name} failed ${kind} probe${restarted}`,
+    message: message(`failed ${kind} probe`, restartPolicyOf(pod, container) !== "Never"),
     ...(probe?.terminationGracePeriodSeconds === undefined ? {} : { grace_s: Number(probe.terminationGracePeriodSeconds) }),
   });
   if (probes.liveness(current.id) === false) return failed("liveness", livenessProbe);

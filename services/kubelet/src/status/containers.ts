@@ -57,7 +57,10 @@ export function containerStatuses(
     const mine = observed.containers.filter((c) => c.name === container.name);
     const before = previous.find((s) => s.name === container.name);
     const waiting: State = { waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" } };
-    return statusOf(pod, container, mine, facts, before, waiting, list);
+    const status = statusOf(pod, container, mine, facts, before, waiting, list);
+    // The field "started" reports the startup probe, which ephemeral containers can't have.
+    if (list === "ephemeral") delete status.started;
+    return status;
   });
 }
 

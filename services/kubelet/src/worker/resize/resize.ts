@@ -2,7 +2,7 @@ import { type Container, type Int64, jsonEqual, maxResourceLists, type Pod, quan
 import { linuxResources, podResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
 import { messageOf } from "../../errors.ts";
-import { allContainers } from "../../pods/pod.ts";
+import { allContainers, initContainers, mainContainers } from "../../pods/pod.ts";
 import { killContainer } from "../kill.ts";
 import type { Kit, StopKit } from "../kit.ts";
 import { refuseResize } from "./decide.ts";
@@ -189,11 +189,10 @@ const REASONS = {
 };
 
 function tell(kit: Pick<Kit, "events">, pod: Pod, type: "Normal" | "Warning", what: keyof typeof REASONS, error?: string): void {
-  const all = [...asked(pod)].map(([name, { limits, requests }]) => ({ name, resources: { limits, requests } }));
-  const containers = all.filter(({ name }) => name !== WHOLE_POD);
+  const summaryOf = ({ name, resources }: Container) => ({ name, resources: { limits: resources?.limits, requests: resources?.requests } });
   const summary = {
-    resources: all.find(({ name }) => name === WHOLE_POD)?.resources,
-    containers,
+    initContainers: initContainers(pod).length > 0 ? initContainers(pod).map(summaryOf) : undefined,
+    containers: mainContainers(pod).map(summaryOf),
     generation: pod.metadata.generation ?? 0,
     error,
   };
