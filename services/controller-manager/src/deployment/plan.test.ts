@@ -4,17 +4,18 @@ import type { Deployment, ReplicaSet } from "@flotilla/api";
 import { DESIRED_REPLICAS, MAX_REPLICAS, REVISION } from "./annotations.ts";
 import { eventOf, planDeployment } from "./plan.ts";
 
-const template = (image: string) => ({ metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "c", image }] } });
+const selector = { matchLabels: { app: "web" } };
+const template = (image: string) => ({ metadata: { labels: selector.matchLabels }, spec: { containers: [{ name: "c", image }] } });
 
 const deployment = {
   metadata: { name: "web", namespace: "default" },
-  spec: { replicas: 5, template: template("new"), strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } },
+  spec: { replicas: 5, selector, template: template("new"), strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } },
 } as Deployment;
 
 function set(image: string, revision: number, replicas: number, availableReplicas: number): ReplicaSet {
   const annotations = { [REVISION]: String(revision), [DESIRED_REPLICAS]: "5", [MAX_REPLICAS]: "8" };
   const status = { replicas, availableReplicas };
-  return { metadata: { name: image, annotations }, spec: { replicas, template: template(image) }, status } as ReplicaSet;
+  return { metadata: { name: image, annotations }, spec: { replicas, selector, template: template(image) }, status } as ReplicaSet;
 }
 
 const eventsOf = (...sets: ReplicaSet[]) =>

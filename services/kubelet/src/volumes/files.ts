@@ -1,6 +1,7 @@
 import type { ConfigMap, Pod, Secret } from "@flotilla/api";
 import { availableTo, fieldValue, type PodAddresses, resourceValue } from "../env/fields.ts";
 import type { ObjectSource } from "../env/resolve.ts";
+import { messageOf } from "../errors.ts";
 import { ephemeralContainers, initContainers, mainContainers, type Volume } from "../pods/pod.ts";
 import type { FileEntry } from "./atomic-writer.ts";
 import { safeRelative } from "./plan.ts";
@@ -29,7 +30,12 @@ export async function volumeFiles(pod: Pod, volume: Volume, sources: FileSources
   } else if (volume.downwardAPI) {
     addDownward(files, pod, volume.downwardAPI.items ?? [], volume.downwardAPI.defaultMode, sources);
   } else {
-    for (const source of volume.projected?.sources ?? []) await addProjection(files, pod, source, volume.projected?.defaultMode, sources);
+    // All sources are tried, so that one event names everything that is missing.
+    const errors: unknown[] = [];
+    for (const source of volume.projected?.sources ?? []) {
+      await addProjection(files, pod, source, volume.projected?.defaultMode, sources).catch((error) => errors.push(error));
+    }
+    if (errors.length > 0) throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(messageOf).join(", ")}]`);
   }
   return files;
 }

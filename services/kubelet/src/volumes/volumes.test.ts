@@ -60,6 +60,8 @@ test("a projected volume combines tokens, ConfigMaps and fields", async () => {
     [...files].map(([path, f]) => `${path}=${f.data} ${f.mode.toString(8)}`),
     ["token=token undefined 3607 600", "ca.crt=CA 600", "namespace=n 600"],
   );
+  const missing = { name: "v", projected: { sources: [{ secret: { name: "a" } }, { secret: { name: "b" } }] } };
+  await assert.rejects(volumeFiles(pod, missing, sources), { message: '[secret "a" not found, secret "b" not found]' });
   const secret = { name: "s", secret: { secretName: "nope" } };
   await assert.rejects(volumeFiles(pod, secret as never, sources), { message: 'secret "nope" not found' });
   assert.equal((await volumeFiles(pod, { name: "s", secret: { secretName: "nope", optional: true } } as never, sources)).size, 0);
