@@ -3,8 +3,8 @@ import { type CommandClient, exitStatus } from "@flotilla/streaming";
 import type { Session } from "../backend.ts";
 
 /**
- * If a container's input stays open for other clients, a client is detached at the end of its own input, as by containerd. Until then it
- * gets the container's output for so long, so that `echo question | kubectl attach -i` usually shows the answer.
+ * How long an attached client still gets output after its own input has ended, if the container's input stays open for other clients.
+ * Then the client is detached. The delay lets `echo question | kubectl attach -i` show the answer.
  */
 export const LAST_OUTPUT_MS = 5_000;
 

@@ -134,7 +134,7 @@ class ResponseSink implements WatchSink {
   }
 }
 
-/** What another watch has just sent, for as long as the caches tell all watches of the same changes. */
+/** The batch that a watch has just sent. It is kept until the next microtask, by when the other watches have sent theirs. */
 let latest: { parts: readonly Buffer[]; bytes: Buffer } | undefined;
 
 /** Joins the parts of a batch. Watches with the same events share the same bytes, so that these are copied only once. */

@@ -91,7 +91,7 @@ disabled_plugins = [
 [grpc]
 address = ${text(paths.socket)}
 
-# Since version 2 it is on by default, and all containerds of a host would share its socket.
+# Since containerd 2, its interface for plug-ins (NRI) is on by default. All nodes of a host would share one socket for it.
 [plugins."io.containerd.nri.v1.nri"]
 disable = true
 

@@ -10,12 +10,13 @@ export const UNKNOWN_END = {
 
 /**
  * Completes the last status of a pod that was stopped for good. Jobs and other controllers wait until such a pod has succeeded or failed
- * (KEP-3329), so one that has never started fails. Containers whose turn had come count as killed.
+ * (KEP-3329), so one that has never started fails. A container that could have started, but has no recorded end, is reported as killed.
+ * Containers that were waiting for an init container keep their state.
  */
 export function asEnded(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
   const { initContainerStatuses: init, containerStatuses: main = [] } = status;
   const hasBegun = ({ state, lastState }: ContainerStatus) => !state?.waiting || lastState?.terminated !== undefined;
-  // An init container that was stopped just now may have ended with 0, too. So the status before counts.
+  // An init container may exit with 0 because it was stopped. So only the previous status tells whether the pod was initialized.
   const isInitialized = !init || isConditionTrue(previous.conditions, "Initialized");
   const killed = (one: ContainerStatus): ContainerStatus => (one.state?.terminated ? one : { ...one, state: { terminated: UNKNOWN_END } });
   const begun = Math.max(0, init?.findLastIndex(hasBegun) ?? 0);
