@@ -31,6 +31,15 @@ test("before the election has ended, the story says so", () => {
   assert.deepEqual(told(failover.slice(0, 4)), ["The store on cp2 was killed. Nobody leads yet. Writes stand still."]);
 });
 
+test("an election belongs to the kill of the leader, also if controllers have ended while it lasted", () => {
+  const events: ClusterEvent[] = [
+    ...failover.slice(0, 2),
+    { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
+    { at: 6000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
+  ];
+  assert.deepEqual(told(events), ["The store on cp2 was killed. cp3 led after 5.0 s.", "The controllers on cp1 ended."]);
+});
+
 test("a killed machine: its processes end because of that, and others take over", () => {
   const events: ClusterEvent[] = [
     { at: 0, type: "acted", action: "kill", targets: ["machine/cp1"] },

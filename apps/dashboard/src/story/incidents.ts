@@ -91,7 +91,9 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       case "role-changed": {
         if (event.role !== "leader") break;
         const machine = machineOf(event.member);
-        if (open && !open.election) open.election = { machine, after_ms: event.at - open.at, same: machine === leader };
+        // Something else may have happened since the leader was hit. For example, controllers end if the election takes long.
+        const cause = incidents.findLast((one) => one.hitLeader && !one.election && event.at - one.at <= CONSEQUENCES_MS) ?? open;
+        if (cause) cause.election ??= { machine, after_ms: event.at - cause.at, same: machine === leader };
         leader = machine;
         break;
       }
