@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { installSystemPackages, onPath } from "../apps/cli/bin/system-packages.mjs";
 import { changedTests } from "./changed.mjs";
 import { ensureDocker, NODE, npmInstall, openTun, ROOT, run, systemPackages } from "./prepare.mjs";
 import { processorTime, summary } from "./results.mjs";
@@ -100,6 +101,8 @@ if (wanted.some((s) => ["unit", "e2e"].includes(s))) {
     busybox: "busybox-static",
     slirp4netns: "slirp4netns",
   });
+  // Not every distribution has this faster Chromium. Tests use the complete one then.
+  installSystemPackages(say, { "chromium-headless-shell": () => onPath("chromium-headless-shell") });
   say("installing the kubectls that tests play, unless they are there");
   run(NODE, ["packages/testing/src/clients.ts"]);
   openTun(say);

@@ -23,15 +23,21 @@ export function differenceOf(a: PNG, b: PNG): number {
 
 function shrink({ width, height, data }: PNG): PNG {
   const small = new PNG({ width: Math.ceil(width / SHRINK), height: Math.ceil(height / SHRINK) });
-  const sums = new Float64Array(small.data.length);
-  const counts = new Uint8Array(small.width * small.height);
-  for (let y = 0; y < height; y++) {
-    for (let x = 0; x < width; x++) {
-      const cell = Math.floor(y / SHRINK) * small.width + Math.floor(x / SHRINK);
-      counts[cell]!++;
-      for (let channel = 0; channel < 4; channel++) sums[cell * 4 + channel]! += data[(y * width + x) * 4 + channel]!;
+  let to = 0;
+  for (let top = 0; top < height; top += SHRINK) {
+    const rows = Math.min(SHRINK, height - top);
+    for (let left = 0; left < width; left += SHRINK) {
+      const columns = Math.min(SHRINK, width - left);
+      const corner = (top * width + left) * 4;
+      for (let channel = 0; channel < 4; channel++) small.data[to++] = average(data, corner + channel, width, columns, rows);
     }
   }
-  small.data.set(sums.map((sum, at) => sum / counts[at >> 2]!));
   return small;
+}
+
+/** Returns the average of one colour channel in a rectangle. `first` is the index of its first byte. */
+function average(data: Buffer, first: number, width: number, columns: number, rows: number): number {
+  let sum = 0;
+  for (let y = 0; y < rows; y++) for (let x = 0; x < columns; x++) sum += data[first + (y * width + x) * 4]!;
+  return sum / (rows * columns);
 }
