@@ -10,7 +10,7 @@ import { Instances } from "./instances.ts";
 import { LoadBalancers } from "./load-balancers.ts";
 import type { Machines } from "./machines.ts";
 import { type GroupConfig, NodeGroups } from "./node-groups.ts";
-import type { Store } from "./records.ts";
+import type { RecordStore } from "./records.ts";
 import { Routes } from "./routes.ts";
 import { type Disks, Volumes } from "./volumes.ts";
 
@@ -19,7 +19,7 @@ const LOOK_MS = 3000;
 
 export interface CloudPorts extends BasePorts {
   machines: Machines;
-  store: Store;
+  store: RecordStore;
   disks: Disks;
   /** Gives all rules to the program that forwards connections for load balancers. */
   publish(rules: readonly LoadBalancerRule[]): void;

@@ -2,12 +2,12 @@ import { type Logger, type Random, randomName } from "@flotilla/base";
 import { CloudError, type Instance, type NewInstance, type Zone } from "@flotilla/cloud-api";
 import { INSTANCE_TYPES } from "./instance-types.ts";
 import type { Machine, Machines } from "./machines.ts";
-import type { InstanceRecord, Store } from "./records.ts";
+import type { InstanceRecord, RecordStore } from "./records.ts";
 import { adopt, emptiestZone } from "./zones.ts";
 
 export interface InstancePorts {
   machines: Machines;
-  store: Store;
+  store: RecordStore;
   random: Random;
   log: Logger;
 }

@@ -2,7 +2,7 @@ import { type AddressRange, familyOf, firstFreeAddress, formatIp, inAddressRange
 import { CloudError, type Instance, type LoadBalancer, type LoadBalancerSpec } from "@flotilla/cloud-api";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 import type { Instances } from "./instances.ts";
-import type { Store } from "./records.ts";
+import type { RecordStore } from "./records.ts";
 
 export interface LoadBalancerConfig {
   /** The addresses that load balancers get: a range, or one of each IP family. */
@@ -16,7 +16,7 @@ export interface LoadBalancerConfig {
 
 interface Ports {
   instances: Pick<Instances, "list">;
-  store: Store;
+  store: RecordStore;
   /** Gives all rules to the program that forwards the connections. */
   publish(rules: readonly LoadBalancerRule[]): void;
 }

@@ -1,7 +1,7 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import { CloudError, type Instance, type NodeGroup } from "@flotilla/cloud-api";
 import type { Instances } from "./instances.ts";
-import type { Store } from "./records.ts";
+import type { RecordStore } from "./records.ts";
 
 export type GroupConfig = Omit<NodeGroup, "target">;
 
@@ -18,7 +18,7 @@ export function parseGroup(text: string): GroupConfig {
 /** The node groups of the cloud. A loop makes instances until each group has as many as it should. */
 export class NodeGroups {
   private readonly groups: readonly GroupConfig[];
-  private readonly ports: { instances: Instances; store: Store; clock: Clock; log: Logger };
+  private readonly ports: { instances: Instances; store: RecordStore; clock: Clock; log: Logger };
   private readonly stopped = new AbortController();
   private filling: Promise<void> | undefined;
   /** Why the last attempt to make an instance has failed, by group. */

@@ -24,13 +24,13 @@ export interface Records {
 export const emptyRecords = (): Records => ({ instances: {}, targets: {}, loadBalancers: {}, routes: {}, volumes: {} });
 
 /** The records, and how to keep them. */
-export interface Store {
+export interface RecordStore {
   readonly records: Records;
   save(): void;
 }
 
 /** Keeps the records in a file of JSON. */
-export function fileStore(path: string): Store {
+export function fileStore(path: string): RecordStore {
   let records = emptyRecords();
   try {
     records = { ...records, ...(JSON.parse(readFileSync(path, "utf8")) as Records) };

@@ -1,11 +1,11 @@
 import { parseCidr } from "@flotilla/base";
 import { CloudError, type Route } from "@flotilla/cloud-api";
 import type { Instances } from "./instances.ts";
-import type { Store } from "./records.ts";
+import type { RecordStore } from "./records.ts";
 
 interface Ports {
   instances: Pick<Instances, "find" | "list">;
-  store: Store;
+  store: RecordStore;
   /** Makes the network's routing table have exactly these routes, by range, each with the address of an instance. */
   apply(routes: ReadonlyMap<string, string>): Promise<void>;
 }

@@ -2,7 +2,7 @@ import type { Random } from "@flotilla/base";
 import { CloudError, type NewVolume, type Volume } from "@flotilla/cloud-api";
 import type { Faults } from "./faults.ts";
 import type { Instances } from "./instances.ts";
-import type { Store } from "./records.ts";
+import type { RecordStore } from "./records.ts";
 
 /** Where the data of volumes are, and how a machine gets at them. */
 export interface Disks {
@@ -16,7 +16,7 @@ export interface Disks {
 
 interface Ports {
   instances: Pick<Instances, "find" | "list">;
-  store: Store;
+  store: RecordStore;
   disks: Disks;
   faults: Pick<Faults, "detachIsStuck">;
   random: Random;

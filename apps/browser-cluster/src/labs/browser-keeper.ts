@@ -6,7 +6,7 @@ interface Asked<T> {
   onsuccess: (() => void) | null;
   onerror: (() => void) | null;
 }
-interface Store {
+interface ObjectStore {
   get(key: string): Asked<string | undefined>;
   getAll(): Asked<string[]>;
   getAllKeys(): Asked<string[]>;
@@ -15,7 +15,7 @@ interface Store {
 }
 interface Database {
   createObjectStore(name: string): void;
-  transaction(name: string, mode: "readonly" | "readwrite"): { objectStore(name: string): Store };
+  transaction(name: string, mode: "readonly" | "readwrite"): { objectStore(name: string): ObjectStore };
 }
 export interface DatabaseFactory {
   open(name: string, version: number): Asked<Database> & { onupgradeneeded: (() => void) | null };
@@ -37,7 +37,7 @@ export function browserKeeper(factory: DatabaseFactory): Keeper {
   const opening = factory.open(NAME, 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore(NAME);
   const opened = answerTo(opening);
-  const inStore = async <T>(otherwise: T, use: (store: Store) => Promise<T>): Promise<T> => {
+  const inStore = async <T>(otherwise: T, use: (store: ObjectStore) => Promise<T>): Promise<T> => {
     try {
       return await use((await opened).transaction(NAME, "readwrite").objectStore(NAME));
     } catch {

@@ -10,7 +10,7 @@ import { networkOf } from "./pod-place.ts";
 /** The network card that pods and machines have. */
 const CARD = "eth0";
 
-interface Link {
+interface NetworkCard {
   ifindex: number;
   ifname: string;
   address: string;
@@ -23,7 +23,7 @@ interface Link {
  * each, since a fault may have many flows.
  */
 export function findCables(cluster: Cluster, driver: Driver, holder: (pod: PodPlace) => Promise<ProcessId>): Cables {
-  const links = async (network: string, ...args: string[]): Promise<Link[]> =>
+  const links = async (network: string, ...args: string[]): Promise<NetworkCard[]> =>
     JSON.parse(await run([...driver.enter(undefined), "nsenter", `--net=${network}`, "ip", "-j", "link", "show", ...args]));
   const specOf = (name: string) => cluster.machine(name)!.facts.machine;
   const cables: Cables = {

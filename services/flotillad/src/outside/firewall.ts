@@ -1,20 +1,23 @@
 import { familyOf } from "@flotilla/base";
 
 /** What the rules for an IP family must know: the host's end of the link into the cluster, and the addresses behind it. */
-export interface Link {
+export interface FirewallScope {
   name: string;
   machineSubnet: string;
   /** The pods' addresses, if packets still have them when they arrive at the host. */
   podSubnet?: string;
 }
 
-const isIPv6 = ({ machineSubnet }: Link): boolean => familyOf(machineSubnet) === "IPv6";
-const sourcesOf = ({ machineSubnet, podSubnet }: Omit<Link, "name">): string[] => [machineSubnet, ...(podSubnet ? [podSubnet] : [])];
+const isIPv6 = ({ machineSubnet }: FirewallScope): boolean => familyOf(machineSubnet) === "IPv6";
+const sourcesOf = ({ machineSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [
+  machineSubnet,
+  ...(podSubnet ? [podSubnet] : []),
+];
 
 /** Names of the links of all clusters begin so. Clusters may connect to each other. */
 export const LINK_PREFIX = "flt-";
 
-const tableOf = (link: Link): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
+const tableOf = (link: FirewallScope): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
 
 /**
  * The cluster's own nftables table:
@@ -22,7 +25,7 @@ const tableOf = (link: Link): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.n
  * - Other hosts can't connect into the cluster, although this host forwards packets.
  * - TCP learns at its start which packets are small enough for a VPN or a tunnel.
  */
-const tableText = (link: Link): string => `
+const tableText = (link: FirewallScope): string => `
 table ${tableOf(link)} {
   chain postrouting {
     type nat hook postrouting priority 100; policy accept;
@@ -47,14 +50,14 @@ interface Rule {
  * Rules for the chains that Docker, ufw and the user's own iptables rules share. Docker and ufw drop all packets that no rule
  * accepts, and another table can't overrule that.
  */
-const acceptRules = ({ name }: Link): Rule[] => [
+const acceptRules = ({ name }: FirewallScope): Rule[] => [
   { table: "filter", chain: "INPUT", match: `-i ${name} -j ACCEPT` },
   { table: "filter", chain: "FORWARD", match: `-o ${name} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT` },
   { table: "filter", chain: "FORWARD", match: `-i ${name} -j ACCEPT` },
 ];
 
 /** Does what the nftables table does, on hosts that only have iptables. */
-const replacementRules = ({ name, ...addresses }: Link): Rule[] => [
+const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
   ...sourcesOf(addresses).map((source): Rule => ({ table: "nat", chain: "POSTROUTING", match: `-s ${source} ! -o ${name} -j MASQUERADE` })),
   { table: "filter", chain: "FORWARD", match: `! -i ${LINK_PREFIX}+ -o ${name} -m conntrack --ctstate NEW -j DROP` },
   ...["-i", "-o"].map(
@@ -80,11 +83,11 @@ const insertIfNeeded = (rule: Rule): string =>
   `if $iptables -w -S ${rule.chain} | grep -qvx -e '-P ${rule.chain} ACCEPT'; then ${insert(rule)}; fi`;
 
 /** Removes those rules of a chain that name the link. */
-const clear = (link: Link, table: Rule["table"], chain: string): string =>
+const clear = (link: FirewallScope, table: Rule["table"], chain: string): string =>
   `$iptables -w -t ${table} -S ${chain} | grep -e ' ${link.name} ' | sed 's/^-A/-D/' | while read -r rule; do $iptables -w -t ${table} $rule; done`;
 
 /** A script for sh that opens the host's firewall for a cluster. It may run again at any time. It fails if there is no tool for it. */
-export function openFirewall(link: Link): string {
+export function openFirewall(link: FirewallScope): string {
   return `
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}
 if ${has("nft")}; then
@@ -105,7 +108,7 @@ if ${FIREWALLD}; then firewall-cmd -q --zone=trusted --change-interface=${link.n
 }
 
 /** A script for sh that removes everything that `openFirewall` has added. It succeeds if there is nothing to remove. */
-export function closeFirewall(link: Link): string {
+export function closeFirewall(link: FirewallScope): string {
   return `
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}
 if ${has("nft")}; then

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
 import { run } from "../command.ts";
 import { familiesOf, gatewayOf, hostAddressOf, ipv6MachineSubnet, type Network, rangesOf } from "../config/index.ts";
-import { closeFirewall, LINK_PREFIX, type Link, openFirewall } from "./firewall.ts";
+import { closeFirewall, type FirewallScope, LINK_PREFIX, openFirewall } from "./firewall.ts";
 import { overlapsAny, routedRanges } from "./host-routes.ts";
 import type { WayOut } from "./way-out.ts";
 
@@ -109,13 +109,13 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
   }
 
   /** With IPv6, pods leave their machine with their own addresses. */
-  private linkIPv6(network: Network): Link {
+  private linkIPv6(network: Network): FirewallScope {
     const [podSubnet] = rangesOf(network, "IPv6");
     return { name: this.name, machineSubnet: ipv6MachineSubnet(network.machineSubnet), podSubnet: podSubnet! };
   }
 
   async close(network: Network): Promise<void> {
-    const links: Link[] = [{ name: this.name, machineSubnet: network.machineSubnet }];
+    const links: FirewallScope[] = [{ name: this.name, machineSubnet: network.machineSubnet }];
     if (familiesOf(network).includes("IPv6")) links.push(this.linkIPv6(network));
     for (const link of links) {
       await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));
