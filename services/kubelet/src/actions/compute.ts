@@ -81,11 +81,11 @@ function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: s
       if (current?.state === "unknown") actions.kills.push({ container: current, message: "Container is in unknown state" });
       continue;
     }
-    const why = replaceReason(pod, container, current, probes);
-    if (!why) keep++;
+    const ending = endingOf(pod, container, current, probes);
+    if (!ending) keep++;
     else {
-      actions.kills.push({ container: current, ...why });
-      if (why.message.endsWith(RESTARTED)) actions.containers.push(container);
+      actions.kills.push(ending.kill);
+      if (ending.restarts) actions.containers.push(container);
     }
   }
   const over = keep === 0 && actions.containers.length === 0 && actions.kills.length === 0;
@@ -94,25 +94,23 @@ function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: s
   return over && hasSidecar ? { kind: "recreate", create: false, attempt: all.sandboxes[0]!.attempt, kill: true, containers: [] } : actions;
 }
 
-const RESTARTED = ", will be restarted";
+/** How a running container has to end, and whether it starts again afterwards. Sidecars always do. */
+interface Ending {
+  kill: Kill;
+  restarts: boolean;
+}
 
-/** Returns why a running container has to end. For a main container, the message says whether it starts again afterwards. */
-function replaceReason(
-  pod: Pod,
-  container: Container,
-  current: ObservedContainer,
-  probes: ProbeVerdicts,
-): Omit<Kill, "container"> | undefined {
+/** Returns undefined if the running container can stay. */
+function endingOf(pod: Pod, container: Container, current: ObservedContainer, probes: ProbeVerdicts): Ending | undefined {
   const { name, livenessProbe, startupProbe } = container;
-  const message = (what: string, restarts: boolean) =>
-    initContainers(pod).some((init) => init.name === name)
-      ? `Init container ${name} ${what}`
-      : `Container ${name} ${what}${restarts ? RESTARTED : ""}`;
-  if (current.hash !== "" && current.hash !== containerHash(container)) return { message: message("definition changed", true) };
-  const failed = (kind: string, probe: typeof livenessProbe) => ({
-    message: message(`failed ${kind} probe`, restartPolicyOf(pod, container) !== "Never"),
-    ...(probe?.terminationGracePeriodSeconds === undefined ? {} : { grace_s: Number(probe.terminationGracePeriodSeconds) }),
-  });
+  const ending = (what: string, restarts: boolean, grace_s?: unknown): Ending => {
+    const isInit = initContainers(pod).some((init) => init.name === name);
+    const message = isInit ? `Init container ${name} ${what}` : `Container ${name} ${what}${restarts ? ", will be restarted" : ""}`;
+    return { kill: { container: current, message, ...(grace_s !== undefined && { grace_s: Number(grace_s) }) }, restarts };
+  };
+  if (current.hash !== "" && current.hash !== containerHash(container)) return ending("definition changed", true);
+  const failed = (kind: string, probe: typeof livenessProbe) =>
+    ending(`failed ${kind} probe`, restartPolicyOf(pod, container) !== "Never", probe?.terminationGracePeriodSeconds);
   if (probes.liveness(current.id) === false) return failed("liveness", livenessProbe);
   if (probes.startup(current.id) === false) return failed("startup", startupProbe);
   return undefined;
@@ -132,10 +130,10 @@ function planInit(
     const current = latest(inSandbox, container.name);
     if (isSidecar(container)) {
       if (current?.state === "running") {
-        const why = replaceReason(pod, container, current, probes);
-        if (why) actions.kills.push({ container: current, ...why });
-        if (!why && (!container.startupProbe || probes.startup(current.id) === true)) continue;
-        if (why) actions.init.push(container);
+        const ending = endingOf(pod, container, current, probes);
+        if (ending) actions.kills.push(ending.kill);
+        if (!ending && (!container.startupProbe || probes.startup(current.id) === true)) continue;
+        if (ending) actions.init.push(container);
         if (!over) return false;
         continue;
       }
