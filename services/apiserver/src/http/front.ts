@@ -1,17 +1,15 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest } from "node:http2";
 import type { Duplex } from "node:stream";
-import type { TLSSocket } from "node:tls";
 import { apiError, jsonText } from "@flotilla/api";
-import { type Clock, type Logger, type Random, uuid } from "@flotilla/base";
+import type { Clock, Logger, Random } from "@flotilla/base";
 import { parseDuration } from "@flotilla/process";
 import type { Call } from "../request/call.ts";
 import { NoSuchPath } from "../request/errors.ts";
 import { type Format, negotiate } from "../request/negotiate.ts";
 import type { Reply, StreamResponse } from "../request/reply.ts";
-import { isLongRunning, parseRequestInfo } from "../request/request-info.ts";
-import { readBody } from "./body.ts";
-import { certificateOf, credentialsOf } from "./credentials.ts";
+import { isLongRunning } from "../request/request-info.ts";
+import { callOf, Disconnection } from "./call.ts";
 import type { RequestMetrics } from "./metrics.ts";
 import { hasProtobuf, render, renderStatus } from "./render.ts";
 import { send, statusHeaders, statusOf, warningHeaders } from "./respond.ts";
@@ -34,10 +32,7 @@ export interface FrontPorts {
 
 type Handler = (call: Call) => Promise<Reply>;
 
-/** The reason for abort(). Without one, abort() would create an exception for every finished request. */
-const GONE = "the client has gone";
 const PAGE_NOT_FOUND = { contentType: "text/plain; charset=utf-8", body: "404 page not found\n" };
-const AUDIT_ID_LENGTH_MAX = 64;
 
 /** Turns HTTP requests into calls for the handler, and its replies into HTTP responses. */
 export class Front {
@@ -185,23 +180,6 @@ export class Front {
   }
 }
 
-/** Tells that the client has disconnected. The AbortSignal is created only on demand, since most requests don't need it. */
-class Disconnection {
-  private left = false;
-  private controller: AbortController | undefined;
-
-  leave(): void {
-    this.left = true;
-    this.controller?.abort(GONE);
-  }
-
-  get signal(): AbortSignal {
-    this.controller ??= new AbortController();
-    if (this.left) this.controller.abort(GONE);
-    return this.controller.signal;
-  }
-}
-
 /** After an early response, so much of a body is still read, as in Go's HTTP server. */
 const FORGOTTEN_BYTES_MAX = 256 * 1024;
 /** How long a connection stays open after an early response while the body is still arriving, as in Go's HTTP server. */
@@ -223,59 +201,4 @@ const headersOf = (call: Call): Record<string, string | string[]> => {
 function badRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { status } = apiError("BadRequest", "malformed request target");
   return send(request, response, status.code, "application/json", JSON.stringify(status));
-}
-
-/**
- * Splits a request target into path and query. Returns undefined if it doesn't begin with a slash. The path isn't normalized: if
- * ".." were resolved here, authorization would see another path than the one requested.
- */
-function splitTarget(target: string): { pathname: string; searchParams: URLSearchParams } | undefined {
-  if (!target.startsWith("/")) return undefined;
-  const mark = target.indexOf("?");
-  if (mark < 0) return { pathname: target, searchParams: new URLSearchParams() };
-  return { pathname: target.slice(0, mark), searchParams: new URLSearchParams(target.slice(mark + 1)) };
-}
-
-/** Returns undefined if the request target isn't a path. */
-function callOf(request: IncomingMessage, gone: Disconnection, { clock, random }: FrontPorts): Call | undefined {
-  const target = request.url ?? "/";
-  const url = splitTarget(target);
-  if (!url) return undefined;
-  const { pathname, searchParams } = url;
-  const { headers } = request;
-  let body: Promise<Uint8Array> | undefined;
-  return {
-    info: parseRequestInfo(request.method ?? "GET", pathname, searchParams),
-    query: searchParams,
-    credentials: credentialsOf(certificateOf(request.socket as TLSSocket), request),
-    contentType: headers["content-type"],
-    accept: headers.accept,
-    ifNoneMatch: headers["if-none-match"],
-    now_ms: clock.now(),
-    userAgent: String(headers["user-agent"] ?? ""),
-    body: () => (body ??= readBody(request)),
-    get signal() {
-      return gone.signal;
-    },
-    user: { name: "", groups: [] },
-    warnings: [],
-    responseHeaders: {},
-    auditId: auditIdOf(headers["audit-id"], random),
-    annotations: {},
-    uri: target,
-    get sourceIps() {
-      return sourceIpsOf(request);
-    },
-  };
-}
-
-/** Returns the request's audit ID. A proxy in front of this server may have set one already. */
-function auditIdOf(given: string | string[] | undefined, random: Random): string {
-  return typeof given === "string" && given !== "" && given.length <= AUDIT_ID_LENGTH_MAX ? given : uuid(random);
-}
-
-function sourceIpsOf(request: IncomingMessage): string[] {
-  const forwarded = String(request.headers["x-forwarded-for"] ?? "");
-  const hops = forwarded.split(",").map((hop) => hop.trim());
-  return [...hops, request.socket.remoteAddress ?? ""].filter((address) => address !== "");
 }

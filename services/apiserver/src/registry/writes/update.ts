@@ -204,10 +204,10 @@ async function removeReleased(
  * stored doesn't count either.
  */
 function sameButTimes(object: KubeObject, old: KubeObject): boolean {
-  const strip = (o: KubeObject) => {
-    const { resourceVersion: _, selfLink: __, managedFields, ...metadata } = o.metadata;
-    const fields = (managedFields ?? []).map(({ time: ___, ...rest }) => rest);
-    return { ...o, metadata: { ...metadata, managedFields: fields } };
-  };
-  return jsonEqual(strip(object), strip(old));
+  const strip = ({ resourceVersion: _, selfLink: __, managedFields, ...metadata }: KubeObject["metadata"]) => ({
+    ...metadata,
+    managedFields: (managedFields ?? []).map(({ time: ___, ...rest }) => rest),
+  });
+  // Most updates change something outside of the metadata, and that is quicker to see.
+  return jsonEqual({ ...object, metadata: old.metadata }, old) && jsonEqual(strip(object.metadata), strip(old.metadata));
 }

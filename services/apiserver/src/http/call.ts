@@ -1,0 +1,95 @@
+import type { IncomingMessage } from "node:http";
+import type { TLSSocket } from "node:tls";
+import { type Clock, type Random, uuid } from "@flotilla/base";
+import type { Call, Credentials, User } from "../request/call.ts";
+import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
+import { readBody } from "./body.ts";
+import { certificateOf, credentialsOf } from "./credentials.ts";
+
+/** The reason for abort(). Without one, abort() would create an exception for every finished request. */
+const GONE = "the client has gone";
+const AUDIT_ID_LENGTH_MAX = 64;
+
+interface CallPorts {
+  clock: Clock;
+  random: Random;
+}
+
+/** Turns an HTTP request into a call. Returns undefined if the request target isn't a path. */
+export function callOf(request: IncomingMessage, gone: Disconnection, ports: CallPorts): Call | undefined {
+  const target = request.url ?? "/";
+  return target.startsWith("/") ? new HttpCall(request, target, gone, ports) : undefined;
+}
+
+/** This is a class because V8 keeps an object literal with getters as a hash table, and every step of a request reads its call. */
+class HttpCall implements Call {
+  readonly info: RequestInfo;
+  readonly query: URLSearchParams;
+  readonly credentials: Credentials;
+  readonly contentType: string | undefined;
+  readonly accept: string | undefined;
+  readonly ifNoneMatch: string | undefined;
+  readonly now_ms: number;
+  readonly userAgent: string;
+  readonly body: () => Promise<Uint8Array>;
+  user: User = { name: "", groups: [] };
+  readonly warnings: string[] = [];
+  readonly responseHeaders: Record<string, string> = {};
+  readonly auditId: string;
+  readonly annotations: Record<string, string> = {};
+  readonly uri: string;
+  private readonly request: IncomingMessage;
+  private readonly gone: Disconnection;
+
+  constructor(request: IncomingMessage, target: string, gone: Disconnection, { clock, random }: CallPorts) {
+    const { headers } = request;
+    // The path isn't normalized: if ".." were resolved here, authorization would see another path than the one requested.
+    const mark = target.indexOf("?");
+    this.query = mark < 0 ? new URLSearchParams() : new URLSearchParams(target.slice(mark + 1));
+    this.info = parseRequestInfo(request.method ?? "GET", mark < 0 ? target : target.slice(0, mark), this.query);
+    this.credentials = credentialsOf(certificateOf(request.socket as TLSSocket), request);
+    this.contentType = headers["content-type"];
+    this.accept = headers.accept;
+    this.ifNoneMatch = headers["if-none-match"];
+    this.now_ms = clock.now();
+    this.userAgent = String(headers["user-agent"] ?? "");
+    let body: Promise<Uint8Array> | undefined;
+    this.body = () => (body ??= readBody(request));
+    this.auditId = auditIdOf(headers["audit-id"], random);
+    this.uri = target;
+    this.request = request;
+    this.gone = gone;
+  }
+
+  get signal(): AbortSignal {
+    return this.gone.signal;
+  }
+
+  get sourceIps(): string[] {
+    const forwarded = String(this.request.headers["x-forwarded-for"] ?? "");
+    const hops = forwarded.split(",").map((hop) => hop.trim());
+    return [...hops, this.request.socket.remoteAddress ?? ""].filter((address) => address !== "");
+  }
+}
+
+/** Tells that the client has disconnected. The AbortSignal is created only on demand, since most requests don't need it. */
+export class Disconnection {
+  private left = false;
+  private controller: AbortController | undefined;
+
+  leave(): void {
+    this.left = true;
+    this.controller?.abort(GONE);
+  }
+
+  get signal(): AbortSignal {
+    this.controller ??= new AbortController();
+    if (this.left) this.controller.abort(GONE);
+    return this.controller.signal;
+  }
+}
+
+/** Returns the request's audit ID. A proxy in front of this server may have set one already. */
+function auditIdOf(given: string | string[] | undefined, random: Random): string {
+  return typeof given === "string" && given !== "" && given.length <= AUDIT_ID_LENGTH_MAX ? given : uuid(random);
+}
