@@ -12,7 +12,9 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 export function askHelper(name: string, server: string): Promise<Credentials | undefined> {
   if (!/^[\w.-]+$/.test(name)) return Promise.resolve(undefined);
   return new Promise((resolve) => {
-    const child = spawn(`docker-credential-${name}`, ["get"], { stdio: ["pipe", "pipe", "ignore"], timeout: TIMEOUT_MS });
+    // With the option `timeout`, a helper that isn't installed would leave a timer that keeps this process from ending.
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const child = spawn(`docker-credential-${name}`, ["get"], { stdio: ["pipe", "pipe", "ignore"], signal });
     let answer = "";
     child.stdin.on("error", () => {}); // the helper may end without reading its input
     child.stdin.end(server);
