@@ -5,8 +5,9 @@ import { PER_PROCESSOR } from "./run-jobs.mjs";
 
 /** Tests in these folders start programs or simulate clusters. */
 const LONG_FOLDER = /\/(integration|simulation|leaks)(?=\/)/;
-/** These files start browsers, many containers or many programs. */
+/** These files start browsers, many containers, many programs or many simulated clusters. */
 const LONG_FILES = [
+  "apps/browser-cluster/src/labs/labs.test.ts",
   "apps/browser-cluster/src/site.test.ts",
   "apps/dashboard/src/page.test.ts",
   "apps/dashboard/src/pictures.test.ts",

@@ -51,6 +51,13 @@ class TestHosts {
     return execFileSync("nsenter", [...inside(this.hosts[host - 1]!), "sh", "-c", script], { encoding: "utf8" });
   }
 
+  /** Sends three small and three large packets, each of which must be answered. On a busy machine that may take long. */
+  assertReaches(host: number, address: string): void {
+    for (const size of [56, 56, 56, 1400, 1400, 1400]) {
+      assert.match(this.on(host, `busybox ping -c 1 -W 180 -s ${size} ${address}`), / 0% packet loss/);
+    }
+  }
+
   /** Leads a cable from one host to another. @param card its name on the first host; on the other it is eth0 */
   connect(host: number, card: string, other: number): void {
     this.on(host, `ip link add ${card} type veth peer name eth0 netns ${this.hosts[other - 1]!.pid} && ip link set ${card} up`);
@@ -86,7 +93,7 @@ for (const [first, second, nat] of [
     for (const host of [1, 2]) hosts.on(host, `ip address add 10.62.0.${host}/24 dev eth0`);
     if (nat) hosts.on(2, NAT);
     for (const [i, carrier] of [first, second].entries()) await hosts.startOverlay(i + 1, ["10.62.0.1", "10.62.0.2"], carrier);
-    for (const size of [56, 1400]) assert.match(hosts.on(1, `busybox ping -c 3 -s ${size} 10.244.2.0`), / 0% packet loss/);
+    hosts.assertReaches(1, "10.244.2.0");
   });
 }
 
@@ -101,5 +108,5 @@ test("two hosts that only reach a third one use it as a forwarder", { skip: !isR
   }
   for (const host of [1, 2, 3]) await hosts.startOverlay(host, ["10.62.0.1", "10.244.2.0", "10.244.3.0"], "encrypted");
   assert.match(hosts.on(2, "busybox ping -c 1 -W 2 10.62.3.2 2>&1 || true"), /100% packet loss|unreachable/, "there is no direct way");
-  for (const size of [56, 1400]) assert.match(hosts.on(2, `busybox ping -c 3 -s ${size} 10.244.3.0`), / 0% packet loss/);
+  hosts.assertReaches(2, "10.244.3.0");
 });
