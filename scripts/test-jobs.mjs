@@ -25,6 +25,8 @@ const INTEGRATION = /\/integration\//;
 const COMPUTES = /\/simulation\//;
 /** So many short files share a process at most. With more, the last process would run alone for long. */
 const TOGETHER = 60;
+/** With more short files than these, several rooms are tested. Files of the same room then share a process, since they load the same sources. */
+const ROOM_FILES_MAX = 200;
 /** So many files of a folder `integration` share a process. They mostly wait, but with more, the last process would run alone for long. */
 const INTEGRATION_TOGETHER = 4;
 
@@ -48,10 +50,15 @@ function processesOf(files) {
   // Those that take longest begin first.
   const alone = files.filter((file) => isLong(file) && !shares(file)).map((file) => [file]);
   const short = files.filter((file) => !isLong(file)).sort();
+  const atOnce = availableParallelism() * PER_PROCESSOR;
+  const together = Math.min(TOGETHER, Math.ceil(short.length / atOnce));
   // The tests of a single room are few, and should keep all processors busy, too.
-  const together = Math.min(TOGETHER, Math.ceil(short.length / (availableParallelism() * PER_PROCESSOR)));
-  return [...alone, ...inGroups(files.filter(shares).sort(), INTEGRATION_TOGETHER), ...inGroups(short, together)];
+  const groups = short.length > ROOM_FILES_MAX ? inGroups(short, together) : inTurn(short, atOnce);
+  return [...alone, ...inGroups(files.filter(shares).sort(), INTEGRATION_TOGETHER), ...groups];
 }
+
+/** Divides a list among so many groups at most, in turn. Neighbouring files often take similarly long, and this separates them. */
+const inTurn = (list, count) => list.slice(0, count).map((_, first) => list.filter((_, at) => at % count === first));
 
 /** Divides a list into groups of this size. The last one may be smaller. */
 const inGroups = (list, size) => Array.from({ length: Math.ceil(list.length / size) }, (_, at) => list.slice(at * size, (at + 1) * size));
