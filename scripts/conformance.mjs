@@ -6,9 +6,9 @@ const say = (text) => console.error(text);
 npmInstall(say);
 const startsCluster = !args.some((arg) => /^(--(list|page|kubeconfig|help)|-h)(=|$)/.test(arg));
 const usesDocker = startsCluster && !/--runtime[= ](process|containerd)/.test(args.join(" "));
-const dockerd = usesDocker ? await ensureDocker(say) : undefined;
+const stopDocker = usesDocker ? await ensureDocker(say) : undefined;
 // After Ctrl-C, the command still has to delete its cluster. So this process waits for it.
 process.on("SIGINT", () => {});
 const code = runDefault("tests/conformance/main.ts", args, { cwd: process.cwd() });
-if (dockerd) process.kill(dockerd, "SIGTERM");
+await stopDocker?.();
 process.exit(code);

@@ -3,6 +3,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { chmodSync, existsSync, openSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { installSystemPackages, isRoot, onPath } from "../apps/cli/bin/system-packages.mjs";
 
@@ -35,7 +36,11 @@ export function systemPackages(say, extra = {}) {
 
 const dockerAnswers = () => spawnSync("docker", ["version", "--format", "{{.Server.Version}}"], { stdio: "ignore" }).status === 0;
 
-/** Starts dockerd if no Docker engine answers. Returns its pid, or undefined if one was already running. */
+/** On a busy machine, dockerd may take so long to start or to end. */
+const DOCKERD_MS = 180_000;
+const DOCKERD_LOOK_MS = 200;
+
+/** Starts dockerd if no Docker engine answers. Returns a function that stops it, or undefined if one was already running. */
 export async function ensureDocker(say) {
   if (dockerAnswers()) return undefined;
   if (!isRoot || !onPath("dockerd")) throw new Error("no Docker engine answers and none can be started here");
@@ -43,11 +48,16 @@ export async function ensureDocker(say) {
   const log = openSync("/tmp/flotilla-dockerd.log", "a");
   const child = spawn("dockerd", [], { detached: true, stdio: ["ignore", log, log] });
   child.unref();
-  for (let i = 0; i < 150; i++) {
-    if (dockerAnswers()) return child.pid;
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
-  throw new Error("dockerd did not answer within 30 s; its log is /tmp/flotilla-dockerd.log");
+  const isRunning = () => child.exitCode === null && child.signalCode === null;
+  /** Waits until the engine has ended. Otherwise the next run might find it still there, and couldn't start its own. */
+  const stop = async () => {
+    child.kill("SIGTERM");
+    for (const end = Date.now() + DOCKERD_MS; isRunning() && Date.now() < end; ) await sleep(DOCKERD_LOOK_MS);
+  };
+  for (const end = Date.now() + DOCKERD_MS; isRunning() && Date.now() < end; await sleep(DOCKERD_LOOK_MS)) if (dockerAnswers()) return stop;
+  const what = isRunning() ? `did not answer within ${DOCKERD_MS / 1000} s` : "has ended";
+  await stop();
+  throw new Error(`dockerd ${what}; its log is /tmp/flotilla-dockerd.log`);
 }
 
 /** Lets every user open /dev/net/tun, as udev does. Networks of clusters without root need it, and machines without udev keep it for root. */

@@ -87,7 +87,7 @@ function begin(stage) {
 }
 const checks = wanted.filter((stage) => stage in CHECKS).map((stage) => [stage, begin(stage)]);
 
-let dockerd;
+let stopDocker;
 if (wanted.some((s) => ["unit", "e2e"].includes(s))) {
   systemPackages(say, {
     dockerd: "docker.io",
@@ -106,7 +106,7 @@ if (wanted.some((s) => ["unit", "e2e"].includes(s))) {
   say("installing the kubectls that tests play, unless they are there");
   run(NODE, ["packages/testing/src/clients.ts"]);
   openTun(say);
-  dockerd = await ensureDocker(say);
+  stopDocker = await ensureDocker(say);
 }
 
 function find(patterns) {
@@ -153,11 +153,7 @@ if (stages.length > 0) {
   console.log(`During the tests, the processors were busy for ${used_s.toFixed(0)} of ${possible_s.toFixed(0)} s:`);
   console.log(processorTime(results, used_s));
 }
-if (dockerd) {
-  try {
-    process.kill(dockerd, "SIGTERM");
-  } catch {}
-}
+await stopDocker?.();
 console.log(`\n${failed.length ? `failed: ${failed.join(", ")}` : "all stages passed"} in ${((Date.now() - started) / 1000).toFixed(0)} s`);
 console.log(summary(results));
 process.exit(failed.length ? 1 : 0);
