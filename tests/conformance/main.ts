@@ -19,6 +19,7 @@ Runs the Conformance specs of Kubernetes whose name matches the regular expressi
 
   --programs FOLDER    where e2e.test is (default: CONFORMANCE_PROGRAMS, or ~/.cache/flotilla/conformance)
   --runtime RUNTIME    docker, process or containerd: what runs the containers of the new cluster (default: docker)
+  --workers N          how many workers the new cluster has (default: 2)
   --kubeconfig FILE    a running cluster, instead of a new one
   --all                also specs that are no part of Conformance, if a cluster without a cloud can run them
   --skip REGEXP        leaves out specs whose name matches
@@ -47,6 +48,7 @@ export default async function conformance(argv: string[]): Promise<number> {
     options: {
       programs: { type: "string", default: process.env["CONFORMANCE_PROGRAMS"] ?? CACHE },
       runtime: { type: "string" },
+      workers: { type: "string" },
       kubeconfig: { type: "string" },
       all: { type: "boolean", default: false },
       skip: { type: "string" },
@@ -63,10 +65,11 @@ export default async function conformance(argv: string[]): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const { runtime = "docker" } = values;
+  const { runtime = "docker", workers = "2" } = values;
   if (!RUNTIMES.includes(runtime)) throw new Error(`--runtime ${runtime}: choose ${RUNTIMES.join(", ")}`);
-  if (values.runtime !== undefined && values.kubeconfig !== undefined)
-    throw new Error("--runtime is for a new cluster, and --kubeconfig names one that already runs: give only one of them");
+  const forNew = (["runtime", "workers"] as const).find((option) => values[option] !== undefined);
+  if (forNew && values.kubeconfig !== undefined)
+    throw new Error(`--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`);
   const programs = await findPrograms(resolve(values.programs));
   const folder = resolve(values.results);
   const all = await listSpecs(programs, CACHE);
@@ -102,15 +105,14 @@ export default async function conformance(argv: string[]): Promise<number> {
       interrupted: interruption.signal,
     });
   if (values.kubeconfig !== undefined) await run({ kubeconfig: resolve(values.kubeconfig), environment: {} });
-  else if (specs.length > 0) await onNewCluster(runtime, values.all, programs, resolve(values.programs), run);
+  else if (specs.length > 0) await onNewCluster({ runtime, workers, isForAll: values.all }, programs, resolve(values.programs), run);
   console.log(summary(chosen, file.results, join(folder, name)));
   return chosen.some((spec) => file.results.specs[spec.name]?.state === "failed") ? 1 : 0;
 }
 
 /** Starts a cluster and, if the suite's images can be made here, a registry from which it pulls them. */
 async function onNewCluster(
-  runtime: string,
-  isForAll: boolean,
+  { runtime, workers, isForAll }: { runtime: string; workers: string; isForAll: boolean },
   programs: Programs,
   folder: string,
   run: (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>,
@@ -128,7 +130,7 @@ async function onNewCluster(
     console.error(`starting a cluster with the runtime ${runtime}`);
     // Many specs that are no part of Conformance are about Services with IPv4 and IPv6 addresses.
     const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${isForAll ? "dual" : "ipv4"}}\n`;
-    const size = ["--control-planes", "1", "--workers", "2"];
+    const size = ["--control-planes", "1", "--workers", workers];
     await cluster.flotilla(["up", ...size, "--runtime", runtime, ...(isForAll ? FLAGS_FOR_ALL : []), "--config", "-"], { stdin });
     endSnapshots = await addSnapshots(folder, cluster);
     await run({ kubeconfig: cluster.kubeconfig, environment });
