@@ -54,7 +54,10 @@ export async function ensureDocker(say) {
     child.kill("SIGTERM");
     for (const end = Date.now() + DOCKERD_MS; isRunning() && Date.now() < end; ) await sleep(DOCKERD_LOOK_MS);
   };
-  for (const end = Date.now() + DOCKERD_MS; isRunning() && Date.now() < end; await sleep(DOCKERD_LOOK_MS)) if (dockerAnswers()) return stop;
+  for (const end = Date.now() + DOCKERD_MS; isRunning() && Date.now() < end; ) {
+    if (dockerAnswers()) return stop;
+    await sleep(DOCKERD_LOOK_MS);
+  }
   const what = isRunning() ? `did not answer within ${DOCKERD_MS / 1000} s` : "has ended";
   await stop();
   throw new Error(`dockerd ${what}; its log is /tmp/flotilla-dockerd.log`);

@@ -25,7 +25,7 @@ const INTEGRATION = /\/integration\//;
 const COMPUTES = /\/simulation\//;
 /** So many short files share a process at most. With more, the last process would run alone for long. */
 const TOGETHER = 60;
-/** With more short files than these, several rooms are tested. Files of the same room then share a process, since they load the same sources. */
+/** A run with more short files than this tests several rooms. It puts neighbouring files into one process, since they load the same sources. */
 const ROOM_FILES_MAX = 200;
 /** So many files of a folder `integration` share a process. They mostly wait, but with more, the last process would run alone for long. */
 const INTEGRATION_TOGETHER = 4;

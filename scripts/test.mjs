@@ -101,8 +101,8 @@ if (wanted.some((s) => ["unit", "e2e"].includes(s))) {
     busybox: "busybox-static",
     slirp4netns: "slirp4netns",
   });
-  // Not every distribution has this faster Chromium. Tests use the complete one then.
-  installSystemPackages(say, { "chromium-headless-shell": () => onPath("chromium-headless-shell") });
+  // Not every distribution has this faster Chromium. Tests use the complete one then, and the tests of one room don't wait for apt to say so.
+  if (!isPart) installSystemPackages(say, { "chromium-headless-shell": () => onPath("chromium-headless-shell") });
   say("installing the kubectls that tests play, unless they are there");
   run(NODE, ["packages/testing/src/clients.ts"]);
   openTun(say);

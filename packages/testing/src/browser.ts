@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 
-/** Chromium without its own user interface. It draws pages in the same way, and needs a fifth less processor time. */
+/** Chromium without its own user interface. It needs less processor time than the complete browser. */
 const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
 
 /** Starts the machine's Chromium without a window. It contacts no servers of its own. */

@@ -18,8 +18,8 @@ export const VERSION_TAG = "v0.1.0";
 /**
  * Old-generation heap limits, in MiB: small enough that many processes fit, with room above what was seen in use.
  *
- * The limit also decides how far V8 lets the heap of a busy process grow before it collects garbage again: by a factor of 2 at most
- * below 2,048 MiB, and by up to 4 from there on. For a busy API server that saves a fifth of its processor time.
+ * The API server's limit is higher, because V8 then lets its heap grow further between two collections of garbage. Under load, that
+ * saves about a fifth of its processor time (see docs/api-performance.md).
  */
 const HEAP_MB: Record<string, number> = {
   cloud: 128,

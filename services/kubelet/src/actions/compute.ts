@@ -94,7 +94,7 @@ function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: s
   return over && hasSidecar ? { kind: "recreate", create: false, attempt: all.sandboxes[0]!.attempt, kill: true, containers: [] } : actions;
 }
 
-/** How a running container has to end, and whether it starts again afterwards. Sidecars always do. */
+/** How a running container has to end, and whether it starts again afterwards. */
 interface Ending {
   kill: Kill;
   restarts: boolean;
