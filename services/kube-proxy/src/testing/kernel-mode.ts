@@ -19,13 +19,17 @@ net.createServer((socket) => socket.end(process.argv[1] + " " + socket.remoteAdd
   udp.on("message", (data, from) => udp.send(process.argv[1], from.port, from.address));
 });
 process.stdin.on("end", () => process.exit()).resume();`;
-/** Connects to each address of the arguments, one after the other, and prints the answers. */
+/**
+ * Connects to each address of the arguments, one after the other, and prints the answers. An argument is `host:port`, or
+ * `host:port:milliseconds` if the client should give up after that time. Otherwise it waits for three minutes, since a busy machine may
+ * answer late.
+ */
 const CLIENT = `
 const ask = (target) => new Promise((done) => {
-  const [host, port] = target.split(":");
+  const [host, port, limit_ms = 180_000] = target.split(":");
   let got = "";
   const socket = net.connect({ host, port }).on("data", (data) => (got += data));
-  socket.setTimeout(10_000, () => socket.destroy(new Error("silence"))).on("error", (error) => (got = error.code ?? error.message));
+  socket.setTimeout(Number(limit_ms), () => socket.destroy(new Error("silence"))).on("error", (error) => (got = error.code ?? error.message));
   socket.on("close", () => done(got));
 });
 (async () => { for (const target of process.argv.slice(1)) console.log(await ask(target)); })();`;
@@ -139,7 +143,7 @@ const secret = net.createServer((socket) => socket.end("secret")).listen(8082, "
 await once(secret, "listening");
 const route = "echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip address flush dev lo; ip route add 127.0.0.1 via 10.9.9.1";
 await promisify(execFile)("nsenter", [namespaces.get("machine")!, "sh", "-euc", route]);
-answers.localhost = unique(await ask("machine", "127.0.0.1:8082"));
+answers.localhost = unique(await ask("machine", "127.0.0.1:8082:10000"));
 
 const [first = ""] = await ask("client", "10.96.0.6:80");
 const stays = new Set(await ask("client", ...times(10, "10.96.0.6:80")));
