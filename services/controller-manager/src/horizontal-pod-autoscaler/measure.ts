@@ -122,7 +122,9 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
     }
     const requests = requestsOf(pods, name, container);
     const ratioOf = (some: ReadonlyMap<string, number>) => utilizationOf(some, requests).percent / aim.averageUtilization!;
-    const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, (pod) => requests.get(pod)!);
+    // A pod without a value is assumed to use all that it requests, or even more if the target is above that.
+    const assumed = (pod: string) => Math.trunc((requests.get(pod)! * Math.max(100, aim.averageUtilization!)) / 100);
+    const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, assumed);
     const { percent, average } = utilizationOf(counted, requests);
     const current = { averageUtilization: percent, averageValue: shown(average) };
     const what = container === undefined ? "resource" : "container resource";

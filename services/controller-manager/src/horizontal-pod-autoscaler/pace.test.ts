@@ -57,6 +57,18 @@ const CASES: [name: string, input: Partial<PaceInput>, history: Partial<History>
     { proposals: [ago(30, 6), ago(90, 1)] },
     ...([6, "DesiredWithinRange", "ScaleUpStabilized"] as const),
   ],
+  [
+    "a low earlier proposal doesn't shrink what should grow",
+    { proposed: 9, behavior: behavior(rules([pods(50)], { stabilizationWindowSeconds: 60 })) },
+    { proposals: [ago(30, 2)] },
+    ...([5, "DesiredWithinRange", "ScaleUpStabilized"] as const),
+  ],
+  [
+    "a high earlier proposal doesn't grow what should shrink",
+    { proposed: 2, behavior: behavior(rules([pods(50)]), rules([pods(50)], { stabilizationWindowSeconds: 60 })) },
+    { proposals: [ago(30, 9)] },
+    ...([5, "DesiredWithinRange", "ScaleDownStabilized"] as const),
+  ],
 ];
 for (const [name, given, history, replicas, limited, able = "ReadyForNewScale"] of CASES) {
   test(`size: ${name}`, () => {

@@ -78,8 +78,11 @@ function steadied({ current, proposed, behavior, downWindow_ms, now_ms }: PaceIn
   const since = (window_ms: number) => proposals.filter(({ at_ms }) => at_ms > now_ms - window_ms).map(({ replicas }) => replicas);
   const window_ms = (rules: Rules | undefined, otherwise_ms: number) =>
     rules?.stabilizationWindowSeconds === undefined ? otherwise_ms : rules.stabilizationWindowSeconds * 1000;
-  if (behavior && proposed >= current) return Math.min(proposed, ...since(window_ms(behavior.scaleUp, 0)));
-  return Math.max(proposed, ...since(window_ms(behavior?.scaleDown, downWindow_ms)));
+  const highest = Math.max(proposed, ...since(window_ms(behavior?.scaleDown, downWindow_ms)));
+  if (!behavior) return highest;
+  const lowest = Math.min(proposed, ...since(window_ms(behavior.scaleUp, 0)));
+  // The size only grows as far as all recent proposals agree, and the same holds when it shrinks.
+  return Math.min(Math.max(current, lowest), highest);
 }
 
 type Limited = Why & { replicas: number };

@@ -1,4 +1,13 @@
-import { findCondition, isPodReady, isPodTerminating, isSidecar, type Pod, quantityMilliValue } from "@flotilla/api";
+import {
+  findCondition,
+  isPodLevelResource,
+  isPodReady,
+  isPodTerminating,
+  isSidecar,
+  type Pod,
+  podRequests,
+  quantityMilliValue,
+} from "@flotilla/api";
 import type { PodMetric, PodValues } from "./metrics.ts";
 
 /** Deviation of the usage from the target that is ignored, as a fraction of the target. */
@@ -35,7 +44,7 @@ const isWithin = (ratio: number, { up, down }: Tolerance): boolean => 1 - down <
  * Computes how many pods bring a metric to its target, like upstream's replica calculator. For pods without a value, it assumes a
  * usage that weakens the change but never reverses it.
  * @param ratioOf returns the ratio of the usage of some pods to the target
- * @param neutral returns the value with which a pod is exactly on target
+ * @param assumed returns the usage that a pod without a value is assumed to have, if the others would scale down
  */
 export function proposeFromPods(
   current: number,
@@ -43,15 +52,15 @@ export function proposeFromPods(
   groups: Groups,
   tolerance: Tolerance,
   ratioOf: (values: ReadonlyMap<string, number>) => number,
-  neutral: (pod: string) => number,
+  assumed: (pod: string) => number,
 ): number {
   const values = new Map([...groups.counted].map(([name, { value }]) => [name, value]));
   if (pods.length === 0) throw new Error("no pods returned by selector while calculating replica count");
-  if (values.size === 0) throw new Error("did not receive metrics for any ready pods");
+  if (values.size === 0) throw new Error("did not receive metrics for targeted pods (pods might be unready)");
   const ratio = ratioOf(values);
   const withUnready = groups.unready.length > 0 && ratio > 1;
   if (!withUnready && groups.missing.length === 0) return isWithin(ratio, tolerance) ? current : Math.ceil(ratio * groups.ready);
-  for (const name of groups.missing) if (ratio !== 1) values.set(name, ratio < 1 ? neutral(name) : 0);
+  for (const name of groups.missing) if (ratio !== 1) values.set(name, ratio < 1 ? assumed(name) : 0);
   if (withUnready) for (const name of groups.unready) values.set(name, 0);
   const next = ratioOf(values);
   if (isWithin(next, tolerance) || (ratio < 1 && next > 1) || (ratio > 1 && next < 1)) return current;
@@ -96,22 +105,35 @@ function isWarmingUp({ status }: Pod, { at_ms, window_ms }: PodMetric, readiness
 }
 
 /**
- * Returns the requests of each pod, in thousandths. @throws Error if a container has no request, since a percentage is then
- * undefined
+ * Returns the requests of each pod, in thousandths. If a pod has requests as a whole (KEP-2837), these count, unless the metric is that
+ * of one container.
+ * @throws Error if a request is missing, since a percentage is then undefined
  */
 export function requestsOf(pods: Pod[], resource: string, container: string | undefined): Map<string, number> {
   return new Map(
     pods.map((pod) => {
-      const running = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? []).filter(isSidecar)];
-      const counted = running.filter(({ name }) => container === undefined || container === name);
-      const requests = counted.map(({ name, resources }) => {
-        const request = resources?.requests?.[resource];
-        if (request === undefined) throw new Error(`missing request for ${resource} in container ${name} of Pod ${pod.metadata.name}`);
-        return quantityMilliValue(request);
-      });
-      return [pod.metadata.name!, requests.reduce((sum, request) => sum + request, 0)];
+      const isWhole = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);
+      return [pod.metadata.name!, isWhole ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
     }),
   );
+}
+
+function podLevelRequest({ metadata, spec }: Pod, resource: string): number {
+  const request = podRequests(spec!)[resource];
+  if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${metadata.name}`);
+  return quantityMilliValue(request);
+}
+
+function containersRequest({ metadata, spec }: Pod, resource: string, container: string | undefined): number {
+  const running = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
+  const counted = running.filter(({ name }) => container === undefined || container === name);
+  if (container !== undefined && counted.length === 0) throw new Error(`container ${container} not found in Pod ${metadata.name}`);
+  const requests = counted.map(({ name, resources }) => {
+    const request = resources?.requests?.[resource];
+    if (request === undefined) throw new Error(`missing request for ${resource} in container ${name} of Pod ${metadata.name}`);
+    return quantityMilliValue(request);
+  });
+  return requests.reduce((sum, request) => sum + request, 0);
 }
 
 /** Returns the usage of all pods in percent of their requests, rounded down, and the average usage per pod. */

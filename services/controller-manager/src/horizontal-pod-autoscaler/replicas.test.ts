@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Pod, PodSpec } from "@flotilla/api";
+import { requestsOf } from "./replicas.ts";
+
+const podWith = (spec: PodSpec): Pod[] => [{ metadata: { name: "web" }, spec }];
+const requesting = (name: string, cpu: string) => ({ name, resources: { requests: { cpu } } });
+
+test("the requests of a pod are those of its containers and sidecars", () => {
+  const initContainers = [requesting("setup", "1"), { ...requesting("log", "20m"), restartPolicy: "Always" }];
+  const pods = podWith({ containers: [requesting("a", "100m")], initContainers });
+  assert.equal(requestsOf(pods, "cpu", undefined).get("web"), 120);
+  assert.equal(requestsOf(pods, "cpu", "log").get("web"), 20);
+  assert.throws(() => requestsOf(pods, "memory", undefined), { message: "missing request for memory in container a of Pod web" });
+  assert.throws(() => requestsOf(pods, "cpu", "b"), { message: "container b not found in Pod web" });
+});
+
+test("requests of the pod as a whole count instead, unless the metric is that of one container", () => {
+  const pods = podWith({ resources: { requests: { cpu: "500m" } }, containers: [requesting("a", "100m"), { name: "b" }] });
+  assert.equal(requestsOf(pods, "cpu", undefined).get("web"), 500);
+  assert.equal(requestsOf(pods, "cpu", "a").get("web"), 100);
+  assert.throws(() => requestsOf(pods, "memory", undefined), { message: "missing pod-level request for memory in Pod web" });
+});
