@@ -45,6 +45,11 @@ function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultPorts): Dis
       }
       await inner.sync();
     },
+    // While the disk has a fault, the caller must take the two steps above.
+    get appendSynced() {
+      const { full, sync_delay_ms, syncFailure_permille } = faults.current.disk;
+      return full || sync_delay_ms > 0 || syncFailure_permille > 0 ? undefined : inner.appendSynced;
+    },
     close: () => inner.close(),
   };
 }

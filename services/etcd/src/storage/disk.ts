@@ -17,6 +17,11 @@ export interface DiskFile {
   append(data: Buffer): Promise<void>;
   /** Resolves when everything that was appended is on the disk. */
   sync(): Promise<void>;
+  /**
+   * Appends data, and resolves when this data is on the disk. What was appended before is not synced by it. A disk only has this method
+   * if it is faster than `append` followed by `sync`.
+   */
+  appendSynced?: ((data: Buffer) => Promise<void>) | undefined;
   /** Closes the file after everything that was begun. Nothing may be written afterwards. */
   close(): Promise<void>;
 }

@@ -1,5 +1,6 @@
 import {
   closeSync,
+  constants,
   fdatasync,
   fsync,
   ftruncate,
@@ -12,6 +13,7 @@ import {
   rmSync,
   write,
 } from "node:fs";
+import { platform } from "node:os";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import type { Disk, DiskFile } from "./disk.ts";
@@ -20,6 +22,12 @@ const openFile = promisify(open);
 const truncate = promisify(ftruncate);
 const syncAll = promisify(fsync);
 const syncData = promisify(fdatasync);
+
+/**
+ * On Linux, a write to a file that was opened with O_DSYNC is as safe as a write followed by fdatasync, see open(2). Node then waits for
+ * its thread pool once instead of twice. On macOS such a write may stay in the disk's own cache.
+ */
+const hasSyncingWrites = () => platform() === "linux";
 
 export function nodeDisk(): Disk {
   return {
@@ -37,7 +45,8 @@ export function nodeDisk(): Disk {
       const fd = await openFile(path, keep_bytes === 0 ? "w" : "r+", 0o600);
       await truncate(fd, keep_bytes);
       await syncDirectory(dirname(path));
-      return nodeFile(fd, keep_bytes);
+      const syncing = hasSyncingWrites() ? await openFile(path, constants.O_WRONLY | constants.O_DSYNC) : undefined;
+      return nodeFile(fd, syncing, keep_bytes);
     },
     async rename(from, to) {
       renameSync(from, to);
@@ -50,8 +59,9 @@ export function nodeDisk(): Disk {
 /**
  * After a file has been closed, the next one that is opened gets its number. So every use of the number must end before, because it
  * would damage the other file.
+ * @param syncing the same file, opened with O_DSYNC
  */
-function nodeFile(fd: number, from_bytes: number): DiskFile {
+function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): DiskFile {
   let position = from_bytes;
   let closed = false;
   const running = new Set<Promise<void>>();
@@ -63,10 +73,10 @@ function nodeFile(fd: number, from_bytes: number): DiskFile {
     result.then(done, done);
     return result;
   };
-  const append = (data: Buffer) =>
+  const append = (to: number, data: Buffer) =>
     new Promise<void>((resolve, reject) => {
       const next = (offset: number) => {
-        write(fd, data, offset, data.length - offset, position, (error, written) => {
+        write(to, data, offset, data.length - offset, position, (error, written) => {
           if (error) return reject(error);
           position += written;
           if (offset + written < data.length) next(offset + written);
@@ -76,13 +86,15 @@ function nodeFile(fd: number, from_bytes: number): DiskFile {
       next(0);
     });
   return {
-    append: (data) => use(() => append(data)),
+    append: (data) => use(() => append(fd, data)),
+    appendSynced: syncing === undefined ? undefined : (data) => use(() => append(syncing, data)),
     sync: () => use(() => syncData(fd)),
     async close() {
       if (closed) return;
       closed = true;
       await Promise.allSettled(running);
       closeSync(fd);
+      if (syncing !== undefined) closeSync(syncing);
     },
   };
 }

@@ -86,6 +86,23 @@ test("a log can be read after each of its writes, also if the next entries are a
   for (const files of moments) await (await openWal({ ...options, disk: memoryDisk(files) }, 0))?.wal.close();
 });
 
+test("a write only syncs itself if everything before it is synced already", async () => {
+  const disk = memoryDisk();
+  const steps: string[] = [];
+  const open: typeof disk.open = async (path, keep_bytes) => {
+    const file = await disk.open(path, keep_bytes);
+    const noting = (step: string) => async (data: Buffer) => {
+      steps.push(step);
+      await file.append(data);
+    };
+    return { ...file, append: noting("append"), appendSynced: noting("appendSynced"), sync: async () => void steps.push("sync") };
+  };
+  const wal = await createWal({ ...fresh(), disk: { ...disk, open }, folder: "/wal", meta }, 1, undefined);
+  steps.length = 0;
+  for (const [i, sync] of [true, false, true, true].entries()) await write(wal, { entries: [entry(i + 1)], sync });
+  assert.deepEqual(steps, ["appendSynced", "append", "append", "sync", "appendSynced"]);
+});
+
 test("a later entry replaces an earlier one with the same index, and all that follow it", async () => {
   const options = fresh();
   await filled(options, 5, 3);

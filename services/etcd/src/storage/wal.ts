@@ -142,12 +142,14 @@ export class Wal {
   }
 
   private async write(bytes: Buffer, sync: boolean, position: Position): Promise<void> {
-    if (!this.dirty) markSyncedBefore(bytes);
+    const { file, dirty } = this;
+    if (!dirty) markSyncedBefore(bytes);
     this.dirty = true;
-    await this.file.append(bytes);
+    const inOneStep = sync && !dirty ? file.appendSynced : undefined;
+    if (!inOneStep) await file.append(bytes);
     if (sync) {
       const observed = this.onSync();
-      await this.file.sync();
+      await (inOneStep ? inOneStep(bytes) : file.sync());
       this.dirty = false;
       observed();
     }
