@@ -196,8 +196,8 @@ const IDENTITY_FIELDS = ["uid", "deletionTimestamp", "deletionGracePeriodSeconds
 function carryMeta(obj: KubeObject, old: KubeObject): void {
   const meta = obj.metadata as Record<string, unknown>;
   for (const field of SYSTEM_FIELDS) {
-    if (old.metadata[field] === undefined) delete meta[field];
-    else meta[field] = old.metadata[field];
+    if (old.metadata[field] !== undefined) meta[field] = old.metadata[field];
+    else if (field in meta) delete meta[field];
   }
   for (const field of IDENTITY_FIELDS) meta[field] ??= old.metadata[field];
   // No update can take back a deletion, whatever it says.

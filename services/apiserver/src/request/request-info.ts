@@ -90,6 +90,7 @@ export function isTrue(value: string | null | undefined): boolean {
 }
 
 function decode(part: string): string {
+  if (!part.includes("%")) return part;
   try {
     return decodeURIComponent(part);
   } catch {

@@ -61,9 +61,10 @@ export class Entry {
  * metadata comes third, so that withResourceVersion can insert it quickly.
  */
 export function encodeForStorage(object: KubeObject): Buffer {
-  const { kind, apiVersion, metadata, ...rest } = object;
-  const { resourceVersion: _, selfLink: __, ...meta } = metadata;
-  return Buffer.from(jsonText({ kind, apiVersion, metadata: meta, ...rest }));
+  const { kind, apiVersion, metadata } = object;
+  // JSON omits what is undefined. V8 takes much longer to copy an object without some of its fields.
+  const stored = { metadata: { ...metadata, resourceVersion: undefined, selfLink: undefined } };
+  return Buffer.from(jsonText(Object.assign({ kind, apiVersion, metadata }, object, stored)));
 }
 
 /** @throws ApiError InternalError if the value is obviously no JSON object. Other mistakes are found when the object is first read */

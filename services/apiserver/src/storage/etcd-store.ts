@@ -291,6 +291,9 @@ export class EtcdStore {
   }
 
   private writtenEntry(key: string, value: Buffer, revision: number, lease: string, isFirst: boolean): Entry {
+    // The store usually sends its answer and the change together, and then the feed has been faster.
+    const cached = revision <= this.feed.revision ? this.cache(folderOf(key)).at(key, revision) : undefined;
+    if (cached) return cached;
     const entry = entryOfStored(key, value, revision, lease);
     entry.isFirst = isFirst;
     if (revision > this.feed.revision) this.written.set(revision, entry);

@@ -80,6 +80,12 @@ export class ResourceCache {
     return this.entries.get(key);
   }
 
+  /** Returns the entry of a key if it has this revision. */
+  at(key: string, revision: number): Entry | undefined {
+    const entry = this.entries.get(key);
+    return entry?.revision === revision ? entry : undefined;
+  }
+
   /**
    * Returns the entries whose key starts with `prefix` and comes after `after`, in the order of their keys.
    * @throws ApiError InternalError that names those that can't be read, since a list without them would be wrong

@@ -34,6 +34,9 @@ import { removeObject, writeObject } from "./transaction.ts";
 import { upsert } from "./upsert.ts";
 import { validated } from "./validated.ts";
 
+/** What the JSON of an object contains if one of its fields has no value. */
+const UNSET = [Buffer.from(":null"), Buffer.from(":[]")];
+
 /**
  * Returns the new object for the current one. If another client changes
  * the object first, it is called again. It must not modify `current`.
@@ -102,7 +105,7 @@ async function attemptUpdate(
   const entry = await viewOf(def, stored);
   // Strategies copy parts of the old object into the new one and modify them.
   // So this is a copy, since other requests read the same cached entry.
-  const hasUnset = entry.json.includes(":null") || entry.json.includes(":[]");
+  const hasUnset = UNSET.some((text) => entry.json.includes(text));
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
   const { object, applied } = await transform(old);
   const { dryRun } = options;
