@@ -94,6 +94,12 @@ export function entryAt(entry: Entry, revision: number): Entry {
   return new Entry(entry.key, revision, Buffer.concat([json.subarray(0, at), version, json.subarray(at + spliced.length)]), entry.lease);
 }
 
+/** Whether two entries are versions of one object, and not of two objects that had the same name. */
+export function isSameObject(a: Entry, b: Entry): boolean {
+  const { uid } = a.object.metadata;
+  return uid !== undefined && uid === b.object.metadata.uid;
+}
+
 function withResourceVersion(value: Buffer, revision: number): Buffer {
   const at = value.subarray(0, OPENING_BYTES_MAX).indexOf(METADATA);
   if (at < 0) return reencode(value, revision);

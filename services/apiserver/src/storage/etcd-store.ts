@@ -3,7 +3,7 @@ import type { Clock, Logger } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import { RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
 import type { Transformer } from "./encryption/transformer.ts";
-import { type Entry, entryOfStored } from "./entry.ts";
+import { type Entry, entryOfStored, isSameObject } from "./entry.ts";
 import { EtcdClient, type EtcdConfig } from "./etcd/client.ts";
 import { Feed } from "./etcd/feed.ts";
 import { changeOf, replay } from "./etcd/history.ts";
@@ -339,11 +339,6 @@ export class EtcdStore {
     const isFirst = kv.createRevision === kv.modRevision;
     return Object.assign(entryOfStored(key, value, kv.modRevision, kv.lease), { stale, isFirst });
   }
-}
-
-function isSameObject(a: Entry, b: Entry): boolean {
-  const { uid } = a.object.metadata;
-  return uid !== undefined && uid === b.object.metadata.uid;
 }
 
 /** Returns the error for a read at a revision that the store has deleted. Other errors stay as they are. */
