@@ -1,5 +1,6 @@
 import type { Node, Pod } from "@flotilla/api";
 import { NodeInfo, podKey } from "./node-info.ts";
+import type { Amounts } from "./resources.ts";
 
 /**
  * Owns the scheduler's view of the nodes and their pods. Invariants:
@@ -66,6 +67,11 @@ export class Cache {
   assume(pod: Pod, nodeName: string): void {
     this.assumed.add(podKey(pod));
     this.put({ ...pod, spec: { ...pod.spec!, nodeName } });
+  }
+
+  /** Returns what the pod is counted with on its node. */
+  requestsOf(pod: Pod): Amounts | undefined {
+    return this.byName.get(pod.spec!.nodeName ?? "")?.pods.get(podKey(pod))?.amounts.requested;
   }
 
   isAssumed(pod: Pod): boolean {

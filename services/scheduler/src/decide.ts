@@ -38,6 +38,9 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
   const running = framework.plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(cycle) }));
   const refused = refusalOf(running, cycle);
   if (refused) return refused;
+  // Room was made for the pod on its nominated node, so it goes there even if another node has more points.
+  const nominated = cycle.nodes.find(({ name }) => name === cycle.pod.status?.nominatedNodeName);
+  if (nominated && !filterOne(running, nominated)) return chosen(running, nominated, [nominated], 0);
   const wanted = enough(cycle.nodes.length, framework.nodesToScore_percent);
   const feasible: NodeInfo[] = [];
   const rejections = new Map<string, Rejection>();
@@ -54,7 +57,10 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
     }
   }
   if (feasible.length === 0) return { kind: "none", rejections, plugins };
-  const node = best(running, feasible, framework.random);
+  return chosen(running, best(running, feasible, framework.random), feasible, evaluated);
+}
+
+function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[], evaluated: number): Decision {
   const reserve = () =>
     running.flatMap(({ plugin, instance }) => {
       const reservation = instance.reserve?.(node);
@@ -74,6 +80,8 @@ function refusalOf(running: Running[], { nodes }: Cycle): Decision | undefined {
 
 /** Returns the first rejection of the node, or why a filter failed, or undefined if the pod fits there. */
 function filterOne(running: Running[], node: NodeInfo): { rejection: Rejection; plugin: string } | { why: string } | undefined {
+  const narrow = running.find(({ instance }) => instance.nodeNames?.has(node.name) === false)?.plugin.name;
+  if (narrow) return { rejection: reject(`node(s) didn't satisfy plugin(s) [${narrow}]`, true), plugin: narrow };
   for (const { plugin, instance } of running) {
     try {
       const rejection = instance.filter?.(node);

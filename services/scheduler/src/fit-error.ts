@@ -18,8 +18,8 @@ export const claimsError = ({ spec }: Pod): string =>
   (spec?.resourceClaims ?? []).length > 0 ? "still not schedulable" : "no new claims to deallocate";
 
 /** Builds the message that tells why preemption was not possible: on some nodes it cannot help, on others it finds no victims. */
-export function preemptionError(nodes: number, rejections: ReadonlyMap<string, Rejection>, tried: ReadonlyMap<string, string>): string {
-  const reasons = [...rejections].map(([name, r]) => tried.get(name) ?? (r.unresolvable ? NOT_HELPFUL : NO_VICTIMS));
+export function preemptionError(nodes: number, rejections: ReadonlyMap<string, Rejection>, tried: ReadonlyMap<string, string[]>): string {
+  const reasons = [...rejections].flatMap(([name, r]) => tried.get(name) ?? (r.unresolvable ? NOT_HELPFUL : NO_VICTIMS));
   return `0/${nodes} nodes are available: ${histogram(reasons)}.`;
 }
 

@@ -1,4 +1,4 @@
-import { findCondition, isNotFound, type KubeObject, type Pod, Pods, transitionTime } from "@flotilla/api";
+import { findCondition, isNotFound, isPodTerminating, type KubeObject, type Pod, Pods, transitionTime } from "@flotilla/api";
 import { type Clock, type Logger, rfc3339 } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import type { Extender } from "./extenders/extender.ts";
@@ -38,6 +38,7 @@ export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: strin
   const now = rfc3339(ports.clock.now());
   const why = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler", message, lastTransitionTime: now };
   for (const victim of victims) {
+    if (isPodTerminating(victim)) continue; // it leaves anyway, and for another reason
     const { name, namespace, uid, generation: observedGeneration } = victim.metadata;
     try {
       await patchStatus(ports, victim, { conditions: [{ ...why, observedGeneration }] });

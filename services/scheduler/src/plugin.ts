@@ -1,4 +1,4 @@
-import type { Namespace, Pod, PodDisruptionBudget, ReplicaSet, Service } from "@flotilla/api";
+import type { Namespace, Pod, PodDisruptionBudget, ReplicaSet, ReplicationController, Service, StatefulSet } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { DeviceBook } from "./devices/device-book.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -21,6 +21,8 @@ export type ClusterEvent =
 export interface Listers {
   services(namespace: string): Service[];
   replicaSet(namespace: string, name: string): ReplicaSet | undefined;
+  statefulSet(namespace: string, name: string): StatefulSet | undefined;
+  replicationController(namespace: string, name: string): ReplicationController | undefined;
   namespace(name: string): Namespace | undefined;
   budgets(namespace: string): PodDisruptionBudget[];
   volumes: VolumeBook;
@@ -52,6 +54,8 @@ export class FilterError extends Error {}
 export interface Instance {
   /** Set if the pod cannot run on any node, with the reason. */
   refusal?: string;
+  /** Set if the pod can only run on nodes with these names. The others are rejected before any filter sees them. */
+  nodeNames?: ReadonlySet<string> | undefined;
   /** @throws FilterError */
   filter?(node: NodeInfo): Rejection | undefined;
   /** Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the scores of all nodes to it. */

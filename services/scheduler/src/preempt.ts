@@ -1,4 +1,4 @@
-import { isPodTerminating, matchesLabelSelector, type Pod, type PodDisruptionBudget } from "@flotilla/api";
+import { findCondition, isPodTerminating, matchesLabelSelector, type Pod, type PodDisruptionBudget } from "@flotilla/api";
 import { type Framework, rejectionOn } from "./decide.ts";
 import { type NodeInfo, podKey } from "./node-info.ts";
 import type { Cycle, Listers, Rejection } from "./plugin.ts";
@@ -14,8 +14,8 @@ export interface Preemption {
 export type PreemptionResult =
   /** Contains at least one candidate. */
   | { kind: "found"; candidates: Preemption[] }
-  /** For each node that was tried, the reason why removing pods would not be enough. */
-  | { kind: "none"; tried: Map<string, string> }
+  /** For each node that was tried, the reasons why removing pods would not be enough. */
+  | { kind: "none"; tried: Map<string, string[]> }
   | { kind: "ineligible"; why: string };
 
 /** Maximum number of candidates. Upstream's limit is 10 % of the nodes, but at least 100. */
@@ -25,9 +25,9 @@ const priority = (pod: Pod) => pod.spec?.priority ?? 0;
 
 /** Finds nodes on which the pod would fit if pods of lower priority were removed. This function is pure. */
 export function preempt(cycle: Cycle, framework: Framework, rejections: ReadonlyMap<string, Rejection>): PreemptionResult {
-  const why = ineligible(cycle);
+  const why = ineligible(cycle, rejections);
   if (why !== undefined) return { kind: "ineligible", why };
-  const tried = new Map<string, string>();
+  const tried = new Map<string, string[]>();
   const found: Preemption[] = [];
   for (const node of cycle.nodes) {
     if (found.length >= NODES_LIMIT) break;
@@ -35,7 +35,7 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
     const outcome = victimsOn(cycle, framework, node);
     if (!outcome) continue;
     if ("victims" in outcome) found.push(outcome);
-    else tried.set(node.name, outcome.reasons[0]!);
+    else tried.set(node.name, outcome.reasons);
   }
   if (found.length === 0) return { kind: "none", tried };
   return { kind: "found", candidates: found };
@@ -44,11 +44,18 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
 /** Returns the preemption that does the least harm. */
 export const cheapest = (candidates: readonly Preemption[]): Preemption => candidates.reduce((a, b) => (cheaper(b, a) ? b : a));
 
-function ineligible({ pod, nodes }: Cycle): string | undefined {
+function ineligible({ pod, nodes }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
   if (pod.spec!.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const nominated = nodes.find((n) => n.name === pod.status?.nominatedNodeName);
-  const leaving = [...(nominated?.pods.values() ?? [])].some((p) => isPodTerminating(p.pod) && priority(p.pod) < priority(pod));
+  // Waiting for the victims is of no use if the node would refuse the pod without them, too.
+  if (!nominated || rejections.get(nominated.name)?.unresolvable) return undefined;
+  const leaving = [...nominated.pods.values()].some((p) => isPreempted(p.pod) && priority(p.pod) < priority(pod));
   return leaving ? "not eligible due to a terminating pod on the nominated node." : undefined;
+}
+
+function isPreempted(pod: Pod): boolean {
+  const condition = findCondition(pod.status?.conditions, "DisruptionTarget");
+  return isPodTerminating(pod) && condition?.status === "True" && condition.reason === "PreemptionByScheduler";
 }
 
 /**

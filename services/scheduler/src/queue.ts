@@ -23,7 +23,7 @@ type Place =
 
 interface Entry {
   pod: Pod;
-  /** Increases with each new pod, so that older pods come first. */
+  /** Increases with each new pod and each failure, so that a pod that always fails can't keep the others waiting. */
   order: number;
   place: Place;
   /** End of the back-off after the last failure. */
@@ -34,7 +34,7 @@ interface Entry {
  * Owns the pods that wait for a node. Invariants:
  * 1. A pod is in one place, and in the collection that belongs to this place.
  * 2. A pod that was taken by `pop` returns by `failed` or `retry`, or leaves by `remove`.
- * 3. Pods are taken by priority, and pods of the same priority by age.
+ * 3. Pods are taken by priority, and pods of the same priority by the time since they were added or last failed.
  */
 export class Queue {
   private readonly entries = new Map<string, Entry>();
@@ -144,6 +144,7 @@ export class Queue {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (entry?.place.at !== "taken") return undefined; // deleted or bound meanwhile
+    entry.order = this.order++;
     entry.until_ms = this.clock.monotonic() + this.backoff.next(key);
     return entry;
   }

@@ -245,8 +245,7 @@ test("a node without a required feature is skipped, and resources held during a 
   await s.pod("next", asks("1"));
   await s.start();
   assert.deepEqual(s.where(), { restarts: "", shrinks: "old", next: "" });
-  const missing = "unsatisfied requirements: RestartAllContainersOnContainerExits";
-  assert.ok(s.events().some((event) => event.includes(`1 node declared features check failed - ${missing}`)));
+  assert.ok(s.events().some((event) => event.includes("1 node(s) didn't match Pod's required features")));
 });
 
 test("binds and lists that never finish are reported as faults", async (t) => {

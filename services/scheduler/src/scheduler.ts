@@ -142,6 +142,7 @@ export class Scheduler {
     this.rotation = cycle.nodes.length > 0 ? (this.rotation + decision.evaluated) % cycle.nodes.length : 0;
     const reservations = decision.reserve();
     cache.assume(pod, decision.node.name);
+    this.parts.nominations.remove(pod);
     if (reservations.length === 0) void this.bind(pod, decision.node.name, begun_ms);
     else void this.commit(pod, decision.node.name, reservations, begun_ms);
   }
@@ -178,13 +179,22 @@ export class Scheduler {
     queue.failed(pod, plugins);
     const count = cycle.nodes.length;
     if (count === 0) {
+      this.withdrawNomination(pod);
       void reportUnscheduled(ports, pod, "Unschedulable", NO_NODES);
       return;
     }
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
     if (result?.kind === "found") this.makeRoom(cycle, ports, result.candidates);
+    else if (result?.kind !== "ineligible") this.withdrawNomination(pod);
     const message = fitError(count, rejections, remedies(cycle, profile, result, rejections), refusal);
     void reportUnscheduled(ports, pod, "Unschedulable", message);
+  }
+
+  /** Frees the room that was kept for a pod which can't use it. */
+  private withdrawNomination(pod: Pod): void {
+    if (!pod.status?.nominatedNodeName) return;
+    this.parts.nominations.remove(pod);
+    void nominate(this.profileOf(pod).ports, pod, null);
   }
 
   private makeRoom({ pod, amounts }: Cycle, ports: OutcomePorts, candidates: readonly Preemption[]): void {
@@ -212,15 +222,17 @@ export class Scheduler {
 
   /**
    * Completes the reservations. This may take minutes if a disk must be created, so it doesn't count towards the limit of
-   * concurrent binds.
+   * concurrent binds. Meanwhile the nomination tells others, such as an autoscaler, that the node is going to be used (KEP-5278).
    */
-  private async commit(pod: Pod, nodeName: string, reservations: readonly ReservedBy[], begun_ms: number): Promise<void> {
+  private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], begun_ms: number): Promise<void> {
+    const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
+    if (decided.status?.nominatedNodeName !== nodeName) await nominate(this.profileOf(pod).ports, pod, nodeName);
     for (const [index, reservation] of reservations.entries()) {
       try {
         await reservation.commit();
       } catch (error) {
         for (const later of reservations.slice(index + 1)) later.release();
-        this.parts.cache.forget(pod);
+        this.forget(pod);
         await this.failed(pod, `running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`);
         this.poke();
         return;
@@ -230,7 +242,7 @@ export class Scheduler {
   }
 
   private async bind(pod: Pod, nodeName: string, begun_ms: number): Promise<void> {
-    const { queue, cache, metrics } = this.parts;
+    const { queue, metrics } = this.parts;
     this.binds.set(podKey(pod), this.ports.clock.monotonic());
     try {
       const resources = podAmounts(pod).requested;
@@ -240,7 +252,7 @@ export class Scheduler {
       metrics.attemptDuration.observe((this.ports.clock.monotonic() - begun_ms) / 1000);
       queue.remove(pod);
     } catch (error) {
-      cache.forget(pod);
+      this.forget(pod);
       if (isNotFound(error)) queue.remove(pod);
       else await this.failed(pod, `binding rejected: ${(error as Error).message}`);
     } finally {
@@ -249,11 +261,18 @@ export class Scheduler {
     }
   }
 
+  /** Frees the room of a pod that could not be bound. Other pods may have been refused because of it. */
+  private forget(pod: Pod): void {
+    this.parts.cache.forget(pod);
+    this.parts.queue.moved("pod-removed");
+  }
+
   /** Tries the pod again later, because something went wrong that isn't about the nodes. */
   private async failed(pod: Pod, why: string): Promise<void> {
     this.parts.metrics.attempts.inc({ result: "error" });
     this.ports.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.parts.queue.retry(pod);
+    this.withdrawNomination(pod);
     await reportUnscheduled(this.profileOf(pod).ports, pod, "SchedulerError", why);
   }
 }

@@ -10,9 +10,11 @@ import {
   PodDisruptionBudgets,
   Pods,
   ReplicaSets,
+  ReplicationControllers,
   ResourceClaims,
   ResourceSlices,
   Services,
+  StatefulSets,
   StorageClasses,
 } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
@@ -36,12 +38,16 @@ export function createSources(ports: Ports) {
   const { informers } = ports;
   const [pods, nodes, services] = [informers.informer(Pods), informers.informer(Nodes), informers.informer(Services)];
   const [replicaSets, namespaces] = [informers.informer(ReplicaSets), informers.informer(Namespaces)];
+  const [statefulSets, controllers] = [informers.informer(StatefulSets), informers.informer(ReplicationControllers)];
+  const owners = [replicaSets, statefulSets, controllers] as Informer<any>[];
   const budgets = informers.informer(PodDisruptionBudgets);
   const volumes = createVolumeBook(ports);
   const devices = createDeviceBook(ports);
   const listers: Listers = {
     services: (namespace) => services.lister.list({ namespace }),
     replicaSet: (namespace, name) => replicaSets.lister.get(name, namespace),
+    statefulSet: (namespace, name) => statefulSets.lister.get(name, namespace),
+    replicationController: (namespace, name) => controllers.lister.get(name, namespace),
     namespace: (name) => namespaces.lister.get(name),
     budgets: (namespace) => budgets.lister.list({ namespace }),
     volumes: volumes.book,
@@ -51,7 +57,7 @@ export function createSources(ports: Ports) {
     pods,
     nodes,
     services,
-    replicaSets,
+    owners,
     budgets,
     listers,
     volumeBook: volumes.book,
@@ -61,7 +67,7 @@ export function createSources(ports: Ports) {
      * The informers whose caches must be filled first. Those for devices aren't among them, because API servers before 1.34 don't have
      * these kinds.
      */
-    required: [pods, nodes, services, replicaSets, namespaces, budgets, ...volumes.informers] as Informer<any>[],
+    required: [pods, nodes, services, ...owners, namespaces, budgets, ...volumes.informers] as Informer<any>[],
   };
 }
 

@@ -40,14 +40,8 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
   const seen = (pod: Pod, old?: Pod) => {
     if (isPodTerminal(pod)) return gone(pod);
     if (pod.spec!.nodeName) {
-      const known = Boolean(old?.spec?.nodeName);
-      const assumed = cache.isAssumed(pod);
-      cache.setPod(pod);
-      queue.remove(pod);
-      nominations.remove(pod);
-      if (!known) happened("pod-added");
-      else if (podChanged(pod, old!) && !assumed) happened("pod-changed");
-      return;
+      const event = storeBound(ports, pod, old);
+      return event && happened(event);
     }
     if (!ports.schedules(schedulerOf(pod)) || isPodTerminating(pod)) return queue.remove(pod);
     if ((pod.spec!.schedulingGates ?? []).length > 0) return ports.gated(pod);
@@ -56,10 +50,12 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
     if (pod.status?.nominatedNodeName) nominations.set(pod, pod.status.nominatedNodeName);
     else if (old?.status?.nominatedNodeName) nominations.remove(pod);
     queue.set(pod, old !== undefined && podChanged(pod, old));
+    // The room that was kept for the pod is free for others now.
+    if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName) queue.moved("pod-removed");
     ports.poke();
   };
   const gone = (pod: Pod) => {
-    const placed = pod.spec!.nodeName || cache.isAssumed(pod);
+    const placed = pod.spec!.nodeName || pod.status?.nominatedNodeName || cache.isAssumed(pod);
     cache.removePod(pod);
     queue.remove(pod);
     nominations.remove(pod);
@@ -69,7 +65,7 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
   const service = () => happened("service-changed");
   sources.services.subscribe({ add: service, update: service, delete: service });
   // Changes of these kinds trigger nothing. Plug-ins read their objects through the listers.
-  sources.replicaSets.subscribe({});
+  for (const informer of sources.owners) informer.subscribe({});
   sources.budgets.subscribe({});
   const storage = () => {
     sources.volumeBook.changed();
@@ -78,6 +74,20 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
   for (const informer of sources.storage) informer.subscribe({ add: storage, update: storage, delete: storage });
   const devices = () => happened("claims-changed");
   for (const informer of sources.devices) informer.subscribe({ add: devices, update: devices, delete: devices });
+}
+
+/** Stores a pod that has a node, and returns what this means for the pods that wait. */
+function storeBound({ cache, queue, nominations }: WatchPorts, pod: Pod, old: Pod | undefined): ClusterEvent | undefined {
+  const assumed = cache.isAssumed(pod);
+  const before = cache.requestsOf(pod) ?? [];
+  cache.setPod(pod);
+  queue.remove(pod);
+  nominations.remove(pod);
+  if (!old?.spec?.nodeName) return "pod-added";
+  // A resize frees room only when the kubelet has carried it out, and then nothing but the status changes.
+  const after = cache.requestsOf(pod);
+  const shrunk = [...before].some(([name, amount]) => (after?.get(name) ?? 0) < amount);
+  return shrunk || (podChanged(pod, old) && !assumed) ? "pod-changed" : undefined;
 }
 
 /**
@@ -90,6 +100,7 @@ function nodeChanged(node: Node, old: Node): boolean {
       spec?.taints,
       spec?.unschedulable,
       status?.allocatable,
+      status?.declaredFeatures,
       status?.conditions?.map((c) => [c.type, c.status]),
     ]);
   return relevant(node) !== relevant(old);

@@ -121,3 +121,22 @@ test("a pod waits for the claims of its templates, except for those that its sta
   assert.equal(awaitsClaims({ metadata: {}, spec }), true);
   assert.equal(awaitsClaims({ metadata: {}, spec, status: { resourceClaimStatuses: [{ name: "gpu" }] } }), false);
 });
+
+test("a pod goes to the node that has the first of its alternatives, even if another one is emptier", async (t) => {
+  const s = await withDevice(t);
+  const selectors = [{ cel: { expression: 'device.driver == "big.example.com"' } }];
+  s.api.seed(DeviceClasses, { metadata: { name: "big" }, spec: { selectors } });
+  const pool = { name: "w1", generation: 1, resourceSliceCount: 1 };
+  s.api.seed(ResourceSlices, {
+    metadata: { name: "w1-gpus" },
+    spec: { driver: "big.example.com", nodeName: "w1", pool, devices: [{ name: "gpu-0" }] },
+  });
+  const firstAvailable = ["big", "gpu"].map((name) => ({ name, deviceClassName: name, allocationMode: "ExactCount", count: 1 }));
+  const requests = [{ name: "one", firstAvailable }];
+  s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "best" }, spec: { devices: { requests } } });
+  await s.pod("other", { nodeName: "w1" });
+  await s.pass();
+  await s.pod("a", uses("best"));
+  await s.pass();
+  assert.equal(s.where()["a"], "w1");
+});

@@ -2,7 +2,7 @@ import type { Pod, ResourceClaim } from "@flotilla/api";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
 import type { Allocation } from "../devices/usage.ts";
 import type { NodeInfo } from "../node-info.ts";
-import { FilterError, type Plugin, type Rejection, reject } from "../plugin.ts";
+import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from "../plugin.ts";
 import { allOf, type Reservation } from "../reservation.ts";
 
 /**
@@ -23,6 +23,20 @@ const classNames = ({ spec }: ResourceClaim): { request: string; className: stri
   (spec.devices?.requests ?? []).flatMap(({ name: request, exactly, firstAvailable = [] }) =>
     [...(exactly ? [exactly] : []), ...firstAvailable].map(({ deviceClassName: className }) => ({ request, className })),
   );
+
+/** The most alternatives that a request can list (FirstAvailableDeviceRequestMaxSize). */
+const ALTERNATIVES_MAX = 8;
+
+/** Gives points for each request with alternatives: the earlier in its list the allocated one is, the more (KEP-4816). */
+function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
+  const granted = new Set(devices?.results?.map(({ request }) => request));
+  let points = 0;
+  for (const { name, firstAvailable = [] } of spec.devices?.requests ?? []) {
+    const rank = firstAvailable.findIndex((alternative) => granted.has(`${name}/${alternative.name}`));
+    if (rank >= 0) points += ALTERNATIVES_MAX - rank;
+  }
+  return points;
+}
 
 interface Choice {
   /** The allocations of the pod's claims, in their order. */
@@ -67,11 +81,17 @@ export const dynamicResources: Plugin = {
         throw new FilterError((error as Error).message);
       }
     };
+    const points = new Map<NodeInfo, number>();
     return {
       filter(node) {
         const choice = choose(node);
-        return "reasons" in choice ? choice : undefined;
+        if ("reasons" in choice) return choice;
+        const sum = claims.reduce((total, claim, index) => total + preference(claim, choice.allocations[index]!), 0);
+        points.set(node, sum);
+        return undefined;
       },
+      score: (node) => points.get(node) ?? 0,
+      normalize: normalizeByMax,
       reserve(node) {
         const choice = choose(node);
         if ("reasons" in choice) return undefined;

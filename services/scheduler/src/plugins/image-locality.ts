@@ -13,7 +13,9 @@ export const imageLocality: Plugin = {
   retryOn: [],
   begin({ pod, nodes }) {
     const containers = [...pod.spec!.containers, ...(pod.spec!.initContainers ?? [])];
-    const wanted = new Set(containers.map((c) => normalized(c.image ?? "")));
+    const mounted = (pod.spec!.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
+    const uses = [...containers.map((c) => c.image ?? ""), ...mounted].map(normalized);
+    const wanted = new Set(uses);
     const holders = new Map<string, number>();
     const held = new Map<string, Map<string, number>>();
     for (const { name, node } of nodes) {
@@ -29,7 +31,7 @@ export const imageLocality: Plugin = {
     return {
       score({ name }) {
         let sum = 0;
-        for (const [text, bytes] of held.get(name) ?? []) sum += (bytes * (holders.get(text) ?? 0)) / nodes.length;
+        for (const text of uses) sum += ((held.get(name)?.get(text) ?? 0) * (holders.get(text) ?? 0)) / nodes.length;
         return Math.floor((MAX_SCORE * (Math.min(Math.max(sum, MIN_BYTES), max) - MIN_BYTES)) / (max - MIN_BYTES));
       },
     };

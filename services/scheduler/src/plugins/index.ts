@@ -25,7 +25,6 @@ export const DEFAULT_PLUGINS: readonly { plugin: Plugin; weight: number }[] = [
   { plugin: taintToleration, weight: 3 },
   { plugin: nodeAffinity, weight: 2 },
   { plugin: nodePorts, weight: 0 },
-  { plugin: nodeDeclaredFeatures, weight: 0 },
   { plugin: nodeResourcesFit, weight: 1 },
   { plugin: volumeRestrictions, weight: 0 },
   { plugin: nodeVolumeLimits, weight: 0 },
@@ -33,7 +32,8 @@ export const DEFAULT_PLUGINS: readonly { plugin: Plugin; weight: number }[] = [
   { plugin: volumeZone, weight: 0 },
   { plugin: podTopologySpread, weight: 2 },
   { plugin: interPodAffinity, weight: 2 },
-  { plugin: dynamicResources, weight: 0 },
+  { plugin: dynamicResources, weight: 2 },
   { plugin: balancedAllocation, weight: 1 },
   { plugin: imageLocality, weight: 1 },
+  { plugin: nodeDeclaredFeatures, weight: 0 },
 ];

@@ -46,7 +46,9 @@ function affinity(args: Args): Plugin["begin"] {
     const refused = refusedDomains(cycle);
     const instance: Instance = {};
     if (near.length + far.length + refused.size > 0) {
-      const nearDomains = near.map((term) => domainsWith(nodes, term.key, (other) => near.every((t) => t.matches(other))));
+      // A pod that is only nominated may never arrive, so it can keep others away, but nobody can rely on it.
+      const isPartner = (other: Pod) => Boolean(other.spec!.nodeName) && near.every((t) => t.matches(other));
+      const nearDomains = near.map((term) => domainsWith(nodes, term.key, isPartner));
       const farDomains = far.map((term) => domainsWith(nodes, term.key, (other) => term.matches(other)));
       // The first pod of a group with affinity to itself would never find a match, so it may run anywhere.
       const first = nearDomains.every((d) => d.size === 0) && near.every((t) => t.matches(pod));
@@ -80,11 +82,8 @@ function terms(list: readonly ApiTerm[] | undefined, owner: Pod, listers: Lister
 }
 
 function toTerm(term: ApiTerm, owner: Pod, listers: Listers): Term {
-  const labels = owner.metadata.labels ?? {};
-  const same = Object.fromEntries((term.matchLabelKeys ?? []).filter((k) => k in labels).map((k) => [k, labels[k]!]));
-  const matcher = labelSelectorMatcher(
-    term.labelSelector && { ...term.labelSelector, matchLabels: { ...term.labelSelector.matchLabels, ...same } },
-  );
+  // The API server has put matchLabelKeys into the selector, with the values that the labels had when the pod was created.
+  const matcher = labelSelectorMatcher(term.labelSelector);
   const names = term.namespaces ?? [];
   const bySelector: LabelMatcher | undefined = term.namespaceSelector ? labelSelectorMatcher(term.namespaceSelector) : undefined;
   const inScope = (namespace: string) => {
@@ -131,12 +130,13 @@ function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
     if (domain !== undefined) domains.set(domain, (domains.get(domain) ?? 0) + weight);
   };
   const own = wishes(pod, listers);
+  // The setting only spares the work for pods without preferences of their own.
+  if (args.ignorePreferredTermsOfExistingPods && own.length === 0) return domains;
   for (const node of nodes) {
     for (const { pod: other } of node.pods.values()) {
       for (const { term, weight } of own) if (term.matches(other)) add(node, term.key, weight);
       if (!other.spec!.affinity) continue;
-      const theirs = args.ignorePreferredTermsOfExistingPods ? [] : wishes(other, listers);
-      for (const { term, weight } of theirs) if (term.matches(pod)) add(node, term.key, weight);
+      for (const { term, weight } of wishes(other, listers)) if (term.matches(pod)) add(node, term.key, weight);
       const hard = terms(other.spec!.affinity.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
       for (const term of hard) if (term.matches(pod)) add(node, term.key, args.hardPodAffinityWeight);
     }

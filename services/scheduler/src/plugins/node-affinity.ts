@@ -27,7 +27,7 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
     const spec = pod.spec!;
     const own = spec.affinity?.nodeAffinity;
     const preferred = [own, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
-    const instance: Instance = {};
+    const instance: Instance = { nodeNames: namedNodes(own) };
     if (added || spec.nodeSelector || own?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {
         if (added && !matchesNodeAffinity(added, node)) return reject("node(s) didn't match scheduler-enforced node affinity", true);
@@ -41,4 +41,15 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
     }
     return instance;
   };
+}
+
+/** Returns the nodes that the required terms name, as in the pods of a DaemonSet, or undefined if a term allows any name. */
+function namedNodes(own: Affinity | undefined): Set<string> | undefined {
+  const names = new Set<string>();
+  for (const { matchFields = [] } of own?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []) {
+    const lists = matchFields.filter(({ key, operator }) => key === "metadata.name" && operator === "In").map(({ values = [] }) => values);
+    if (lists.length === 0) return undefined;
+    for (const name of lists[0]!) if (lists.every((list) => list.includes(name))) names.add(name);
+  }
+  return names.size > 0 ? names : undefined;
 }

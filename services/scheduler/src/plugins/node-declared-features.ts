@@ -10,9 +10,8 @@ export const nodeDeclaredFeatures: Plugin = {
     if (needed.length === 0) return {};
     return {
       filter({ node }) {
-        const missing = needed.filter((feature) => !node.status?.declaredFeatures?.includes(feature));
-        if (missing.length === 0) return undefined;
-        return reject(`node declared features check failed - unsatisfied requirements: ${missing.join(", ")}`, true);
+        const hasAll = needed.every((feature) => node.status?.declaredFeatures?.includes(feature));
+        return hasAll ? undefined : reject("node(s) didn't match Pod's required features", true);
       },
     };
   },

@@ -36,18 +36,26 @@ function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [
   };
 }
 
-/** Prefers nodes on which cpu and memory would be used to about the same share. */
+/** Prefers nodes on which the pod brings the used shares of cpu and memory closer together. */
 export const balancedAllocation: Plugin = {
   name: "NodeResourcesBalancedAllocation",
   retryOn: [],
   begin({ amounts }): Instance {
     const asks = (name: string) => amounts.requested.get(name) ?? 0;
     if (asks("cpu") === 0 && asks("memory") === 0) return {}; // best-effort pods don't change the balance
-    const fraction = (node: NodeInfo, name: string) => {
-      const capacity = node.allocatable.get(name) ?? 0;
-      return capacity === 0 ? 1 : Math.min(1, ((node.requested.get(name) ?? 0) + asks(name)) / capacity);
-    };
-    // The standard deviation of two values is half their difference.
-    return { score: (node) => Math.floor((1 - Math.abs(fraction(node, "cpu") - fraction(node, "memory")) / 2) * MAX_SCORE) };
+    // The balance changes by 50 points at most in either direction, so the scores range from 50 to 100.
+    const gain = (node: NodeInfo) => balanceOf(node, asks) - balanceOf(node, () => 0);
+    return { score: (node) => Math.floor(0.75 * MAX_SCORE + gain(node) / 2) };
   },
 };
+
+/** Returns 100 if the same shares of cpu and memory are in use, and 50 if one is used up and the other is unused. */
+function balanceOf(node: NodeInfo, added: (name: string) => number): number {
+  const [cpu, memory] = ["cpu", "memory"].map((name) => {
+    const capacity = node.allocatable.get(name);
+    return capacity ? Math.min(1, ((node.requested.get(name) ?? 0) + added(name)) / capacity) : undefined;
+  });
+  if (cpu === undefined || memory === undefined) return MAX_SCORE;
+  // The standard deviation of two values is half their difference.
+  return Math.floor((1 - Math.abs(cpu - memory) / 2) * MAX_SCORE);
+}

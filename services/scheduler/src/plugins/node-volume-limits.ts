@@ -14,7 +14,7 @@ export const nodeVolumeLimits: Plugin = {
     return {
       filter(node) {
         const limits = (book.csiNode(node.name)?.spec?.drivers ?? []).filter(
-          ({ name, allocatable }) => wanted.has(name) && allocatable?.count,
+          ({ name, allocatable }) => wanted.has(name) && allocatable?.count !== undefined,
         );
         if (limits.length === 0) return undefined;
         const present = volumesByDriver(podsOn(node), book);

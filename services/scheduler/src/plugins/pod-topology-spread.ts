@@ -3,6 +3,7 @@ import {
   findUntoleratedTaint,
   isPodTerminating,
   type LabelMatcher,
+  type LabelSelector,
   labelSelectorMatcher,
   matchesNodeAffinity,
   type Pod,
@@ -106,7 +107,7 @@ function withLabelKeys(selector: Parameters<typeof labelSelectorMatcher>[0], key
   return labelSelectorMatcher(selector && { ...selector, matchLabels: { ...selector.matchLabels, ...added } });
 }
 
-/** Combines the selectors of the pod's services and of its ReplicaSet. Returns undefined if nothing selects the pod. */
+/** Combines the selectors of the pod's services and of its controller. Returns undefined if nothing selects the pod. */
 function defaultMatcher(pod: Pod, listers: Cycle["listers"]): LabelMatcher | undefined {
   const labels = pod.metadata.labels ?? {};
   const namespace = pod.metadata.namespace!;
@@ -117,16 +118,30 @@ function defaultMatcher(pod: Pod, listers: Cycle["listers"]): LabelMatcher | und
       Object.assign(matchLabels, selector);
     }
   }
-  const owner = controllerOf(pod);
-  const set = owner?.kind === "ReplicaSet" ? listers.replicaSet(namespace, owner.name) : undefined;
-  const selector = set?.spec?.selector;
+  const selector = ownerSelector(pod, listers);
   Object.assign(matchLabels, selector?.matchLabels ?? {});
   const matchExpressions = selector?.matchExpressions ?? [];
   if (Object.keys(matchLabels).length === 0 && matchExpressions.length === 0) return undefined;
   return labelSelectorMatcher({ matchLabels, matchExpressions });
 }
 
+function ownerSelector(pod: Pod, listers: Cycle["listers"]): LabelSelector | undefined {
+  const namespace = pod.metadata.namespace!;
+  const owner = controllerOf(pod);
+  switch (owner?.kind) {
+    case "ReplicaSet":
+      return listers.replicaSet(namespace, owner.name)?.spec?.selector;
+    case "StatefulSet":
+      return listers.statefulSet(namespace, owner.name)?.spec?.selector;
+    case "ReplicationController":
+      return { matchLabels: listers.replicationController(namespace, owner.name)?.spec?.selector ?? {} };
+    default:
+      return undefined;
+  }
+}
+
 function countOn(node: NodeInfo, pod: Pod, matcher: LabelMatcher): number {
+  if (matcher.empty) return 0; // as upstream, although an empty selector matches all pods elsewhere
   let count = 0;
   for (const { pod: other } of node.pods.values()) {
     if (other.metadata.namespace === pod.metadata.namespace && !isPodTerminating(other) && matcher.matches(other.metadata.labels)) count++;

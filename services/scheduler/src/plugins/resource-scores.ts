@@ -69,6 +69,8 @@ type Curve = (used_percent: number) => number;
 /** Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over the strategy's resources. */
 export function scoreOf(strategy: ScoringStrategy, { amounts }: Cycle): (node: NodeInfo) => number {
   const curve = curveOf(strategy);
+  // With a shape, upstream leaves resources without points out of the mean, and rounds it.
+  const isShaped = strategy.type === "RequestedToCapacityRatio";
   const asks = (name: string) => (isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0));
   // Resources that the pod doesn't request are left out, except cpu and memory, which every pod needs.
   const counted = strategy.resources.filter(({ name }) => isEstimated(name) || asks(name) > 0);
@@ -79,10 +81,13 @@ export function scoreOf(strategy: ScoringStrategy, { amounts }: Cycle): (node: N
       const capacity = node.allocatable.get(name) ?? 0;
       if (capacity === 0) continue;
       const used = asks(name) + (isEstimated(name) ? node.estimated[name] : (node.requested.get(name) ?? 0));
-      sum += weight * (used > capacity && strategy.type !== "RequestedToCapacityRatio" ? 0 : Math.floor(curve((100 * used) / capacity)));
+      // The assumed requests of containers without any can add up to more than the node has.
+      const score = Math.floor(curve(Math.min(100, (100 * used) / capacity)));
+      if (score === 0 && isShaped) continue;
+      sum += weight * score;
       weights += weight;
     }
-    return weights === 0 ? 0 : Math.floor(sum / weights);
+    return weights === 0 ? 0 : (isShaped ? Math.round : Math.floor)(sum / weights);
   };
 }
 

@@ -16,7 +16,7 @@ import { claimsOf } from "../volumes/claims.ts";
 import type { VolumeBook, VolumeChoice } from "../volumes/volume-book.ts";
 
 const NO_VOLUME = "node(s) didn't find available persistent volumes to bind";
-const OUT_OF_REACH = "node(s) had volume node affinity conflict";
+const OUT_OF_REACH = "node(s) didn't match PersistentVolume's node affinity";
 const MISSING = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
 
 /**

@@ -1,7 +1,7 @@
 import { type Plugin, reject } from "../plugin.ts";
 import { claimNamesOf } from "../volumes/claims.ts";
 
-const IN_USE = "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode";
+const IN_USE = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
 
 /** Ensures that a claim with the access mode ReadWriteOncePod is used by only one pod in the whole cluster. */
 export const volumeRestrictions: Plugin = {

@@ -8,6 +8,9 @@ const LABELS = [
   "failure-domain.beta.kubernetes.io/region",
 ];
 
+/** Old volumes keep their beta labels, which newer nodes don't have. */
+const successorOf = (label: string) => label.replace("failure-domain.beta.", "topology.");
+
 /** Allows volumes with a zone or region label only on nodes of that zone or region. Several zones are separated by "__". */
 export const volumeZone: Plugin = {
   name: "VolumeZone",
@@ -23,7 +26,7 @@ export const volumeZone: Plugin = {
       filter(node) {
         // Nodes without these labels belong to a cluster with a single zone.
         if (!LABELS.some((label) => label in node.labels)) return undefined;
-        const away = wanted.some(({ label, zones }) => !zones.has(node.labels[label] ?? ""));
+        const away = wanted.some(({ label, zones }) => !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""));
         return away ? reject("node(s) had no available volume zone", true) : undefined;
       },
     };

@@ -135,10 +135,13 @@ test("a volume is created for the chosen node, and if that fails the pod gets a 
     return metadata.annotations?.["volume.kubernetes.io/selected-node"];
   };
   assert.match((await selected()) ?? "", /^w[12]$/);
+  const nominated = () => c.api.all(Pods)[0]!.status?.nominatedNodeName;
+  assert.equal(nominated(), await selected(), "others can see where the pod is going");
   const claim = await c.api.get(PersistentVolumeClaims, "a", { namespace: "n" });
   await c.api.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, annotations: {} } });
   await c.clock.advanceAsync(100);
   assert.deepEqual(c.events(), ['running PreBind plugin "VolumeBinding": binding volumes: provisioning failed for PVC "a"']);
+  assert.equal(nominated(), undefined);
   await c.clock.advanceAsync(5_000);
   const node = (await selected())!;
   await c.api.create(PersistentVolumes, on("v", node, "made"));
@@ -180,6 +183,30 @@ test("volumes are only used in their zone, and a ReadWriteOncePod claim by only 
   await c.pod("second", "a");
   await c.clock.advanceAsync(100);
   assert.deepEqual(c.where(), { first: "w2", second: "" });
-  const inUse = "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode";
+  const inUse = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
   assert.ok(c.events().at(-1)!.startsWith(`0/2 nodes are available: 2 ${inUse}.`), c.events().at(-1));
+});
+
+test("a volume with the beta label of a zone fits nodes that only have today's label", async (t) => {
+  const old = on("old", "w1", "by-hand", { "failure-domain.beta.kubernetes.io/zone": "zone-of-w2" });
+  delete old.spec!.nodeAffinity;
+  const c = await cluster(t, [old]);
+  await c.claim("a", "by-hand");
+  await c.bind("a", "old");
+  await c.pod("a", "a");
+  await c.clock.advanceAsync(100);
+  assert.deepEqual(c.where(), { a: "w2" });
+});
+
+test("a limit of no volumes is a limit, and a volume out of reach is reported with upstream's text", async (t) => {
+  const disk = on("disk", "w1");
+  disk.spec!.csi = { driver: "disks.example.com", volumeHandle: "1" };
+  const c = await cluster(t, [disk]);
+  const drivers = [{ name: "disks.example.com", nodeID: "x", allocatable: { count: 0 } }];
+  await c.api.create(CSINodes, { metadata: { name: "w1" }, spec: { drivers } });
+  await c.claim("a", "by-hand");
+  await c.bind("a", "disk");
+  await c.pod("a", "a");
+  await c.clock.advanceAsync(100);
+  assert.match(c.events().at(-1)!, /: 1 node\(s\) didn't match PersistentVolume's node affinity, 1 node\(s\) exceed max volume count\./);
 });

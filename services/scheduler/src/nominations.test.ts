@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { Nodes, Pods } from "@flotilla/api";
+import { asks, setUp } from "./testing/rig.ts";
+
+const namespace = "default";
+const podOf = (s: ReturnType<typeof setUp>, name: string) => s.api.all(Pods).find(({ metadata }) => metadata.name === name)!;
+
+/** Creates a node on which the pod "boss" waits for its victim to end. The victim had half of the node. */
+async function preempting(t: TestContext) {
+  const s = setUp(t);
+  s.node("w1", { cpu: "2" });
+  await s.pod("victim", { nodeName: "w1", ...asks("1") });
+  await s.start();
+  await s.pod("boss", { priority: 9, ...asks("2") }, { app: "boss" });
+  await s.pass();
+  assert.equal(podOf(s, "boss").status?.nominatedNodeName, "w1");
+  return s;
+}
+
+test("a pod goes to its nominated node, even if another one has more points", async (t) => {
+  const s = await preempting(t);
+  await s.api.delete(Pods, "victim", { namespace, gracePeriodSeconds: 0 });
+  s.node("w2", { cpu: "64" });
+  await s.pass(2_000);
+  assert.deepEqual(s.where(), { boss: "w1" });
+});
+
+test("a pod loses its nomination when the node is of no use to it any more, and others get the room", async (t) => {
+  const s = await preempting(t);
+  await s.pod("small", { tolerations: [{ operator: "Exists" }], ...asks("1") });
+  await s.pass();
+  await s.api.patch(Nodes, "w1", { type: "merge", body: { spec: { taints: [{ key: "no", effect: "NoSchedule" }] } } });
+  await s.pass(5_000);
+  assert.equal(podOf(s, "boss").status?.nominatedNodeName, undefined);
+  assert.equal(s.where()["small"], "w1");
+});
+
+test("the room of a nominated pod that is deleted is given to others at once", async (t) => {
+  const s = await preempting(t);
+  await s.pod("small", asks("1"));
+  await s.pass(2_000);
+  assert.equal(s.where()["small"], "");
+  await s.api.delete(Pods, "boss", { namespace });
+  await s.pass(2_000);
+  assert.equal(s.where()["small"], "w1");
+});
+
+test("a pod that is only nominated doesn't satisfy the affinity of another", async (t) => {
+  const s = await preempting(t);
+  const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "boss" } } };
+  await s.pod("friend", { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } });
+  await s.pass();
+  assert.equal(s.where()["friend"], "");
+});
+
+test("a pod that ends for another reason is not called preempted, and doesn't hold up the preemption of others", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "2" });
+  for (const name of ["leaving", "victim"]) await s.pod(name, { nodeName: "w1", ...asks("1") });
+  await s.api.delete(Pods, "leaving", { namespace });
+  await s.pod("boss", { priority: 9, ...asks("2") });
+  await s.api.patch(Pods, "boss", { type: "merge", body: { status: { nominatedNodeName: "w1" } } }, { namespace, subresource: "status" });
+  await s.start();
+  const isMarked = (name: string) => podOf(s, name).status?.conditions?.some(({ type }) => type === "DisruptionTarget") ?? false;
+  assert.deepEqual([isMarked("leaving"), isMarked("victim")], [false, true]);
+});
+
+test("the event names all reasons why a preemption would not be enough", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "1", memory: "1Gi" });
+  const containers = [{ name: "c", image: "i", resources: { requests: { cpu: "1", memory: "1Gi" } } }];
+  await s.pod("low", { nodeName: "w1" });
+  await s.pod("high", { nodeName: "w1", priority: 9, containers });
+  await s.pod("middle", { priority: 5, containers });
+  await s.start();
+  assert.match(s.events().at(-1)!, /preemption: 0\/1 nodes are available: 1 Insufficient cpu, 1 Insufficient memory\.$/);
+});

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Pod, PodSpec } from "@flotilla/api";
+import { NodeInfo } from "../node-info.ts";
+import type { Cycle, Listers } from "../plugin.ts";
+import { podAmounts } from "../resources.ts";
+import { imageLocality } from "./image-locality.ts";
+import { interPodAffinity } from "./inter-pod-affinity.ts";
+import { balancedAllocation } from "./node-resources.ts";
+import { LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
+
+const podWith = (requests: Record<string, string>, spec: Partial<PodSpec> = {}): Pod => ({
+  metadata: { namespace: "default", name: "p", labels: { app: "a" } },
+  spec: { containers: [{ name: "c", image: "i", resources: { requests } }], ...spec },
+});
+
+function nodeWith(pod?: Pod): NodeInfo {
+  const images = [{ names: ["model:latest"], sizeBytes: 1000 * 2 ** 20 }];
+  const node = new NodeInfo({
+    metadata: { name: "w1", labels: { zone: "a" } },
+    status: { allocatable: { cpu: "4", memory: "4Gi" }, images },
+  });
+  if (pod) node.add(pod);
+  return node;
+}
+
+const cycleOf = (pod: Pod, node: NodeInfo): Cycle => ({ pod, amounts: podAmounts(pod), nodes: [node], listers: {} as Listers });
+
+test("the balance is scored by how much the pod improves it", () => {
+  const score = (node: NodeInfo) => balancedAllocation.begin(cycleOf(podWith({ cpu: "1" }), node)).score!(node);
+  assert.deepEqual([score(nodeWith()), score(nodeWith(podWith({ memory: "4Gi" })))], [68, 81]);
+});
+
+test("MostAllocated counts a node as full if the assumed requests exceed what it has", () => {
+  const node = nodeWith(podWith({ cpu: "4", memory: "4Gi" }));
+  assert.equal(scoreOf({ ...LEAST_ALLOCATED, type: "MostAllocated" }, cycleOf(podWith({}), node))(node), 100);
+});
+
+test("a shape leaves resources without points out of the mean", () => {
+  const node = nodeWith();
+  const shape = [50, 100].map((utilization, index) => ({ utilization, score: 10 * index }));
+  const cycle = cycleOf(podWith({ cpu: "3", memory: "1Gi" }), node);
+  assert.equal(scoreOf({ ...LEAST_ALLOCATED, type: "RequestedToCapacityRatio", requestedToCapacityRatio: { shape } }, cycle)(node), 50);
+});
+
+test("an image counts for each container and each volume that uses it", () => {
+  const node = nodeWith();
+  const score = (spec: Partial<PodSpec>) => imageLocality.begin(cycleOf(podWith({}, spec), node)).score?.(node);
+  assert.equal(score({ volumes: [{ name: "v", image: { reference: "model" } }] }), 100);
+  assert.equal(score({ containers: ["a", "b"].map((name) => ({ name, image: "model" })) }), 100);
+});
+
+test("the preferences of running pods are only ignored for a pod that has none itself", () => {
+  const podAffinityTerm = { topologyKey: "zone", labelSelector: { matchLabels: { app: "a" } } };
+  const social = podWith(
+    {},
+    { affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 5, podAffinityTerm }] } } },
+  );
+  const node = nodeWith(social);
+  const begin = interPodAffinity.settings!.apply({ hardPodAffinityWeight: 1, ignorePreferredTermsOfExistingPods: true });
+  const score = (pod: Pod) => begin(cycleOf(pod, node)).score?.(node);
+  assert.deepEqual([score(podWith({})), score(social)], [undefined, 10]);
+});

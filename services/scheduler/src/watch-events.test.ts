@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { apiError, Nodes, Pods } from "@flotilla/api";
+import { asks, setUp } from "./testing/rig.ts";
+
+test("a pod is tried again when the kubelet has made another one smaller", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "2" });
+  const holds = (cpu: string) => {
+    const body = { status: { containerStatuses: [{ name: "c", allocatedResources: { cpu }, resources: { requests: { cpu } } }] } };
+    return s.api.patch(Pods, "shrinks", { type: "merge", body }, { namespace: "default", subresource: "status" });
+  };
+  await s.pod("shrinks", { ...asks("1"), nodeName: "w1" });
+  await holds("2");
+  await s.pod("next", asks("1"));
+  await s.start();
+  assert.equal(s.where()["next"], "");
+  await holds("1");
+  await s.pass(2_000);
+  assert.equal(s.where()["next"], "w1");
+});
+
+test("a pod is tried again when a node declares the feature that it needs", async (t) => {
+  const s = setUp(t);
+  s.node("w1");
+  const rule = { action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } };
+  await s.pod("a", { containers: [{ name: "c", image: "i", restartPolicy: "Never", restartPolicyRules: [rule] }] });
+  await s.start();
+  const body = { status: { declaredFeatures: ["RestartAllContainersOnContainerExits"] } };
+  await s.api.patch(Nodes, "w1", { type: "merge", body }, { subresource: "status" });
+  await s.pass(2_000);
+  assert.deepEqual(s.where(), { a: "w1" });
+});
+
+test("a pod is tried again when the bind of the pod that took its room has failed", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "1" });
+  await s.pod("refused", asks("1"));
+  await s.pod("next", asks("1"));
+  s.api.react("create", "pods", ({ subresource, name }) => {
+    if (subresource === "binding" && name === "refused") throw apiError("Forbidden", "no");
+    return undefined;
+  });
+  await s.start();
+  await s.pass(30_000);
+  assert.deepEqual(s.where(), { refused: "", next: "w1" });
+});
