@@ -1,5 +1,6 @@
 import { startAttachDetachController } from "./attach-detach/controller.ts";
 import { startCsrApprovingController } from "./certificates/approving-controller.ts";
+import { startCsrCleaner } from "./certificates/cleaner.ts";
 import { startCsrSigningController } from "./certificates/signing-controller.ts";
 import type { ControllerDefinition } from "./context.ts";
 import { startCronJobController } from "./cronjob/controller.ts";
@@ -107,6 +108,7 @@ export const CONTROLLERS: ControllerDefinition[] = [
     account: "certificate-controller",
     start: startCsrSigningController,
   },
+  { name: "certificatesigningrequest-cleaner-controller", alias: "csrcleaner", account: "certificate-controller", start: startCsrCleaner },
   { name: "node-ipam-controller", alias: "nodeipam", account: "node-controller", start: startNodeIpamController },
   { name: "node-lifecycle-controller", alias: "nodelifecycle", account: "node-controller", start: startNodeLifecycleController },
   { name: "taint-eviction-controller", alias: "taint-eviction", account: "node-controller", start: startTaintEvictionController },

@@ -15,6 +15,10 @@ import { startControllers } from "../testing/controllers.ts";
 import { startAttachDetachController } from "./controller.ts";
 
 const DRIVER = "toy.example.com";
+const OUT_OF_SERVICE = {
+  type: "merge",
+  body: { spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }] } },
+} as const;
 
 async function world() {
   const c = startControllers([startAttachDetachController]);
@@ -109,5 +113,26 @@ test("volumes whose driver needs no attachment are ignored, and an event names a
   await w.run();
   await w.pod("b", "w1");
   assert.deepEqual(w.where(), []);
+  w.stop.abort();
+});
+
+test("a volume leaves a node that is out of service at once", async () => {
+  const w = await world();
+  await w.pod("a", "w1");
+  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.api.patch(Nodes, "w1", OUT_OF_SERVICE);
+  await w.run();
+  assert.deepEqual(w.where(), ["v on w1"], "its pod is still there");
+  await w.remove("a");
+  assert.deepEqual(w.where(), []);
+  w.stop.abort();
+});
+
+test("the event about a volume on another node doesn't name pods of other namespaces", async () => {
+  const w = await world();
+  await w.pod("a", "w1");
+  w.api.seed(Pods, { metadata: { name: "stranger", namespace: "other" }, spec: w.api.all(Pods)[0]!.spec });
+  await w.pod("b", "w2");
+  assert.deepEqual(w.events(), ['b: FailedAttachVolume Multi-Attach error for volume "v" Volume is already used by pod(s) a']);
   w.stop.abort();
 });

@@ -14,6 +14,7 @@ import { claimsOf } from "../storage-protection/protection.ts";
 
 /** How long to wait for a node that still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
 export const UNMOUNT_PATIENCE_MS = 6 * 60_000;
+const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 export interface ClusterView {
   pods: readonly Pod[];
@@ -79,7 +80,7 @@ export function planAttachments(
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments that other programs have created have names without this prefix.
     if (deletionTimestamp || wanted.has(name!) || !name!.startsWith("csi-")) continue;
-    if (!isHeld(attachment, view) || unneeded_ms(name!) >= UNMOUNT_PATIENCE_MS) actions.push({ kind: "detach", attachment });
+    if (!isHeld(attachment, view, unneeded_ms(name!))) actions.push({ kind: "detach", attachment });
   }
   const present = new Map(view.attachments.map((attachment) => [attachment.metadata.name!, attachment]));
   for (const one of wanted.values()) {
@@ -118,11 +119,16 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
   return attached;
 }
 
-/** Whether the node's status says that the volume is still mounted there. */
-function isHeld({ spec }: VolumeAttachment, view: ClusterView): boolean {
+/**
+ * Whether the volume has to stay because the node's status says that it is still mounted there. The taint "out-of-service"
+ * promises that the machine is off, so nothing can write to the volume any more (KEP-2268).
+ */
+function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
-  return Boolean(node && csi && node.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle)));
+  if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
+  if (node.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE)) return false;
+  return unneeded_ms < UNMOUNT_PATIENCE_MS;
 }
 
 function conflictOf({ volume, node, pods }: Wanted, view: ClusterView): string | undefined {
@@ -132,10 +138,9 @@ function conflictOf({ volume, node, pods }: Wanted, view: ClusterView): string |
     ({ metadata, spec }) => spec?.source?.persistentVolumeName === volume && spec.nodeName !== node && metadata.name!.startsWith("csi-"),
   );
   if (!elsewhere) return undefined;
-  const claims = new Set(pods.flatMap(claimsOf));
-  const users = view.pods.filter(
-    (pod) => pod.spec?.nodeName === elsewhere.spec?.nodeName && claimsOf(pod).some((name) => claims.has(name)),
-  );
+  const keysOf = (pod: Pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`);
+  const claims = new Set(pods.flatMap(keysOf));
+  const users = view.pods.filter((pod) => pod.spec?.nodeName === elsewhere.spec?.nodeName && keysOf(pod).some((key) => claims.has(key)));
   const start = `Multi-Attach error for volume "${volume}"`;
   if (users.length === 0) return `${start} Volume is already exclusively attached to one node and can't be attached to another`;
   return `${start} Volume is already used by pod(s) ${users.map(({ metadata }) => metadata.name).join(", ")}`;

@@ -21,19 +21,25 @@ export class CronJobActions {
     for (const reference of active) await this.remove(cronJob, reference);
     const { active: _, ...kept } = cronJob.status ?? {};
     const status = replace ? kept : (cronJob.status ?? {});
+    let made: Job;
     try {
-      const made = await this.client.create(Jobs, wanted);
-      this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${made.metadata.name}`);
-      await this.write(cronJob, started(status, made, due_ms));
+      made = await this.client.create(Jobs, wanted);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
       if (isAlreadyExists(error)) return this.adopt(cronJob, status, wanted, due_ms);
       this.recorder.event(cronJob, "Warning", "FailedCreate", `Error creating job: ${(error as Error).message}`);
       throw error;
     }
+    this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${made.metadata.name}`);
+    await this.write(cronJob, started(status, made, due_ms));
   }
 
-  async remove(cronJob: CronJob, { name, namespace, uid }: { name?: string; namespace?: string; uid?: string }): Promise<void> {
+  /** Deletes old Jobs. A failure must not prevent the next start, so it is only reported. The next reconciliation tries again. */
+  async cleanUp(cronJob: CronJob, jobs: Job[]): Promise<void> {
+    for (const { metadata } of jobs) await this.remove(cronJob, metadata).catch(() => {});
+  }
+
+  private async remove(cronJob: CronJob, { name, namespace, uid }: { name?: string; namespace?: string; uid?: string }): Promise<void> {
     try {
       await this.client.delete(Jobs, name!, { namespace, propagationPolicy: "Background", preconditions: { uid } });
       this.recorder.event(cronJob, "Normal", "SuccessfulDelete", `Deleted job ${name}`);

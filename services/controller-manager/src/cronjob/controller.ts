@@ -33,7 +33,7 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       cronJob = await actions.write(cronJob, status);
       record(recorder, cronJob, notes);
       if (cronJob.metadata.deletionTimestamp) return undefined;
-      for (const job of planCleanup(cronJob, children)) await actions.remove(cronJob, job.metadata);
+      await actions.cleanUp(cronJob, planCleanup(cronJob, children));
       if (cronJob.spec!.suspend) return undefined;
       const parsed = scheduleOf(cronJob);
       record(recorder, cronJob, parsed.notes);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type CronJob, CronJobs, Events, type Job, Jobs } from "@flotilla/api";
+import { apiError, type CronJob, CronJobs, Events, type Job, Jobs } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { endedStatus } from "../testing/jobs.ts";
 import { startCronJobController } from "./controller.ts";
@@ -126,5 +126,31 @@ test("an unknown time zone is reported in an event, and nothing starts", async (
   await w.run(2 * MINUTE_MS);
   assert.equal(w.running().length, 0);
   assert.ok(w.reasons().includes("UnknownTimeZone"));
+  w.stop.abort();
+});
+
+test("an old job that can't be deleted doesn't keep new ones from starting", async () => {
+  const w = await world({ successfulJobsHistoryLimit: 0 });
+  w.api.react("delete", "jobs", () => {
+    throw apiError("Forbidden", "denied by a policy");
+  });
+  await w.run(MINUTE_MS);
+  await w.finish(w.running()[0]!);
+  await w.run(MINUTE_MS);
+  assert.equal(w.running().length, 1);
+  assert.ok(w.reasons().includes("FailedDelete"));
+  w.stop.abort();
+});
+
+test("a status that can't be written is not reported as a job that wasn't created", async () => {
+  const w = await world({});
+  const stop = w.api.react("create", "jobs", () => {
+    stop();
+    void w.api.patch(CronJobs, "tick", { type: "merge", body: { metadata: { labels: { a: "b" } } } }, { namespace: "default" });
+    return undefined;
+  });
+  await w.run(MINUTE_MS);
+  assert.equal(w.tick().status!.active!.length, 1);
+  assert.ok(!w.reasons().includes("FailedCreate"));
   w.stop.abort();
 });

@@ -5,7 +5,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
-import { type Note, record, warning } from "../shared/notes.ts";
+import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { PodControl } from "../shared/pod-control.ts";
 import { createHistoryKeeper } from "./history-keeper.ts";
 import { type DaemonSetPlan, planDaemonSet } from "./plan.ts";
@@ -48,8 +48,8 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
 
   async function carryOut(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; wait_ms?: number }> {
     const due = replacements.due(set, plan.failed);
-    record(recorder, set, due.pods.map(replacementNote));
-    const { error } = await podControl.remove(key, set, [...plan.delete, ...due.pods]);
+    record(recorder, set, [...plan.succeeded.map(successNote), ...due.pods.map(replacementNote)]);
+    const { error } = await podControl.remove(key, set, [...plan.delete, ...plan.succeeded, ...due.pods]);
     if (error) return { error, wait_ms: due.wait_ms };
     const made = await podControl.create(key, set, plan.create.length, (index) => daemonPod(set, hash, plan.create[index]!));
     return { error: made.error, wait_ms: due.wait_ms };
@@ -67,6 +67,9 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
 function looks(node: Node): string {
   return JSON.stringify([node.metadata.labels, node.spec?.taints, node.spec?.unschedulable]);
 }
+
+const successNote = (pod: Pod): Note =>
+  normal("SucceededDaemonPod", `Found succeeded daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to delete it`);
 
 const replacementNote = (pod: Pod): Note =>
   warning("FailedDaemonPod", `Found failed daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to kill it`);

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ControllerRevisions, type DaemonSet, DaemonSets, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import { ControllerRevisions, type DaemonSet, DaemonSets, Events, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
+import { runPod } from "../testing/pods.ts";
 import { startDaemonSetController } from "./controller.ts";
-import { targetNode } from "./template.ts";
+import { daemonPod, targetNode } from "./template.ts";
 
 const labels = { app: "d" };
 const node = (name: string, over: object = {}): Node =>
@@ -155,4 +156,122 @@ test("a template that is used again becomes the newest revision, and pods of ano
     ["b", 2],
   ]);
   c.stop.abort();
+});
+
+const SURGE = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
+
+/** Returns a cluster whose nodes have ready pods with the image "a". */
+async function running(nodes: string[], over: object = {}) {
+  const c = cluster(...nodes.map((name) => node(name)));
+  await c.api.create(DaemonSets, set("a", over));
+  await c.run();
+  await c.ready();
+  const on = (name: string) => c.api.all(Pods).find((pod) => targetNode(pod) === name)!;
+  const end = async (name: string, phase: "Failed" | "Succeeded") => {
+    await c.api.updateStatus(Pods, { ...on(name), status: { phase } });
+    await c.run();
+  };
+  /** Deletes a pod that a finalizer then holds. */
+  const linger = async (name: string) => {
+    const pod = on(name);
+    await c.api.update(Pods, { ...pod, metadata: { ...pod.metadata, finalizers: ["example.com/hold"] } });
+    await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
+    await c.run();
+  };
+  return { ...c, on, end, linger };
+}
+
+for (const [name, over] of Object.entries({ maxUnavailable: {}, maxSurge: SURGE })) {
+  test(`an update with ${name} removes the old pod from a node that has got a NoSchedule taint`, async () => {
+    const c = await running(["n1", "n2"], over);
+    await c.api.patch(Nodes, "n2", { type: "merge", body: { spec: { taints: [{ key: "x", effect: "NoSchedule" }] } } });
+    await c.run();
+    assert.equal(c.where(), "n1:a n2:a");
+    await c.change((s) => ({ ...s, spec: set("b", over).spec }));
+    for (let i = 0; i < 3; i++) await c.ready();
+    assert.equal(c.where(), "n1:b");
+    c.stop.abort();
+  });
+}
+
+test("a new template doesn't wait for the back-off of a pod that failed with the old one", async () => {
+  const c = await running(["n1"]);
+  await c.end("n1", "Failed");
+  await c.end("n1", "Failed");
+  await c.change((s) => ({ ...s, spec: set("b").spec }));
+  assert.equal(c.where(), "n1:b");
+  c.stop.abort();
+});
+
+test("a pod that keeps failing on one node only takes its share of maxUnavailable", async () => {
+  const over = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 2 } } };
+  const c = await running(["n1", "n2", "n3"], over);
+  await c.change((s) => ({ ...s, spec: set("b", over).spec }));
+  await c.end("n1", "Failed");
+  await c.end("n1", "Failed");
+  assert.equal(c.where(), "n1:b n2:b n3:a");
+  await runPod(c, c.on("n2"));
+  await c.run();
+  assert.equal(c.where(), "n1:b n2:b n3:b");
+  c.stop.abort();
+});
+
+test("a pod that has succeeded is replaced without a delay or a warning", async () => {
+  const c = await running(["n1"]);
+  await c.end("n1", "Succeeded");
+  await c.end("n1", "Succeeded");
+  assert.notEqual(c.on("n1").status?.phase, "Succeeded");
+  const found = c.api.all(Events).filter(({ message }) => message!.startsWith("Found"));
+  assert.deepEqual(new Set(found.map(({ type, reason }) => `${type} ${reason}`)), new Set(["Normal SucceededDaemonPod"]));
+  c.stop.abort();
+});
+
+test("a deleted pod is replaced as soon as it has ended, even if a finalizer holds it", async () => {
+  const c = await running(["n1"]);
+  await c.linger("n1");
+  assert.equal(c.where(), "n1:a");
+  await c.end("n1", "Failed");
+  assert.equal(c.where(), "n1:a n1:a");
+  c.stop.abort();
+});
+
+test("with maxSurge a deleted pod is replaced while it is still stopping", async () => {
+  const c = await running(["n1"], SURGE);
+  await c.linger("n1");
+  assert.equal(c.where(), "n1:a n1:a");
+  c.stop.abort();
+});
+
+test("of two pods for one node, the one that has been scheduled stays", async () => {
+  const c = await running(["n1"]);
+  await c.run(2_000);
+  const { labels, ownerReferences } = c.on("n1").metadata;
+  const metadata = { name: "younger", namespace: "default", labels, ownerReferences };
+  await c.api.create(Pods, { metadata, spec: { ...set("a").spec!.template.spec!, nodeName: "n1" } });
+  await c.run();
+  assert.deepEqual(
+    c.api.all(Pods).map(({ metadata }) => [metadata.name, metadata.deletionTimestamp]),
+    [["younger", undefined]],
+  );
+  c.stop.abort();
+});
+
+test("a daemon pod tolerates an unreachable node for ever, whatever its template says", () => {
+  const daemons = set("a");
+  const toleration = { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" } as const;
+  daemons.spec!.template.spec!.tolerations = [{ ...toleration, tolerationSeconds: 30 }];
+  const { tolerations } = daemonPod(daemons, "h", "n1").spec!;
+  assert.deepEqual(
+    tolerations!.filter(({ key }) => key === toleration.key),
+    [toleration],
+  );
+});
+
+test("the name of its node takes the place of a daemon pod's required node affinity", () => {
+  const daemons = set("a");
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: "disk", operator: "Exists" as const }] }];
+  daemons.spec!.template.spec!.affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+  assert.deepEqual(daemonPod(daemons, "h", "n1").spec!.affinity!.nodeAffinity!.requiredDuringSchedulingIgnoredDuringExecution, {
+    nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }],
+  });
 });

@@ -18,33 +18,52 @@ export interface DaemonSetPlan {
   /** Names of the nodes that need a new pod. */
   create: string[];
   delete: Pod[];
-  /** Pods that have ended by themselves. They are deleted, too, but with a back-off for each node. */
+  /** Pods that have ended by themselves. They are deleted, too, the failed ones with a back-off for each node. */
+  succeeded: Pod[];
   failed: Pod[];
   status: NonNullable<DaemonSet["status"]>;
 }
 
-const byAge = (a: Pod, b: Pod): number => (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
+/** A node that needs a pod or may keep the one that it has. */
+interface Place {
+  node: string;
+  pods: Pod[];
+  shouldRun: boolean;
+}
+
+/** The pods of the current and of an old template on one node. */
+interface Pair extends Omit<Place, "pods"> {
+  fresh?: Pod;
+  stale?: Pod;
+}
+
+/** Pods that have a node come first, and among them the oldest. */
+const rank = ({ spec, metadata }: Pod): string => `${spec?.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
+const byRank = (a: Pod, b: Pod): number => (rank(a) < rank(b) ? -1 : 1);
 
 /** Decides which pods of a DaemonSet to create and delete. */
 export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   const { set, nodes } = view;
-  const onNode = Map.groupBy([...view.pods].sort(byAge), (pod) => targetNode(pod) ?? "");
-  const plan: Omit<DaemonSetPlan, "status"> = { create: [], delete: [], failed: [] };
-  const wanted: { node: string; pods: Pod[] }[] = [];
+  // A deleted pod that has ended uses nothing on its node any more, although a finalizer may hold it for long.
+  const present = view.pods.filter((pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)));
+  const onNode = Map.groupBy(present.sort(byRank), (pod) => targetNode(pod) ?? "");
+  const plan: Omit<DaemonSetPlan, "status"> = { create: [], delete: [], succeeded: [], failed: [] };
+  const places: Place[] = [];
   let misscheduled = 0;
   for (const node of nodes) {
     const name = node.metadata.name!;
     const pods = onNode.get(name) ?? [];
     const fit = fitNode(set, node);
-    if (fit.shouldRun) wanted.push({ node: name, pods });
-    else if (pods.length > 0) misscheduled++;
+    if (fit.shouldRun || (fit.mayStay && pods.length > 0)) places.push({ node: name, pods, shouldRun: fit.shouldRun });
+    if (!fit.shouldRun && pods.length > 0) misscheduled++;
     placeOn(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view.hash) : undefined, plan);
   }
   // Delete pods that were never scheduled and whose node is gone, because nothing else would delete them.
   const known = new Set(nodes.map((n) => n.metadata.name));
   plan.delete.push(...view.pods.filter((p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p))));
-  if (plan.create.length + plan.delete.length + plan.failed.length === 0) rollingUpdate(view, wanted, plan);
-  if (set.metadata.deletionTimestamp !== undefined) Object.assign(plan, { create: [], delete: [], failed: [] });
+  if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, places, plan);
+  if (set.metadata.deletionTimestamp !== undefined) Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
+  const wanted = places.filter(({ shouldRun }) => shouldRun);
   return { ...plan, status: statusOf(view, wanted, misscheduled) };
 }
 
@@ -57,12 +76,14 @@ function placeOn(
   plan: Omit<DaemonSetPlan, "status">,
 ): void {
   const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
-  if (fit.shouldRun && pods.length === 0) plan.create.push(node);
+  // With maxSurge two pods can share a node, so the new one need not wait until a deleted one has stopped.
+  if (fit.shouldRun && (isNew ? alive : pods).length === 0) plan.create.push(node);
   else if (!fit.mayStay) plan.delete.push(...alive);
   else {
-    plan.failed.push(...alive.filter(isPodTerminal));
+    plan.succeeded.push(...alive.filter((p) => p.status?.phase === "Succeeded"));
+    plan.failed.push(...alive.filter((p) => p.status?.phase === "Failed"));
     const running = alive.filter((p) => !isPodTerminal(p));
-    // There should be one pod, or one new and one old pod with maxSurge. The oldest one stays.
+    // There should be one pod, or one new and one old pod with maxSurge. The first one stays.
     const groups = isNew ? [running.filter(isNew), running.filter((p) => !isNew(p))] : [running];
     for (const group of groups) plan.delete.push(...group.slice(1));
   }
@@ -73,16 +94,19 @@ const isSurging = (set: DaemonSet): boolean => isRolling(set) && scaledValue((ro
 const isRolling = (set: DaemonSet): boolean => (set.spec?.updateStrategy?.type ?? "RollingUpdate") === "RollingUpdate";
 
 /** Replaces pods of an old template, within the limits of maxUnavailable or maxSurge. */
-function rollingUpdate(view: DaemonSetView, wanted: { node: string; pods: Pod[] }[], plan: Omit<DaemonSetPlan, "status">): void {
+function rollingUpdate(view: DaemonSetView, places: Place[], plan: Omit<DaemonSetPlan, "status">): void {
   const { set, hash, now_ms } = view;
   if (!isRolling(set)) return;
   const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now_ms);
-  const split = wanted.map(({ node, pods }) => {
+  const wanted = places.filter(({ shouldRun }) => shouldRun);
+  const split = places.map(({ pods, ...place }): Pair => {
     const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
-    return { node, fresh: alive.find((p) => isCurrent(p, hash)), stale: alive.find((p) => !isCurrent(p, hash)) };
+    // An old pod that has ended is being replaced anyway.
+    return { ...place, fresh: alive.find((p) => isCurrent(p, hash)), stale: alive.find((p) => !isCurrent(p, hash) && !isPodTerminal(p)) };
   });
   if (isSurging(set)) {
     surge(split, available, scaledValue(rolling(set)!.maxSurge as string, wanted.length, "up"), plan);
+    plan.delete.push(...withoutSuccessor(split, available, wanted.length));
     return;
   }
   const max = Math.max(1, scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, wanted.length, "up"));
@@ -102,16 +126,11 @@ function rollingUpdate(view: DaemonSetView, wanted: { node: string; pods: Pod[] 
 }
 
 /** Creates the new pod first, and deletes the old one when the new one is available. */
-function surge(
-  split: { node: string; fresh?: Pod; stale?: Pod }[],
-  available: (pod: Pod) => boolean,
-  max: number,
-  plan: Omit<DaemonSetPlan, "status">,
-): void {
+function surge(split: Pair[], available: (pod: Pod) => boolean, max: number, plan: Omit<DaemonSetPlan, "status">): void {
   let surging = 0;
   const candidates: string[] = [];
-  for (const { node, fresh, stale } of split) {
-    if (!stale) continue;
+  for (const { node, shouldRun, fresh, stale } of split) {
+    if (!stale || (!fresh && !shouldRun)) continue;
     if (fresh && (available(fresh) || !isPodReady(stale))) plan.delete.push(stale);
     else if (fresh) surging++;
     else if (available(stale)) candidates.push(node);
@@ -120,22 +139,24 @@ function surge(
   plan.create.push(...candidates.slice(0, Math.max(0, max - surging)));
 }
 
-const isCurrent = (pod: Pod, hash: string): boolean => hashLabelOf(pod) === hash;
-
 /**
- * Returns the pod that counts for a node: the oldest one that has a node. So a node whose old pod still serves, since the new one isn't
- * available yet, counts as ready but not as updated.
+ * Returns the old pods to delete from nodes that can get no new one. Those that are available only go while more than the desired
+ * number are available.
  */
-function firstOf(pods: readonly Pod[]): Pod | undefined {
-  const rank = ({ spec, metadata }: Pod) => `${spec?.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
-  const present = pods.filter((pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)));
-  return present.reduce<Pod | undefined>((first, pod) => (first && rank(first) <= rank(pod) ? first : pod), undefined);
+function withoutSuccessor(split: Pair[], available: (pod: Pod) => boolean, desired: number): Pod[] {
+  const serving = split.flatMap(({ fresh, stale }) => stale ?? fresh ?? []).filter(available);
+  const last = split.flatMap(({ shouldRun, fresh, stale }) => (stale && !fresh && !shouldRun ? [stale] : []));
+  return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];
 }
+
+const isCurrent = (pod: Pod, hash: string): boolean => hashLabelOf(pod) === hash;
 
 function statusOf(view: DaemonSetView, wanted: { pods: Pod[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
   const { set, hash, now_ms } = view;
   const minReady = set.spec?.minReadySeconds ?? 0;
-  const first = wanted.flatMap(({ pods }) => firstOf(pods) ?? []);
+  // Only the first pod of a node counts. So a node whose old pod still serves, since the new one isn't available yet, counts as ready but
+  // not as updated.
+  const first = wanted.flatMap(({ pods }) => pods[0] ?? []);
   const numberAvailable = first.filter((p) => isPodAvailable(p, minReady, now_ms)).length;
   return {
     currentNumberScheduled: first.length,

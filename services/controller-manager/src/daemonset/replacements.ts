@@ -24,13 +24,14 @@ export class Replacements {
   }
 
   /** Returns the failed pods that may be replaced now, and how long the next of the others has to wait. */
-  due({ metadata: { uid } }: DaemonSet, failed: Pod[]): { pods: Pod[]; wait_ms?: number } {
-    const waits = new Map(failed.map((pod) => [pod, this.begin(`${uid}/${targetNode(pod)}`)]));
+  due({ metadata: { uid, generation } }: DaemonSet, failed: Pod[]): { pods: Pod[]; wait_ms?: number } {
+    // A changed DaemonSet may have mended the cause, so earlier failures don't delay its pods.
+    const waits = new Map(failed.map((pod) => [pod, this.begin(`${uid}/${generation}/${targetNode(pod)}`)]));
     const pods = failed.filter((pod) => waits.get(pod) === 0);
     return pods.length === failed.length ? { pods } : { pods, wait_ms: Math.min(...[...waits.values()].filter((wait) => wait > 0)) };
   }
 
-  /** Returns how long a replacement has to wait. If this is 0, it counts as begun. @param place the DaemonSet's uid and the node */
+  /** Returns how long a replacement has to wait. If this is 0, it counts as begun. @param place the DaemonSet and the node */
   begin(place: string): number {
     const now_ms = this.clock.monotonic();
     for (const [old, { begun_ms }] of this.notBefore_ms) {

@@ -1,4 +1,4 @@
-import { type DaemonSet, DaemonSets, type Pod, type PodTemplateSpec } from "@flotilla/api";
+import { type DaemonSet, DaemonSets, type Pod, type PodTemplateSpec, type Toleration } from "@flotilla/api";
 import { controllerRef, templateHash } from "@flotilla/controller";
 import { podFromTemplate } from "../shared/pod-control.ts";
 
@@ -27,10 +27,12 @@ export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
   const generation = set.metadata.annotations?.[GENERATION_ANNOTATION];
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash, ...(generation ? { [GENERATION_LABEL]: generation } : {}) };
   const own = template.spec?.tolerations ?? [];
-  const added = daemonTolerations(template.spec?.hostNetwork === true).filter(
-    (t) => !own.some((o) => o.key === t.key && o.effect === t.effect && o.operator === t.operator),
-  );
-  return { ...template, metadata: { ...template.metadata, labels }, spec: { ...template.spec!, tolerations: [...own, ...added] } };
+  const needed = daemonTolerations(template.spec?.hostNetwork === true);
+  const isLike = (a: Toleration, b: Toleration) => a.key === b.key && a.effect === b.effect && a.operator === b.operator;
+  // Ours replace those of the template, whose tolerationSeconds would let the pod be evicted.
+  const kept = own.map((o) => needed.find((t) => isLike(o, t)) ?? o);
+  const added = needed.filter((t) => !kept.includes(t));
+  return { ...template, metadata: { ...template.metadata, labels }, spec: { ...template.spec!, tolerations: [...kept, ...added] } };
 }
 
 /** Returns the hash for a new revision of the template. Afterwards the hash is read from the ControllerRevision. */
@@ -42,9 +44,9 @@ export function hashOf(set: DaemonSet): string {
 export function daemonPod(set: DaemonSet, hash: string, node: string): Pod {
   const pod = podFromTemplate(daemonTemplate(set, hash), set.metadata, controllerRef(DaemonSets, set));
   const affinity = pod.spec!.affinity ?? {};
-  const required = affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const matchFields = [{ key: "metadata.name", operator: "In", values: [node] }];
-  const terms = required ? required.nodeSelectorTerms.map((term) => ({ ...term, matchFields })) : [{ matchFields }];
+  // The template's own terms have been checked when the node was chosen.
+  const terms = [{ matchFields }];
   const nodeAffinity = { ...affinity.nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } };
   return { ...pod, spec: { ...pod.spec!, affinity: { ...affinity, nodeAffinity } } };
 }

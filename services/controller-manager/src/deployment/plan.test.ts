@@ -25,3 +25,26 @@ test("a rollout waits while an old replica set still counts pods that it has bee
   assert.deepEqual(eventsOf(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);
   assert.deepEqual(eventsOf(set("old", 1, 5, 5), set("new", 2, 3, 0)), ["Scaled down replica set old from 5 to 3"]);
 });
+
+const planOf = (changed: object, ...sets: ReplicaSet[]) =>
+  planDeployment({ deployment: { ...deployment, ...changed }, sets, oldPodsRunning: () => false, now_ms: 0 });
+const progressOf = ({ status }: ReturnType<typeof planOf>) => status.conditions?.find(({ type }) => type === "Progressing");
+
+test("a template that has the label pod-template-hash itself finds its replica set", () => {
+  const copied = { ...template("new"), metadata: { labels: { app: "web", "pod-template-hash": "copied" } } };
+  const changed = { spec: { ...deployment.spec, template: copied } };
+  assert.deepEqual(planOf(changed, planOf(changed).writes[0]!.set).writes, []);
+});
+
+test("a long name is cut so that the name of the replica set is valid", () => {
+  const { name } = planOf({ metadata: { name: "a".repeat(253) } }).writes[0]!.set.metadata;
+  assert.equal(name!.length, 253);
+  assert.match(name!, /^a+-\w+$/);
+});
+
+test("the condition Progressing tells of a replica set that was found, and goes with the deadline", () => {
+  const found = planOf({ spec: { ...deployment.spec, progressDeadlineSeconds: 600 } }, set("new", 1, 0, 0));
+  assert.equal(progressOf(found)?.message, 'Found new replica set "new"');
+  const endless = { spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 }, status: found.status };
+  assert.equal(progressOf(planOf(endless, set("new", 1, 5, 0))), undefined);
+});

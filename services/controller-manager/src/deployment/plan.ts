@@ -111,11 +111,7 @@ function newSetCondition(rollout: Rollout, before: ReplicaSet | undefined, condi
   // After a rollback no ReplicaSet is created, but the progress deadline must start again.
   const cameBack = current?.reason === NEW_SET_AVAILABLE || current?.reason === TIMED_OUT ? isRollback(rollout) : false;
   if (current && !cameBack) return conditions;
-  return withCondition(
-    conditions,
-    progressing(rollout, "True", "FoundNewReplicaSet", `Found existing new replica set "${name}"`),
-    rollout.now_ms,
-  );
+  return withCondition(conditions, progressing(rollout, "True", "FoundNewReplicaSet", `Found new replica set "${name}"`), rollout.now_ms);
 }
 
 function isRollback(rollout: Rollout): boolean {

@@ -116,7 +116,11 @@ export class Rollout {
 
 /** Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this controller adds, is ignored. */
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
-  const { "pod-template-hash": _, ...labels } = set.spec?.template?.metadata?.labels ?? {};
-  const template = { ...set.spec?.template, metadata: { ...set.spec?.template?.metadata, labels } };
-  return sameTemplate(template, deployment.spec?.template);
+  return sameTemplate(withoutHash(set), withoutHash(deployment));
+}
+
+/** A Deployment's template has the label, too, if somebody has copied it from a pod or a ReplicaSet. */
+function withoutHash({ spec }: ReplicaSet | Deployment) {
+  const { "pod-template-hash": _, ...labels } = spec?.template?.metadata?.labels ?? {};
+  return { ...spec?.template, metadata: { ...spec?.template?.metadata, labels } };
 }

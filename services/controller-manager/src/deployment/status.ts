@@ -57,7 +57,8 @@ export function judgeProgress(rollout: Rollout, status: DeploymentStatus): Deplo
     const condition = { type: "Progressing", status: value, reason, message: `${who} ${what}.`, lastUpdateTime: time };
     conditions = withCondition(conditions, condition, now_ms);
   };
-  if (hasDeadline(deployment) && !settled) {
+  if (!hasDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
+  else if (!settled) {
     if (isComplete(rollout, status)) set("True", NEW_SET_AVAILABLE, "has successfully progressed");
     else if (isMoving(before, status)) {
       // The old condition is removed first, so that lastUpdateTime changes even if the reason stays the same.

@@ -245,3 +245,31 @@ test("if two autoscalers select the same pods, both report it", async () => {
   assert.ok(w.events().some((event) => event.startsWith("AmbiguousSelector: pods by selector app=web are controlled by multiple HPAs: [")));
   w.stop.abort();
 });
+
+test("a pod whose metrics lack the container doesn't stop the autoscaler", async () => {
+  const containerResource = { name: "cpu", container: "a", target: { type: "Utilization", averageUtilization: 50 } };
+  const w = await world({ metrics: [{ type: "ContainerResource", containerResource }] });
+  const item = (name: string, container: string) => ({
+    metadata: { name },
+    timestamp: rfc3339(w.clock.now()),
+    window: "15s",
+    containers: [{ name: container, usage: { cpu: "200m" } }],
+  });
+  w.answers.set("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods", { items: [item("web-0", "a"), item("web-1", "other")] });
+  await w.run(15_000);
+  assert.equal(w.size(), 4);
+  w.stop.abort();
+});
+
+test("a resize that meets a conflict is repeated at once", async () => {
+  const w = await world({});
+  let conflicts = 2;
+  w.api.react("update", "*", ({ subresource }) => {
+    if (subresource === "scale" && conflicts-- > 0) throw apiError("Conflict", "the object has been modified");
+  });
+  w.use("100m");
+  await w.run(1_000);
+  assert.equal(w.size(), 4);
+  assert.ok(conflicts < 0 && !w.events().some((event) => event.startsWith("FailedRescale")));
+  w.stop.abort();
+});

@@ -1,11 +1,13 @@
-import { HorizontalPodAutoscalers } from "@flotilla/api";
+import { HorizontalPodAutoscalers, isConflict } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { OwnWrites, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/notes.ts";
 import type { History } from "./pace.ts";
-import { planAutoscaler, planResized, type Resize } from "./plan.ts";
+import { planAutoscaler, planResized, type Resize, type Target } from "./plan.ts";
 import { AutoscalerSources } from "./sources.ts";
+
+const RESIZE_ATTEMPTS = 5;
 
 /** Scales the target of each HorizontalPodAutoscaler so that its metrics reach their target values. */
 export function startAutoscalerController(
@@ -45,11 +47,22 @@ export function startAutoscalerController(
   });
 
   /** Returns why the target can't get its new size, or undefined if it has it. */
-  const resize = ({ target: { type, scale }, replicas }: Resize): Promise<string | undefined> =>
-    scales.set(type, scale, replicas).then(
+  const resize = ({ target, replicas }: Resize): Promise<string | undefined> =>
+    setSize(target, replicas, RESIZE_ATTEMPTS).then(
       () => undefined,
       (error) => (error as Error).message,
     );
+
+  /** The status of a busy target often changes while its metrics are read, which makes the scale outdated. */
+  async function setSize({ type, scale }: Target, replicas: number, attempts: number): Promise<void> {
+    try {
+      await scales.set(type, scale, replicas);
+    } catch (error) {
+      if (!isConflict(error) || attempts === 1) throw error;
+      const { namespace, name } = scale.metadata;
+      await setSize({ type, scale: await scales.get(type, namespace!, name!) }, replicas, attempts - 1);
+    }
+  }
 
   // Only changes of the spec count. Otherwise each write of the status would trigger another reconciliation.
   controller.watch(autoscalers, ownKey, { changed: ({ spec }, old) => !semanticEqual(spec, old.spec) });

@@ -42,11 +42,6 @@ export class MetricsSource {
     const values: PodValues = new Map();
     for (const { metadata, timestamp, window, containers } of items) {
       const measured = container === undefined ? containers : containers.filter(({ name }) => name === container);
-      if (container !== undefined && measured.length === 0) {
-        throw new Error(
-          `failed to get container metrics: container ${container} not present in metrics for pod ${metadata.namespace}/${metadata.name}`,
-        );
-      }
       if (measured.length === 0 || measured.some(({ usage }) => usage[resource] === undefined)) continue;
       const value = measured.reduce((sum, { usage }) => sum + quantityMilliValue(usage[resource]), 0);
       values.set(metadata.name!, { value, at_ms: Date.parse(timestamp), window_ms: duration_ms(window) });

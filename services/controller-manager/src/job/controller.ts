@@ -50,8 +50,11 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
       const changes = await changePods(work, key, view, current);
       const complete = await progress.record(key, view, work, changes);
       if (!complete) controller.queue.add(key);
+      const left_ms = deadlineLeft_ms(view);
+      // The delay after an error may last longer than the Job has left.
+      if (changes.error && left_ms !== undefined && left_ms > 0) controller.queue.addAfter(key, left_ms);
       if (changes.error) throw changes.error;
-      const waits = [changes.wait_ms, deadlineLeft_ms(view)].filter((wait_ms) => wait_ms !== undefined);
+      const waits = [changes.wait_ms, left_ms].filter((wait_ms) => wait_ms !== undefined);
       return waits.length === 0 ? undefined : { requeueAfter_ms: Math.max(BATCH_MS, Math.min(...waits)) };
     },
   });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Events, Jobs, type Pod, Pods } from "@flotilla/api";
+import { apiError, Events, Jobs, type Pod, Pods } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { newJob } from "../testing/jobs.ts";
 import { endPod, runPod } from "../testing/pods.ts";
@@ -200,5 +200,27 @@ test("a thousand pods that end at once are counted in batches, each pod once", a
   }
   assert.ok(most <= 500, `${most} uids in one status`);
   assert.deepEqual([w.job().status?.succeeded, w.job().status?.failed], [1_100, 100]);
+  w.stop.abort();
+});
+
+test("an index whose pod was deleted gets a new pod when the old one has failed", async () => {
+  const w = await world({ completions: 1, completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
+  const [pod] = w.alive();
+  await w.api.createSubresource(Pods, pod!.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
+  await w.api.delete(Pods, pod!.metadata.name!, { namespace: "default" });
+  await endPod(w, w.api.all(Pods)[0]!, 137);
+  await w.run(12_000);
+  assert.equal(w.alive()[0]?.metadata.annotations?.["batch.kubernetes.io/job-index-failure-count"], "1");
+  w.stop.abort();
+});
+
+test("a job whose pods are refused still ends at its deadline", async () => {
+  const w = await world({ completions: 1, activeDeadlineSeconds: 70, suspend: true });
+  w.api.react("create", "pods", () => {
+    throw apiError("Forbidden", "exceeded quota");
+  });
+  await w.edit({ suspend: false });
+  await w.run(71_000);
+  assert.equal(w.conditions().at(-1), "Failed=True DeadlineExceeded");
   w.stop.abort();
 });

@@ -1,7 +1,7 @@
-import { isPodTerminating, type Pod } from "@flotilla/api";
+import type { Pod } from "@flotilla/api";
 import { pickForDeletion } from "../replicaset/ranking.ts";
 import { waitAfter_ms, waitAtIndex_ms } from "./backoff.ts";
-import { replacesOnlyFailed } from "./pods.ts";
+import { isLeaving, replacesOnlyFailed } from "./pods.ts";
 import type { JobView } from "./view.ts";
 
 /** Maximum number of pods that one reconciliation creates or deletes. */
@@ -59,7 +59,7 @@ function surplus(view: JobView, atLeast: number): Pod[] {
 
 function pendingIndexes(view: JobView, count: number): number[] {
   const { job, pods, active, succeededIndexes, failedIndexes } = view;
-  const occupied = replacesOnlyFailed(job) ? [...active, ...pods.filter((pod) => isPodTerminating(pod))] : active;
+  const occupied = replacesOnlyFailed(job) ? [...active, ...pods.filter(isLeaving)] : active;
   const taken = succeededIndexes.union(view.indexesOf(occupied));
   return (failedIndexes ? taken.union(failedIndexes) : taken).missing(count, view.completions!);
 }

@@ -32,7 +32,8 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
   const placed = (pod: Pod) => (pod.spec?.nodeName ? ownKey(pod) : undefined);
   controller.watch(pods, placed, {
     on: ["add", "update"],
-    changed: ({ spec }, old) => spec?.nodeName !== old.spec?.nodeName || spec?.tolerations?.length !== old.spec?.tolerations?.length,
+    changed: ({ spec }, old) =>
+      spec?.nodeName !== old.spec?.nodeName || JSON.stringify(spec?.tolerations) !== JSON.stringify(old.spec?.tolerations),
   });
   controller.watch(nodes, ({ metadata }) => pods.lister.byIndex("node", metadata.name!).map((pod) => objectKey(pod.metadata)), {
     on: ["add", "update"],

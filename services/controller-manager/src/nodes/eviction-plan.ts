@@ -1,4 +1,4 @@
-import type { Pod, Taint, Toleration } from "@flotilla/api";
+import { type Pod, type Taint, type Toleration, toleratesTaint } from "@flotilla/api";
 import { type Eviction, toleratedUntil } from "../shared/taint-eviction.ts";
 
 /**
@@ -9,7 +9,10 @@ import { type Eviction, toleratedUntil } from "../shared/taint-eviction.ts";
 export function planEviction(pod: Pod, taints: Taint[], since_ms: number, now_ms: number): Eviction {
   const created_ms = time(pod.metadata.creationTimestamp) ?? 0;
   const met = ({ timeAdded }: Taint) => Math.max(time(timeAdded) ?? since_ms, created_ms);
-  const at_ms = toleratedUntil(taints, (pod.spec?.tolerations ?? []) as Toleration[], met);
+  const tolerations = (pod.spec?.tolerations ?? []) as Toleration[];
+  // As upstream, only the first toleration that matches a taint counts.
+  const first = (taint: Taint) => tolerations.filter((one) => toleratesTaint(one, taint)).slice(0, 1);
+  const at_ms = Math.min(...taints.map((taint) => toleratedUntil([taint], first(taint), met)));
   return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "leave", at_ms: Math.max(at_ms, now_ms) };
 }
 

@@ -11,6 +11,8 @@ export interface EvictionDecision {
 }
 
 const TAINTS = [evictionTaint("False")!, evictionTaint("Unknown")!];
+/** Nodes with this label say nothing about the health of their zone or of the cluster. */
+const EXCLUDED = "node.kubernetes.io/exclude-disruption";
 
 /** Decides whether the pods of a node must leave now. @param all all nodes of the cluster */
 export function decideEviction(
@@ -25,12 +27,13 @@ export function decideEviction(
   // A new node runs no pods yet.
   if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
   if (!wanted) return now(undefined);
+  const counted = all.filter(({ metadata }) => metadata.labels?.[EXCLUDED] === undefined);
   // If no node is ready, this controller is probably cut off from them, so it evicts no pods (upstream's master disruption mode).
-  if (!all.some(({ status }) => isConditionTrue(status?.conditions, "Ready"))) return now(undefined);
+  if (counted.length > 0 && !counted.some(({ status }) => isConditionTrue(status?.conditions, "Ready"))) return now(undefined);
   // A node that changes from not-ready to unreachable doesn't count towards the eviction rate again.
   if (TAINTS.some((taint) => holds(node, taint))) return now(wanted);
   const zone = zoneOf(node);
-  const peers = all.filter((each) => zoneOf(each) === zone);
+  const peers = counted.filter((each) => zoneOf(each) === zone);
   const right = budget.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
   return right === true ? now(wanted) : { taint: "keep", wait_ms: right };
 }

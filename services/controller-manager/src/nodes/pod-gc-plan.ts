@@ -1,27 +1,35 @@
-import { isPodTerminal, type Node, type Pod } from "@flotilla/api";
+import { isConditionTrue, isPodTerminal, type Node, type Pod } from "@flotilla/api";
 
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 export interface GcPlan {
-  /** Finished pods beyond the threshold, oldest first. */
+  /** Finished pods beyond the threshold: first the evicted ones, then the oldest. */
   terminated: Pod[];
   /** Pods on nodes that are not in the cache. The server must confirm that the node is gone before they are deleted. */
   orphaned: Pod[];
   /** Pods that were deleted before they were scheduled, so that no kubelet will end them. */
   unscheduledTerminating: Pod[];
-  /** Terminating pods on a node that an administrator has declared out of service. */
+  /** Terminating pods on a node that is not ready and that an administrator has declared out of service. */
   outOfService: Pod[];
 }
 
 export function planPodGc(pods: Pod[], nodes: Map<string, Node>, terminatedThreshold: number): GcPlan {
   const finished = pods.filter((p) => isPodTerminal(p) && !p.metadata.deletionTimestamp);
   const surplus = terminatedThreshold > 0 ? Math.max(0, finished.length - terminatedThreshold) : 0;
-  const oldest = [...finished].sort((a, b) => (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? ""));
   const terminating = pods.filter((p) => p.metadata.deletionTimestamp !== undefined);
   return {
-    terminated: oldest.slice(0, surplus),
+    terminated: finished.sort(byDispensability).slice(0, surplus),
     orphaned: pods.filter((p) => p.spec?.nodeName && !nodes.has(p.spec.nodeName)),
     unscheduledTerminating: terminating.filter((p) => !p.spec?.nodeName),
-    outOfService: terminating.filter((p) => nodes.get(p.spec?.nodeName ?? "")?.spec?.taints?.some((t) => t.key === OUT_OF_SERVICE)),
+    outOfService: terminating.filter((p) => isOutOfService(nodes.get(p.spec?.nodeName ?? ""))),
   };
 }
+
+const isEvicted = ({ status }: Pod): boolean => status?.phase === "Failed" && status.reason === "Evicted";
+
+const byDispensability = (a: Pod, b: Pod): number =>
+  Number(isEvicted(b)) - Number(isEvicted(a)) || (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
+
+/** The kubelet of a ready node still runs its pods, so they must not vanish before it has stopped them. */
+const isOutOfService = (node: Node | undefined): boolean =>
+  !isConditionTrue(node?.status?.conditions, "Ready") && (node?.spec?.taints ?? []).some(({ key }) => key === OUT_OF_SERVICE);

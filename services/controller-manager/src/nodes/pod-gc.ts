@@ -1,6 +1,7 @@
-import { isNotFound, Nodes, type Pod, Pods } from "@flotilla/api";
+import { isNotFound, isPodTerminal, Nodes, type Pod, Pods } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { markDisrupted } from "../shared/disruption.ts";
+import { tolerateGone } from "../shared/tolerate-gone.ts";
 import { planPodGc } from "./pod-gc-plan.ts";
 
 /** Upstream's interval between two runs, and how long a node must be missing before its pods are deleted. */
@@ -26,7 +27,7 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
       for (const pod of plan.orphaned.filter((p) => gone.has(p.spec!.nodeName!))) await remove(pod, lost);
       for (const pod of plan.terminated) await remove(pod);
       for (const pod of plan.unscheduledTerminating) await remove(pod);
-      for (const pod of plan.outOfService) await remove(pod, { ...lost, message: "PodGC: node is out of service" });
+      for (const pod of plan.outOfService) await remove(pod);
       return { requeueAfter_ms: PERIOD_MS };
     },
   });
@@ -51,10 +52,14 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
   async function remove(pod: Pod, why?: { reason: string; message: string; phase: "Failed" }): Promise<void> {
     const { name, namespace, uid } = pod.metadata;
     log.info("collecting pod", { pod: `${namespace}/${name}`, why: why?.message });
-    if (why) await markDisrupted(context, pod, why);
-    await client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    // A finalizer may keep the pod, and a Job may wait for its end before it replaces it.
+    if (!isPodTerminal(pod)) await (why ? markDisrupted(context, pod, why) : markFailed(pod));
+    await tolerateGone(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
+  }
+
+  async function markFailed({ metadata: { name, namespace, uid } }: Pod): Promise<void> {
+    const body = { metadata: { uid }, status: { phase: "Failed" } };
+    await tolerateGone(client.patch(Pods, name!, { type: "strategic", body }, { namespace, subresource: "status" }));
   }
 
   collector.queue.add(KEY);

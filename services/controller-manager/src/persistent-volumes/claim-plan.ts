@@ -73,12 +73,12 @@ function planNamed(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
 /** Plans a claim that accepts any matching volume. */
 function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: ClaimView): ClaimStep {
   const className = storageClassOf(claim);
-  const standard = className === undefined ? defaultStorageClassOf(classes) : undefined;
-  if (standard) return { kind: "assign-class", className: standard.metadata.name! };
   const storageClass = classes.find(({ metadata }) => metadata.name === className);
   const waits = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
   const volume = findVolumeFor(claim, volumes, { waits });
   if (volume) return { kind: "bind", volume };
+  const standard = className === undefined ? defaultStorageClassOf(classes) : undefined;
+  if (standard) return { kind: "assign-class", className: standard.metadata.name! };
   if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", note: waitingForConsumer(pods) };
   if (!className) {
     return { kind: "wait", note: normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set") };

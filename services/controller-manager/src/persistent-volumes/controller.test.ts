@@ -132,6 +132,24 @@ test("a claim whose volume was deleted becomes Lost", async () => {
   w.stop.abort();
 });
 
+test("a lost claim is bound again when its volume is restored", async () => {
+  const w = await world({ volumes: [volume("v", "1Gi")], claims: [claim("a", "1Gi")] });
+  await w.api.delete(PersistentVolumes, "v");
+  await w.run();
+  await w.api.create(PersistentVolumes, volume("v", "1Gi"));
+  await w.run(20_000);
+  assert.deepEqual([w.claims(), w.volumes()], [{ a: "Bound v" }, { v: "Bound a" }]);
+  w.stop.abort();
+});
+
+test("a claim gets the size of the file system if that has not grown with the volume yet", async () => {
+  const grown = volume("v", "2Gi");
+  grown.metadata.annotations = { "volume.alpha.kubernetes.io/pre-resize-capacity": "1Gi" };
+  const w = await world({ volumes: [grown], claims: [claim("a", "2Gi")] });
+  assert.deepEqual(w.api.all(PersistentVolumeClaims)[0]!.status?.capacity, { storage: "1Gi" });
+  w.stop.abort();
+});
+
 const standard = (binding: string, extra: Partial<StorageClass> = {}): StorageClass => ({
   metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
   provisioner: "example.com/disks",

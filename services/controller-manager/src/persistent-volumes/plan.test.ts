@@ -36,6 +36,17 @@ const claims: [name: string, claim: PersistentVolumeClaim, volumes: PersistentVo
     [storageClass("example.com/disks", { volumeBindingMode: "WaitForFirstConsumer" })],
     "wait WaitForFirstConsumer",
   ],
+  [
+    "a volume without a class, as the claim has none, although there is a default class now",
+    claim({ storageClassName: undefined }),
+    [volume({ storageClassName: undefined })],
+    [
+      storageClass("example.com/disks", {
+        metadata: { name: "disk", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+      }),
+    ],
+    "bind",
+  ],
   ["a named volume that doesn't exist yet", claim({ volumeName: "v" }), [], [], "wait"],
   ["a named volume of another claim", claim({ volumeName: "v" }), [volume({ claimRef: refTo("x") })], [], "wait FailedBinding"],
   ["a bound claim", claim({ volumeName: "v" }, bound), [volume({ claimRef: refTo("c") })], [], "bind"],
@@ -66,6 +77,12 @@ const volumes: [name: string, volume: PersistentVolume, claim: PersistentVolumeC
   ["left by its claim", volume({ claimRef: refTo("c") }, "Bound"), undefined, "phase Released"],
   ["released and retained", released("Retain"), undefined, "keep"],
   ["released and deleted by its provisioner", released("Delete", { [PROVISIONED_BY]: "example.com/disks" }), undefined, "keep"],
+  [
+    "released and deleted by its CSI driver, which has not provisioned it",
+    volume({ claimRef: refTo("c"), persistentVolumeReclaimPolicy: "Delete", csi: { driver: "d", volumeHandle: "h" } }, "Released"),
+    undefined,
+    "keep",
+  ],
   ["released, with nobody who can delete it", released("Delete"), undefined, "fail VolumeFailedDelete"],
   ["released, with nobody who can recycle it", released("Recycle"), undefined, "fail VolumeFailedRecycle"],
 ];

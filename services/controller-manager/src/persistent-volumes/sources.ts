@@ -90,7 +90,10 @@ export class BindingSources {
 
   /** Returns the keys of the claims that a change of this volume concerns. */
   claimsFor(volume: PersistentVolume): string[] {
-    return volume.spec?.claimRef ? [claimRefKey(volume)] : this.unbound((claim) => findVolumeFor(claim, [volume]) !== undefined);
+    if (volume.spec?.claimRef) return [claimRefKey(volume)];
+    // A claim that has lost its volume still names it, and gets it back when it is restored.
+    const naming = this.claims.lister.list().filter(({ spec }) => spec?.volumeName === volume.metadata.name);
+    return [...naming.map(({ metadata }) => objectKey(metadata)), ...this.unbound((claim) => findVolumeFor(claim, [volume]) !== undefined)];
   }
 
   /** Returns the keys of the claims that wait for this class, or for any class. */

@@ -71,6 +71,8 @@ function planReclaim(volume: PersistentVolume): VolumeStep {
     case "Delete": {
       const provisioner = volume.metadata.annotations?.[PROVISIONED_BY];
       if (provisioner && !provisioner.startsWith("kubernetes.io/")) return { kind: "keep" };
+      // A CSI driver also deletes the volumes that an administrator has made by hand.
+      if (!provisioner && volume.spec.csi) return { kind: "keep" };
       const { name } = volume.metadata;
       return fail("VolumeFailedDelete", `error getting deleter volume plugin for volume "${name}": no deletable volume plugin matched`);
     }

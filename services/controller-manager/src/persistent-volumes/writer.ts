@@ -1,6 +1,7 @@
 import {
   BIND_COMPLETED,
   BOUND_BY_CONTROLLER,
+  canonicalQuantity,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
@@ -13,6 +14,9 @@ import { type OwnWrites, semanticEqual } from "@flotilla/controller";
 import { withoutClaim } from "./volume-plan.ts";
 
 type ClaimStatus = NonNullable<PersistentVolumeClaim["status"]>;
+
+/** A resizer writes the earlier size here while the volume has grown and its file system has not. */
+const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
 
 /**
  * Writes bindings. Each write contains the object's resourceVersion, so a decision based on old data fails with a conflict and is
@@ -60,7 +64,7 @@ export class BindingWriter {
       status.accessModes = volume.spec?.accessModes;
       // After binding, the claim's size only changes through an expansion.
       const isNew = claim.status?.phase !== phase;
-      status.capacity = isNew ? volume.spec?.capacity : capacity;
+      status.capacity = isNew ? usableCapacity(volume) : capacity;
       // The class is only set on binding. Later, the driver reports when the volume has got another class.
       const attributes = volume.spec?.volumeAttributesClassName;
       if (isNew && attributes) status.currentVolumeAttributesClassName = attributes;
@@ -101,5 +105,17 @@ export class BindingWriter {
     const written = await this.client.update(PersistentVolumes, volume);
     this.volumes.wrote(written);
     return written;
+  }
+}
+
+/** Returns the size that pods can use. If it is less than the volume's, the kubelet sees that it has to expand the file system. */
+function usableCapacity({ metadata, spec }: PersistentVolume): ClaimStatus["capacity"] {
+  const storage = metadata.annotations?.[PRE_RESIZE_CAPACITY];
+  if (storage === undefined) return spec?.capacity;
+  try {
+    return { storage: canonicalQuantity(storage) };
+  } catch {
+    // Annotations aren't validated, and a damaged one must not prevent the binding.
+    return spec?.capacity;
   }
 }

@@ -1,4 +1,4 @@
-import { findCondition, isPodReady, type Pod } from "@flotilla/api";
+import { findCondition, isPodReady, isSidecar, type Pod } from "@flotilla/api";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const PHASE_ORDER: Record<string, number> = { Pending: 0, Unknown: 1, Running: 2 };
@@ -27,6 +27,7 @@ function compare(a: Pod, b: Pod, rank: (pod: Pod) => number, now_ms: number): nu
     rank(b) - rank(a) ||
     bucket(readySince(a), now_ms) - bucket(readySince(b), now_ms) ||
     restarts(b) - restarts(a) ||
+    sidecarRestarts(b) - sidecarRestarts(a) ||
     bucket(Date.parse(a.metadata.creationTimestamp ?? ""), now_ms) - bucket(Date.parse(b.metadata.creationTimestamp ?? ""), now_ms) ||
     (a.metadata.uid ?? "").localeCompare(b.metadata.uid ?? "")
   );
@@ -35,6 +36,12 @@ function compare(a: Pod, b: Pod, rank: (pod: Pod) => number, now_ms: number): nu
 const phase = (pod: Pod): number => PHASE_ORDER[pod.status?.phase ?? "Pending"] ?? 1;
 const cost = (pod: Pod): number => Number.parseInt(pod.metadata.annotations?.[DELETION_COST] ?? "0", 10) || 0;
 const restarts = (pod: Pod): number => Math.max(0, ...(pod.status?.containerStatuses ?? []).map((c) => c.restartCount ?? 0));
+
+function sidecarRestarts({ spec, status }: Pod): number {
+  const names = (spec?.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
+  const sidecars = (status?.initContainerStatuses ?? []).filter(({ name }) => names.includes(name));
+  return Math.max(0, ...sidecars.map((c) => c.restartCount ?? 0));
+}
 
 function readySince(pod: Pod): number {
   const ready = findCondition(pod.status?.conditions, "Ready");

@@ -2,11 +2,14 @@ import { type Pod, Pods, type ResourceClaim, ResourceClaims, undefinedIfGone } f
 import { splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
-import { planResourceClaim, withoutProtection } from "./plan.ts";
+import { tolerateGone, unlessChanged } from "../shared/tolerate-gone.ts";
+import { planResourceClaim, withoutProtection, withUser } from "./plan.ts";
 import { type ClaimSources, concernedClaims, usesClaims } from "./sources.ts";
 
-/** Releases claims whose pods have ended, and deletes those that were created for such a pod. */
+/**
+ * Releases claims whose pods have ended, and deletes those that were created for such a pod. Reserves claims for pods that have bypassed
+ * the scheduler.
+ */
 export function startClaimLoop(context: Needs<"client">, sources: ClaimSources): void {
   const { client } = context;
   const { pods, claims } = sources;
@@ -19,12 +22,19 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
       if (!claim) return;
       const users = await usersOf(claim);
       const step = planResourceClaim(claim, (pod) => users.get(pod) ?? pods.lister.get(pod, namespace));
-      if (step.kind === "status") await tolerateGone(writeUsers(step.claim));
+      if (step.kind === "none") await reserve(claim, key);
+      else if (step.kind === "status") await tolerateGone(writeUsers(step.claim));
       else if (step.kind === "metadata") await tolerateGone(client.update(ResourceClaims, step.claim));
       else if (step.kind === "delete")
         await tolerateGone(client.delete(ResourceClaims, name, { namespace, preconditions: { uid: claim.metadata.uid } }));
     },
   });
+
+  /** Adds one user that the claim lacks. The write leads to another reconciliation, which adds the next one. */
+  async function reserve(claim: ResourceClaim, key: string): Promise<void> {
+    const [reserved] = pods.lister.byIndex("resourceClaim", key).flatMap((pod) => withUser(claim, pod) ?? []);
+    if (reserved) await unlessChanged(client.updateStatus(ResourceClaims, reserved));
+  }
 
   async function writeUsers(claim: ResourceClaim): Promise<void> {
     const written = await client.updateStatus(ResourceClaims, claim);

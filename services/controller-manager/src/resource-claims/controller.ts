@@ -3,6 +3,7 @@ import type { Needs } from "../context.ts";
 import { controllerIndex } from "../shared/indexes.ts";
 import { startClaimLoop } from "./claim-loop.ts";
 import { startPodLoop } from "./pod-loop.ts";
+import { namedClaims } from "./sources.ts";
 
 /**
  * Creates the ResourceClaims that pods request by templates, and releases claims whose pods have ended (KEP-4381). One loop takes
@@ -11,7 +12,7 @@ import { startPodLoop } from "./pod-loop.ts";
 export function startResourceClaimController(context: Needs<"client" | "informers" | "recorder">): void {
   const { informers } = context;
   const sources = {
-    pods: informers.informer(Pods),
+    pods: informers.informer(Pods, { indexers: { resourceClaim: namedClaims } }),
     claims: informers.informer(ResourceClaims, { indexers: controllerIndex }),
     templates: informers.informer(ResourceClaimTemplates),
   };

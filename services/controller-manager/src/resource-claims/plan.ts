@@ -47,6 +47,29 @@ export function claimFrom({ spec }: ResourceClaimTemplate, pod: Pod, name: strin
   return { metadata, spec: spec.spec };
 }
 
+/** Returns the names of the claims that a pod refers to, as far as they are known yet. */
+export function claimNamesOf({ spec, status }: Pod): string[] {
+  const made = (entry: string) => status?.resourceClaimStatuses?.find(({ name }) => name === entry)?.resourceClaimName;
+  return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => resourceClaimName ?? made(name) ?? []);
+}
+
+/**
+ * Returns the claim with the pod among its users, or undefined if it is there already or can't be added. Usually the scheduler does
+ * this, but it never sees a pod that was created with a node's name, and the kubelet doesn't start a pod that isn't a user.
+ */
+export function withUser(claim: ResourceClaim, pod: Pod): ResourceClaim | undefined {
+  const { name = "", uid = "", deletionTimestamp } = pod.metadata;
+  if (!pod.spec?.nodeName || deletionTimestamp || isPodTerminal(pod)) return undefined;
+  const isShared = pod.spec.resourceClaims?.some(({ resourceClaimName }) => resourceClaimName === claim.metadata.name);
+  if (!isShared && controllerOf(claim)?.uid !== uid) return undefined;
+  const { allocation, reservedFor = [] } = claim.status ?? {};
+  if (!allocation || claim.metadata.deletionTimestamp || reservedFor.some((user) => user.uid === uid)) return undefined;
+  return { ...claim, status: { ...claim.status, reservedFor: [...reservedFor, { resource: "pods", name, uid }] } };
+}
+
+/** Whether a pod will never run again. One that is deleted before it has a node gets no final phase from a kubelet. */
+const isDone = (pod: Pod): boolean => isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec?.nodeName);
+
 export type ResourceClaimStep = { kind: "none" } | { kind: "delete" } | { kind: "status" | "metadata"; claim: ResourceClaim };
 
 /**
@@ -67,18 +90,20 @@ export function planResourceClaim(claim: ResourceClaim, podOf: (name: string) =>
   const isUser = ({ apiGroup, resource, name, uid }: NonNullable<NonNullable<typeof status>["reservedFor"]>[number]) => {
     if (apiGroup || resource !== "pods") return true;
     const pod = podOf(name);
-    return pod?.metadata.uid === uid && !isPodTerminal(pod);
+    return pod?.metadata.uid === uid && !isDone(pod);
   };
   const before = status?.reservedFor ?? [];
   const reservedFor = before.filter(isUser);
   const held = metadata.finalizers?.includes(CLAIM_PROTECTION) === true;
   if (reservedFor.length < before.length || (held && status?.allocation && before.length === 0 && metadata.deletionTimestamp)) {
     const { allocation, ...rest } = status ?? {};
-    return { kind: "status", claim: { ...claim, status: { ...rest, ...(reservedFor.length > 0 ? { allocation } : {}), reservedFor } } };
+    // Without the finalizer, the devices were not allocated by the scheduler, so somebody else has to release them.
+    const keeps = reservedFor.length > 0 || !held;
+    return { kind: "status", claim: { ...claim, status: { ...rest, ...(keeps ? { allocation } : {}), reservedFor } } };
   }
   if (held && metadata.deletionTimestamp && !status?.allocation) return { kind: "metadata", claim: withoutProtection(claim) };
   const owner = controllerOf(claim);
   const pod = owner && isOfType(owner, Pods) ? podOf(owner.name) : undefined;
-  const ended = pod !== undefined && pod.metadata.uid === owner?.uid && isPodTerminal(pod);
+  const ended = pod !== undefined && pod.metadata.uid === owner?.uid && isDone(pod);
   return ended && !metadata.deletionTimestamp ? { kind: "delete" } : { kind: "none" };
 }

@@ -50,6 +50,9 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       return claim.metadata.name!;
     } catch (error) {
       expectations.creationObserved(key);
+      // Upstream's message has the claim's name here, which is still empty.
+      const why = `create ResourceClaim : ${(error as Error).message}`;
+      recorder.event(pod, "Warning", "FailedResourceClaimCreation", `PodResourceClaim ${name}: ${why}`);
       throw error;
     }
   }

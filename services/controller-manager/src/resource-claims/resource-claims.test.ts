@@ -100,3 +100,46 @@ test("a claim stays reserved for a pod that the controller hasn't seen yet", asy
   assert.equal(c.api.all(ResourceClaims)[1]!.status?.reservedFor?.length ?? 0, 0, "the pod has gone");
   c.stop.abort();
 });
+
+test("a pod that bypasses the scheduler becomes a user of its claim as soon as that has devices", async () => {
+  const c = startControllers([startResourceClaimController]);
+  const { metadata, spec } = pod("x");
+  const resourceClaims = [{ name: "gpu", resourceClaimName: "shared" }];
+  const [user] = c.api.seed(Pods, { metadata, spec: { ...spec!, nodeName: "w1", resourceClaims } });
+  c.api.seed(Pods, { metadata: { name: "unscheduled", ...IN }, spec: { ...spec!, resourceClaims } });
+  const [claim] = c.api.seed(ResourceClaims, { metadata: { name: "shared", ...IN }, spec: {} });
+  await c.run();
+  const status = () => c.api.all(ResourceClaims)[0]!.status;
+  assert.equal(status()?.reservedFor, undefined);
+  await c.api.updateStatus(ResourceClaims, { ...claim!, status: { allocation: {} } });
+  await c.run();
+  assert.deepEqual(status()?.reservedFor, [{ resource: "pods", name: "train", uid: user!.metadata.uid }]);
+  await c.api.updateStatus(Pods, { ...user!, status: { phase: "Succeeded" } });
+  await c.run();
+  assert.deepEqual(status()?.reservedFor ?? [], []);
+  assert.ok(status()?.allocation, "devices that the scheduler has not allocated stay");
+  c.stop.abort();
+});
+
+test("a pod that is deleted before it has a node releases its claim, even if a finalizer keeps the pod", async () => {
+  const c = startControllers([startResourceClaimController]);
+  const metadata = { name: "train", ...IN, finalizers: ["x/y"], deletionTimestamp: "2026-01-01T00:00:00Z" };
+  const [user] = c.api.seed(Pods, { ...pod("x"), metadata });
+  const reservedFor = [{ resource: "pods", name: "train", uid: user!.metadata.uid! }];
+  c.api.seed(ResourceClaims, { metadata: { name: "shared", ...IN }, spec: {}, status: { allocation: {}, reservedFor } });
+  await c.run();
+  assert.deepEqual(c.api.all(ResourceClaims)[0]!.status?.reservedFor ?? [], []);
+  c.stop.abort();
+});
+
+test("an event tells why the server has refused a pod's claim", async () => {
+  const c = startControllers([startResourceClaimController]);
+  c.api.react("create", "resourceclaims", () => {
+    throw apiError("Forbidden", "exceeded quota");
+  });
+  c.api.seed(ResourceClaimTemplates, template as never);
+  c.api.seed(Pods, pod("one-gpu"));
+  await c.run();
+  assert.equal(c.api.all(Events)[0]?.message, "PodResourceClaim gpu: create ResourceClaim : exceeded quota");
+  c.stop.abort();
+});

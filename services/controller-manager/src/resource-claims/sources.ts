@@ -1,8 +1,10 @@
 import { isOfType, type Pod, Pods, type ResourceClaim, type ResourceClaimTemplate } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
+import { claimNamesOf } from "./plan.ts";
 
 /** What both loops read. */
 export interface ClaimSources {
+  /** Has the index "resourceClaim", with the keys of `namedClaims`. */
   pods: Informer<Pod>;
   /** Has the `controllerIndex`. */
   claims: Informer<ResourceClaim>;
@@ -17,11 +19,15 @@ export const usesClaims = ({ spec, status }: Pod): boolean =>
 export const ownersOf = ({ metadata }: ResourceClaim): string[] =>
   (metadata.ownerReferences ?? []).filter((owner) => isOfType(owner, Pods)).map(({ name }) => `${metadata.namespace}/${name}`);
 
+/** Returns the keys of the claims that a pod refers to. */
+export const namedClaims = (pod: Pod): string[] => claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`);
+
 /** Returns the keys of the claims that a pod uses or that were created for it. */
-export function concernedClaims({ claims }: ClaimSources, { metadata: { namespace, uid } }: Pod): string[] {
+export function concernedClaims({ claims }: ClaimSources, pod: Pod): string[] {
+  const { namespace, uid } = pod.metadata;
   const concerned = claims.lister.list({ namespace }).filter(({ metadata, status }) => {
     const uses = status?.reservedFor?.some((user) => user.uid === uid);
     return uses || metadata.ownerReferences?.some((owner) => owner.uid === uid);
   });
-  return concerned.map(({ metadata }) => objectKey(metadata));
+  return [...concerned.map(({ metadata }) => objectKey(metadata)), ...namedClaims(pod)];
 }

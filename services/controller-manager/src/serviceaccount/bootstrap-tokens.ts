@@ -5,12 +5,12 @@ export const TOKEN_NAMESPACE = "kube-system";
 
 const field = (secret: Secret, name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
 
-/** Returns the milliseconds until a bootstrap token expires, or undefined if it never does or its expiration is invalid. */
+/** Returns the milliseconds until a bootstrap token expires, or undefined if it never does. An invalid expiration is over. */
 export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined {
   const text = field(secret, "expiration");
   if (secret.type !== TOKEN_TYPE || text === "") return undefined;
   const at_ms = Date.parse(text);
-  return Number.isNaN(at_ms) ? undefined : at_ms - now_ms;
+  return Number.isNaN(at_ms) ? 0 : at_ms - now_ms;
 }
 
 /** Returns the ID and the secret part of a token that may sign, or undefined. */
@@ -19,7 +19,6 @@ export function signingToken(secret: Secret, now_ms: number): { id: string; secr
   const named = secret.metadata.name === `bootstrap-token-${token.id}`;
   if (secret.type !== TOKEN_TYPE || !named || token.id === "" || token.secret === "") return undefined;
   const left_ms = expiresIn_ms(secret, now_ms);
-  // An expiration that can't be read counts as over.
-  const expired = field(secret, "expiration") !== "" && !(left_ms !== undefined && left_ms > 0);
+  const expired = left_ms !== undefined && left_ms <= 0;
   return !expired && field(secret, "usage-bootstrap-signing") === "true" ? token : undefined;
 }

@@ -3,6 +3,7 @@ import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const NAME = "kube-root-ca.crt";
+const DESCRIBED = "kubernetes.io/description";
 const DESCRIPTION =
   "Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.";
 
@@ -20,13 +21,14 @@ export function startRootCaPublisher(context: Needs<"client" | "informers", "roo
       if (!namespace || namespace.metadata.deletionTimestamp) return;
       const present = maps.lister.get(NAME, name);
       const data = { "ca.crt": ca };
-      const annotations = { "kubernetes.io/description": DESCRIPTION };
+      const annotations = { [DESCRIBED]: DESCRIPTION };
       if (!present) {
         await client.create(ConfigMaps, { metadata: { name: NAME, namespace: name, annotations }, data } as ConfigMap).catch((error) => {
           if (!isAlreadyExists(error)) throw error;
         });
-      } else if (JSON.stringify(present.data) !== JSON.stringify(data)) {
-        await client.update(ConfigMaps, { ...present, data }).catch((error) => {
+      } else if (JSON.stringify(present.data) !== JSON.stringify(data) || !present.metadata.annotations?.[DESCRIBED]) {
+        const metadata = { ...present.metadata, annotations: { ...present.metadata.annotations, ...annotations } };
+        await client.update(ConfigMaps, { ...present, metadata, data }).catch((error) => {
           if (!isNotFound(error)) throw error;
         });
       }

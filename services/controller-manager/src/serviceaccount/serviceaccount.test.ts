@@ -26,6 +26,32 @@ test("a namespace gets its default account and the CA certificate, and gets them
   c.stop.abort();
 });
 
+test("the published CA certificate gets its description back", async () => {
+  const c = startControllers([startRootCaPublisher], { rootCaPem: "CA" });
+  c.api.seed(Namespaces, { metadata: { name: "ns" } });
+  c.api.seed(ConfigMaps, { metadata: { name: "kube-root-ca.crt", namespace: "ns", annotations: { a: "b" } }, data: { "ca.crt": "CA" } });
+  await c.run();
+  assert.deepEqual(Object.keys(c.api.all(ConfigMaps)[0]!.metadata.annotations!).sort(), ["a", "kubernetes.io/description"]);
+  c.stop.abort();
+});
+
+test("a token secret gets the cluster's present CA certificate, and a token if its own is empty", async () => {
+  const c = startControllers([startServiceAccountTokenController], { rootCaPem: "CA", serviceAccountKeyPem });
+  const [account] = c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns" } });
+  const annotations = { "kubernetes.io/service-account.name": "bot", "kubernetes.io/service-account.uid": account!.metadata.uid! };
+  const secret = (name: string, token: string): Secret => ({
+    metadata: { name, namespace: "ns", annotations },
+    type: "kubernetes.io/service-account-token",
+    data: { "ca.crt": btoa("earlier"), namespace: btoa("ns"), token },
+  });
+  c.api.seed(Secrets, secret("a", btoa("kept")), secret("b", ""));
+  await c.run();
+  const [a, b] = c.api.all(Secrets).map(({ data }) => data!);
+  assert.deepEqual([a!["ca.crt"], a!["token"]], [btoa("CA"), btoa("kept")]);
+  assert.ok(b!["token"]);
+  c.stop.abort();
+});
+
 test("token secrets are filled, and deleted together with their account", async () => {
   const c = startControllers([startServiceAccountTokenController], { rootCaPem: "CA", serviceAccountKeyPem });
   c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns", uid: "u1" } } as ServiceAccount);
@@ -83,6 +109,15 @@ test("bootstrap tokens are deleted when they expire", async () => {
     c.api.all(Secrets).map((s) => s.metadata.name),
     ["ever"],
   );
+  c.stop.abort();
+});
+
+test("a bootstrap token whose expiration can't be read is deleted", async () => {
+  const c = startControllers([startTokenCleaner]);
+  const metadata = { name: "odd", namespace: "kube-system" };
+  c.api.seed<Secret>(Secrets, { metadata, type: "bootstrap.kubernetes.io/token", data: { expiration: btoa("soon") } });
+  await c.run();
+  assert.deepEqual(c.api.all(Secrets), []);
   c.stop.abort();
 });
 

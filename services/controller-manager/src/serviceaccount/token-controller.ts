@@ -52,20 +52,21 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
   controller.watch(accounts, tokensOf, { on: ["add", "delete"] });
 }
 
+const base64 = (text: string): string => Buffer.from(text).toString("base64");
+
 function isFilled({ data, metadata }: Secret, rootCaPem: string | undefined): boolean {
-  const complete = data?.["token"] && data["namespace"] && (rootCaPem === undefined || data["ca.crt"]);
+  const complete = data?.["token"] && data["namespace"] && (rootCaPem === undefined || data["ca.crt"] === base64(rootCaPem));
   return Boolean(complete && metadata.annotations?.[UID]);
 }
 
 function fill(secret: Secret, account: ServiceAccount, keyPem: string, rootCaPem: string | undefined): Secret {
   const { name, namespace } = secret.metadata;
-  const base64 = (text: string) => Buffer.from(text).toString("base64");
   const subject = { namespace: namespace!, account: account.metadata.name!, accountUid: account.metadata.uid!, secret: name! };
   const data = {
     ...secret.data,
     ...(rootCaPem === undefined ? {} : { "ca.crt": base64(rootCaPem) }),
     namespace: base64(namespace!),
-    token: secret.data?.["token"] ?? base64(signLegacyToken(keyPem, subject)),
+    token: secret.data?.["token"] || base64(signLegacyToken(keyPem, subject)),
   };
   const annotations = { ...secret.metadata.annotations, [UID]: account.metadata.uid! };
   return { ...secret, metadata: { ...secret.metadata, annotations }, data };

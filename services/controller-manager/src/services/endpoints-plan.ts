@@ -59,6 +59,7 @@ function endpointOf(service: Service, pod: Pod, ip: string): Address {
 
 const byIp = (a: Address, b: Address): number => (a.ip < b.ip ? -1 : a.ip > b.ip ? 1 : 0);
 
+/** Keeps ready addresses rather than unready ones. A subset that has lost all addresses is dropped, since it would be invalid. */
 function cut(subsets: Subset[], max: number): Subset[] {
   let left = max;
   const take = (addresses: Address[] | undefined) => {
@@ -66,7 +67,10 @@ function cut(subsets: Subset[], max: number): Subset[] {
     left -= taken?.length ?? 0;
     return taken?.length ? taken : undefined;
   };
-  return subsets.map((s) => ({ ...s, addresses: take(s.addresses), notReadyAddresses: take(s.notReadyAddresses) }));
+  return subsets
+    .map((s) => ({ ...s, addresses: take(s.addresses) }))
+    .map((s) => ({ ...s, notReadyAddresses: take(s.notReadyAddresses) }))
+    .filter((s) => s.addresses || s.notReadyAddresses);
 }
 
 /** Compares labels. Unlike semanticEqual, this distinguishes a label with an empty value from a missing one. */

@@ -2,12 +2,14 @@ import { type EndpointSlice, EndpointSlices, type Endpoints, EndpointsResource, 
 import { splitKey } from "@flotilla/client";
 import { controllerRef, Expectations, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { sliceOwner, writeSlices } from "./slice-controller.ts";
+import { allowedFor, sliceOwner, writeSlices } from "./slice-controller.ts";
 import { groupsOfEndpoints, MANAGED_BY, MIRROR_MANAGER, SERVICE_NAME } from "./slice-groups.ts";
 import { planSlices } from "./slice-plan.ts";
+import { LAST_CHANGE } from "./trigger-times.ts";
 
 const SKIP_MIRROR = "endpointslice.kubernetes.io/skip-mirror";
 const LEADER = "control-plane.alpha.kubernetes.io/leader";
+const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
  * Copies the Endpoints that users write for services without a selector into EndpointSlices, because kube-proxy only reads those.
@@ -30,12 +32,9 @@ export function startMirroringController(context: Needs<"client" | "informers">)
       const groups = mirrored ? groupsOfEndpoints(object) : [];
       const labels = { ...object?.metadata.labels, [SERVICE_NAME]: name, [MANAGED_BY]: MIRROR_MANAGER };
       const ownerReferences = object ? [controllerRef(EndpointsResource, object)] : [];
-      await writeSlices(
-        client,
-        planSlices(groups, present, { generateName: `${name}-`, namespace, labels, ownerReferences }),
-        key,
-        expectations,
-      );
+      const { [LAST_CHANGE]: _changed, [LAST_APPLIED]: _applied, ...annotations } = object?.metadata.annotations ?? {};
+      const writes = planSlices(groups, present, { generateName: `${name}-`, namespace, labels, annotations, ownerReferences });
+      await writeSlices(client, allowedFor(object, writes), key, expectations);
     },
   });
 

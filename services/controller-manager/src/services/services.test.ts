@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { type EndpointSlice, EndpointSlices, EndpointsResource, Nodes, type Pod, Pods, type Service, Services } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
+import { planEndpoints } from "./endpoints-plan.ts";
 import { startMirroringController } from "./mirroring-controller.ts";
 import { startEndpointSliceController } from "./slice-controller.ts";
 import { type EndpointGroup, planSlices } from "./slice-plan.ts";
@@ -179,4 +180,61 @@ test("endpoints contain the time of their last change", async () => {
   await c.run();
   assert.deepEqual(since(), [undefined, undefined], "a pod that is gone has no time");
   c.stop.abort();
+});
+
+test("a service that is created again gets slices of its own", async () => {
+  const c = setup();
+  c.api.seed(Services, service());
+  await c.run();
+  await c.api.delete(Services, "web", { namespace: "default" });
+  const { metadata } = await c.api.create(Services, service());
+  await c.run();
+  const owners = c.api.all(EndpointSlices).map((slice) => slice.metadata.ownerReferences![0]!.uid);
+  assert.deepEqual(owners, [metadata.uid]);
+  c.stop.abort();
+});
+
+test("a slice that is being deleted is replaced, unless its service is being deleted, too", async () => {
+  const c = setup();
+  const held = <T extends { metadata: object }>(object: T): T => ({ ...object, metadata: { ...object.metadata, finalizers: ["a/b"] } });
+  const staying = () => c.api.all(EndpointSlices).filter(({ metadata }) => !metadata.deletionTimestamp);
+  const deleteSlice = async () => {
+    const { metadata } = await c.api.update(EndpointSlices, held(staying()[0]!));
+    await c.api.delete(EndpointSlices, metadata.name!, { namespace: "default" });
+    await c.run();
+  };
+  c.api.seed(Services, held(service()));
+  await c.run();
+  await deleteSlice();
+  assert.equal(staying().length, 1);
+  await c.api.delete(Services, "web", { namespace: "default" });
+  await c.run();
+  await deleteSlice();
+  assert.equal(staying().length, 0);
+  c.stop.abort();
+});
+
+test("mirrored slices follow the annotations of their Endpoints", async () => {
+  const c = setup();
+  c.api.seed(Services, service({ selector: undefined }));
+  const annotations = { a: "1", "kubectl.kubernetes.io/last-applied-configuration": "{}" };
+  const metadata = { name: "web", namespace: "default", annotations };
+  c.api.seed(EndpointsResource, { metadata, subsets: [{ addresses: [{ ip: "1.2.3.4" }], ports: [{ port: 9 }] }] });
+  await c.run();
+  assert.deepEqual(c.api.all(EndpointSlices)[0]!.metadata.annotations, { a: "1" });
+  const body = { metadata: { annotations: { a: null, b: "2" } } };
+  await c.api.patch(EndpointsResource, "web", { type: "merge", body }, { namespace: "default" });
+  await c.run();
+  assert.deepEqual(c.api.all(EndpointSlices)[0]!.metadata.annotations, { b: "2" });
+  c.stop.abort();
+});
+
+test("Endpoints with too many addresses keep the ready ones, and no empty subset", () => {
+  const unready = Array.from({ length: 1_000 }, (_, i) => pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, false));
+  const onPort = (containerPort: number) => ({ containers: [{ name: "c", ports: [{ name: "http", containerPort }] }] });
+  const pods = [...unready, pod("a", "10.1.0.1", true, onPort(9090)), pod("b", "10.1.0.2", false, onPort(9091))];
+  const sizes = planEndpoints(service(), pods, undefined)!.subsets!.map(
+    (s) => `${s.addresses?.length ?? 0}+${s.notReadyAddresses?.length ?? 0}`,
+  );
+  assert.deepEqual(sizes, ["0+999", "1+0"]);
 });

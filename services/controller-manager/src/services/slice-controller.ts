@@ -39,7 +39,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         const annotations = withLastChange(slice.metadata.annotations, changedAt);
         return { kind, slice: { ...slice, metadata: { ...slice.metadata, annotations } } };
       });
-      await writeSlices(client, writes, key, expectations);
+      await writeSlices(client, allowedFor(service, writes), key, expectations);
       triggers.written(key, service, selected);
     },
   });
@@ -56,6 +56,11 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
 export function sliceOwner(slice: { metadata: { labels?: Record<string, string>; namespace?: string } }): string[] {
   const name = slice.metadata.labels?.[SERVICE_NAME];
   return name ? [`${slice.metadata.namespace}/${name}`] : [];
+}
+
+/** An owner that is being deleted gets no new slices. Its deletion in the foreground would have to wait for each of them. */
+export function allowedFor(owner: { metadata: { deletionTimestamp?: string } } | undefined, writes: SliceWrite[]): SliceWrite[] {
+  return owner?.metadata.deletionTimestamp === undefined ? writes : writes.filter(({ kind }) => kind !== "create");
 }
 
 export async function writeSlices(client: ApiClient, writes: SliceWrite[], key: string, expectations: Expectations): Promise<void> {

@@ -1,4 +1,4 @@
-import type { EndpointSlice } from "@flotilla/api";
+import { controllerOf, type EndpointSlice } from "@flotilla/api";
 import type { IpFamily } from "@flotilla/base";
 import { semanticEqual } from "@flotilla/controller";
 import { sameStrings } from "./endpoints-plan.ts";
@@ -20,9 +20,13 @@ const ENDPOINTS_PER_SLICE = 100;
 /**
  * Plans as few writes as possible to make the slices match `groups`, like upstream's reconciler. Slices keep their existing
  * endpoints. New endpoints go first into slices that change anyway, then into those with room, then into new slices.
- * @param base metadata for new slices
+ * @param base metadata for new slices. If it has annotations, the existing slices get them, too.
  */
-export function planSlices(groups: EndpointGroup[], present: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
+export function planSlices(groups: EndpointGroup[], all: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
+  const staying = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  // The slices of an earlier owner with the same name are replaced, since the garbage collector may delete them at any moment.
+  const present = staying.filter((slice) => controllerOf(slice)?.uid === controllerOf({ metadata: base })?.uid);
+  const foreign = staying.filter((slice) => !present.includes(slice));
   const writes: SliceWrite[] = [];
   const left = new Set(present);
   for (const group of groups) {
@@ -31,7 +35,7 @@ export function planSlices(groups: EndpointGroup[], present: EndpointSlice[], ba
     writes.push(...planGroup(group, same, base));
   }
   for (const slice of left) writes.push({ kind: "delete", slice });
-  return reuse(writes);
+  return [...reuse(writes), ...foreign.map((slice): SliceWrite => ({ kind: "delete", slice }))];
 }
 
 /** Replaces pairs of a deletion and a creation by an update, so that clients never see a moment without either slice. */
@@ -43,7 +47,7 @@ function reuse(writes: SliceWrite[]): SliceWrite[] {
     const old = spare.find((each) => !used.has(each) && each.slice.addressType === write.slice.addressType);
     if (!old) return write;
     used.add(old);
-    return { kind: "update", slice: { ...write.slice, metadata: { ...old.slice.metadata, labels: write.slice.metadata.labels } } };
+    return { kind: "update", slice: { ...write.slice, metadata: withMarks(old.slice, write.slice.metadata) } };
   });
   return kept.filter((write) => !used.has(write));
 }
@@ -57,7 +61,7 @@ function planGroup(group: EndpointGroup, present: EndpointSlice[], base: Endpoin
       if (next) endpoints.push(next);
       wanted.delete(identity(old));
     }
-    return { slice, endpoints, changed: !semanticEqual(endpoints, slice.endpoints) || !sameLabels(slice, base) };
+    return { slice, endpoints, changed: !semanticEqual(endpoints, slice.endpoints) || !sameMarks(slice, base) };
   });
   const rest = [...wanted.values()];
   for (const candidate of [...kept].sort((a, b) => Number(b.changed) - Number(a.changed))) {
@@ -73,7 +77,7 @@ function planGroup(group: EndpointGroup, present: EndpointSlice[], base: Endpoin
     else {
       // One empty slice is kept, which tells clients that the service has no endpoints.
       nonEmpty = true;
-      if (changed) writes.push({ kind: "update", slice: { ...slice, metadata: { ...slice.metadata, labels: base.labels }, endpoints } });
+      if (changed) writes.push({ kind: "update", slice: { ...slice, metadata: withMarks(slice, base), endpoints } });
     }
   }
   do {
@@ -89,4 +93,10 @@ function planGroup(group: EndpointGroup, present: EndpointSlice[], base: Endpoin
 }
 
 const identity = (e: SliceEndpoint): string => `${e.addresses.join(",")} ${e.targetRef?.uid ?? ""}`;
-const sameLabels = (slice: EndpointSlice, base: EndpointSlice["metadata"]): boolean => sameStrings(slice.metadata.labels, base.labels);
+
+const sameMarks = ({ metadata }: EndpointSlice, { labels, annotations }: EndpointSlice["metadata"]): boolean =>
+  sameStrings(metadata.labels, labels) && (!annotations || sameStrings(metadata.annotations, annotations));
+
+function withMarks({ metadata }: EndpointSlice, { labels, annotations }: EndpointSlice["metadata"]): EndpointSlice["metadata"] {
+  return { ...metadata, labels, ...(annotations ? { annotations } : {}) };
+}

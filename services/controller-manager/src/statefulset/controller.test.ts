@@ -211,3 +211,21 @@ test("a failed pod is created again with the same name, and the history is cut t
   );
   c.stop.abort();
 });
+
+test("a pod is not created while its claim is being deleted, and gets a new claim afterwards", async () => {
+  const c = cluster();
+  const namespace = "default";
+  const metadata = { name: "data-db-0", namespace, finalizers: ["example.com/hold"] };
+  const old = await c.api.create<any>(PersistentVolumeClaims, { ...claim, metadata });
+  await c.api.delete(PersistentVolumeClaims, "data-db-0", { namespace });
+  await c.run();
+  await c.api.create(StatefulSets, statefulSet("a", 1, { volumeClaimTemplates: [claim] }));
+  await c.run();
+  assert.equal(c.show(), "");
+  assert.equal(c.messages()[0], "Create Pod db-0 in StatefulSet db failed error: pvc data-db-0 is being deleted");
+  await c.api.patch(PersistentVolumeClaims, "data-db-0", { type: "merge", body: { metadata: { finalizers: null } } }, { namespace });
+  await c.run(2_000);
+  assert.equal(c.show(), "db-0:a");
+  assert.notEqual(c.api.all(PersistentVolumeClaims)[0]!.metadata.uid, old.metadata.uid);
+  c.stop.abort();
+});

@@ -30,8 +30,8 @@ export interface StatefulSetView {
 }
 
 export type Step =
-  /** Creates a pod, after those of its claims that are missing. */
-  | { kind: "create"; pod: Pod; claims: PersistentVolumeClaim[] }
+  /** Creates a pod, after those of its claims that are missing. It fails if some are `leaving`, since the pod could never start with them. */
+  | { kind: "create"; pod: Pod; claims: PersistentVolumeClaim[]; leaving: string[] }
   /** Creates claims that were deleted although the pod needs them. */
   | { kind: "claims"; pod: Pod; claims: PersistentVolumeClaim[] }
   | { kind: "delete"; pod: Pod }
@@ -119,12 +119,11 @@ function lookAt(
   if (isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
   const missing = claimsOf(set, pod).filter((claim) => !view.claim(claim.metadata.name!));
   if (!exists) {
-    const stale = claimsOf(set, pod).some((claim) => {
-      const present = view.claim(claim.metadata.name!);
-      return present !== undefined && isStale(present, Pods, pod);
-    });
+    const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name!) ?? []);
+    const stale = present.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
-    return { steps: stale ? [] : [{ kind: "create", pod, claims: missing }], blocked: true };
+    const leaving = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name!);
+    return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, leaving }], blocked: true };
   }
   const steps: Step[] = [];
   if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0) steps.push({ kind: "claims", pod, claims: missing });

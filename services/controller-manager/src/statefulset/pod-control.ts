@@ -76,7 +76,7 @@ export class StatefulPodControl {
     switch (step.kind) {
       case "create":
         return this.told(set, "create", pod, async () => {
-          await this.createClaims(set, pod, step.claims);
+          await this.createClaims(set, pod, step.claims, step.leaving);
           await this.client.create(Pods, pod);
         });
       case "claims":
@@ -106,8 +106,8 @@ export class StatefulPodControl {
     }
   }
 
-  private async createClaims(set: StatefulSet, pod: Pod, claims: PersistentVolumeClaim[]): Promise<void> {
-    const failures: string[] = [];
+  private async createClaims(set: StatefulSet, pod: Pod, claims: PersistentVolumeClaim[], leaving: string[] = []): Promise<void> {
+    const failures = leaving.map((name) => `pvc ${name} is being deleted`);
     for (const claim of claims) {
       const [{ name }, of] = [claim.metadata, `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`];
       try {

@@ -9,7 +9,15 @@ import {
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
-import { ATTRIBUTES_FINALIZER, attributesOf, CLAIM_FINALIZER, claimsOf, released, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
+import {
+  ATTRIBUTES_FINALIZER,
+  attributesOf,
+  CLAIM_FINALIZER,
+  claimsOf,
+  planFinalizers,
+  usesClaim,
+  VOLUME_FINALIZER,
+} from "./protection.ts";
 
 /** Removes the finalizer of deleted claims, which admission has set, as soon as no pod uses them. */
 export function startClaimProtection(context: Needs<"client" | "informers">): void {
@@ -23,15 +31,17 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
       const claim = claims.lister.get(name, namespace);
       if (!claim) return;
       const inUse = pods.lister.list({ namespace }).some((pod) => usesClaim(pod, name));
-      const finalizers = released(claim, CLAIM_FINALIZER, inUse);
+      const finalizers = planFinalizers(claim, CLAIM_FINALIZER, inUse);
       if (!finalizers) return;
-      // Our cache may not contain a pod that was just created.
-      const { items } = await client.list(Pods, { namespace });
-      if (items.some((pod) => usesClaim(pod, name))) return;
+      if (claim.metadata.deletionTimestamp) {
+        // Our cache may not contain a pod that was just created.
+        const { items } = await client.list(Pods, { namespace });
+        if (items.some((pod) => usesClaim(pod, name))) return;
+      }
       await tolerateGone(client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }));
     },
   });
-  controller.watch(claims, deletedKey);
+  controller.watch(claims, deletedOrWithout(CLAIM_FINALIZER));
   controller.watch(pods, (pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`), { on: ["update", "delete"] });
 }
 
@@ -43,12 +53,12 @@ export function startVolumeProtection(context: Needs<"client" | "informers">): v
     name: "pv_protection",
     reconcile: async (name) => {
       const volume = volumes.lister.get(name);
-      const finalizers = volume && released(volume, VOLUME_FINALIZER, volume.status?.phase === "Bound");
+      const finalizers = volume && planFinalizers(volume, VOLUME_FINALIZER, volume.status?.phase === "Bound");
       if (!finalizers) return;
       await tolerateGone(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
     },
   });
-  controller.watch(volumes, deletedKey);
+  controller.watch(volumes, deletedOrWithout(VOLUME_FINALIZER));
 }
 
 /** Removes the finalizer of deleted VolumeAttributesClasses as soon as no claim or volume refers to them. */
@@ -62,12 +72,12 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
     reconcile: async (name) => {
       const found = classes.lister.get(name);
       const inUse = [...claims.lister.list(), ...volumes.lister.list()].some((user) => attributesOf(user).includes(name));
-      const finalizers = found && released(found, ATTRIBUTES_FINALIZER, inUse);
+      const finalizers = found && planFinalizers(found, ATTRIBUTES_FINALIZER, inUse);
       if (!finalizers) return;
       await tolerateGone(client.update(VolumeAttributesClasses, { ...found, metadata: { ...found.metadata, finalizers } }));
     },
   });
-  controller.watch(classes, deletedKey);
+  controller.watch(classes, deletedOrWithout(ATTRIBUTES_FINALIZER));
   const leaves = (user: PersistentVolumeClaim | PersistentVolume) => {
     for (const name of attributesOf(user)) controller.queue.add(name);
   };
@@ -75,4 +85,6 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
   volumes.subscribe({ update: (_, old) => leaves(old), delete: leaves });
 }
 
-const deletedKey: typeof ownKey = (object) => (object.metadata.deletionTimestamp ? ownKey(object) : undefined);
+function deletedOrWithout(finalizer: string): typeof ownKey {
+  return (object) => (object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined);
+}

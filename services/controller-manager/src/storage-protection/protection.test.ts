@@ -90,3 +90,20 @@ test("a deleted volume stays while it is bound", async () => {
   );
   c.stop.abort();
 });
+
+test("objects that have lost their protection, as by `kubectl replace`, get it again", async () => {
+  const c = startControllers([startClaimProtection, startVolumeProtection, startAttributesClassProtection]);
+  c.api.seed(PersistentVolumeClaims, { metadata: { name: "data", namespace: "n", finalizers: ["keep.me/too"] }, spec: claimSpec });
+  c.api.seed(PersistentVolumes, {
+    metadata: { name: "v" },
+    spec: { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, hostPath: { path: "/x" } },
+  });
+  c.api.seed(VolumeAttributesClasses, { metadata: { name: "silver" }, driverName: "d", parameters: { speed: "1" } });
+  await c.run();
+  const all = [...c.api.all(PersistentVolumeClaims), ...c.api.all(PersistentVolumes), ...c.api.all(VolumeAttributesClasses)];
+  assert.deepEqual(
+    all.map(({ metadata }) => metadata.finalizers),
+    [["keep.me/too", "kubernetes.io/pvc-protection"], ["kubernetes.io/pv-protection"], ["kubernetes.io/vac-protection"]],
+  );
+  c.stop.abort();
+});

@@ -28,9 +28,12 @@ export function usesClaim(pod: Pod, claim: string): boolean {
 export const attributesOf = (object: PersistentVolumeClaim | PersistentVolume): string[] =>
   attributesClassesOf(object as PersistentVolumeClaim);
 
-/** Returns the finalizers that remain after removing `finalizer`, or undefined if it must stay or is not set. */
-export function released({ metadata }: { metadata: ObjectMeta }, finalizer: string, inUse: boolean): string[] | undefined {
+/**
+ * Returns the finalizers that the object must get, or undefined if it has the right ones. Admission only sets `finalizer` on new objects,
+ * and an update may drop it.
+ */
+export function planFinalizers({ metadata }: { metadata: ObjectMeta }, finalizer: string, inUse: boolean): string[] | undefined {
   const present = metadata.finalizers ?? [];
-  if (!metadata.deletionTimestamp || inUse || !present.includes(finalizer)) return undefined;
-  return present.filter((one) => one !== finalizer);
+  if (!present.includes(finalizer)) return metadata.deletionTimestamp ? undefined : [...present, finalizer];
+  return metadata.deletionTimestamp && !inUse ? present.filter((one) => one !== finalizer) : undefined;
 }

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
+import { rfc3339, seededRandom } from "@flotilla/base";
+import { createAuthority } from "@flotilla/pki";
+import { startControllers } from "../testing/controllers.ts";
+import { startCsrCleaner } from "./cleaner.ts";
+
+const HOUR_MS = 3600_000;
+
+test("answered requests are deleted after an hour, others after a day, and those with an expired certificate at once", async () => {
+  const c = startControllers([]);
+  const now_ms = c.clock.now();
+  const time = rfc3339(now_ms);
+  const certificateOf = (age_ms: number) => btoa(createAuthority("ca", { now_ms: now_ms - age_ms, random: seededRandom(3) }).cert);
+  const request = (name: string, types: string[], certificate?: string): CertificateSigningRequest => ({
+    metadata: { name, creationTimestamp: time },
+    spec: { request: "", signerName: "example.com/signer" },
+    status: { conditions: types.map((type) => ({ type, status: "True", lastUpdateTime: time })), certificate },
+  });
+  c.api.seed(
+    CertificateSigningRequests,
+    request("approved", ["Approved"]),
+    request("denied", ["Denied"]),
+    request("expired", ["Approved"], certificateOf(20 * 365 * 24 * HOUR_MS)),
+    request("failed", ["Approved", "Failed"]),
+    request("issued", ["Approved"], certificateOf(0)),
+    request("pending", []),
+  );
+  const names = () => c.api.all(CertificateSigningRequests).map(({ metadata }) => metadata.name);
+  // The first round begins at the start, so the requests have to exist by then.
+  const cleaner = startControllers([startCsrCleaner], {}, c);
+  await c.run();
+  assert.deepEqual(names(), ["approved", "denied", "failed", "issued", "pending"]);
+  await c.run(3 * HOUR_MS);
+  assert.deepEqual(names(), ["approved", "pending"]);
+  await c.run(24 * HOUR_MS);
+  assert.deepEqual(names(), []);
+  cleaner.stop.abort();
+  c.stop.abort();
+});

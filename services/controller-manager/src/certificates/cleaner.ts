@@ -1,0 +1,45 @@
+import { X509Certificate } from "node:crypto";
+import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
+import { type Needs, startReconciler } from "../context.ts";
+import { unlessChanged } from "../shared/tolerate-gone.ts";
+
+const HOUR_MS = 3600_000;
+const DAY_MS = 24 * HOUR_MS;
+const KEY = "all";
+
+/** Once an hour, deletes the certificate requests that nobody needs any more. The times are upstream's. */
+export function startCsrCleaner(context: Needs<"client" | "informers">): void {
+  const { client, clock, informers } = context;
+  const requests = informers.informer(CertificateSigningRequests);
+  const cleaner = startReconciler(context, [requests], {
+    name: "certificatesigningrequest_cleaner",
+    reconcile: async () => {
+      for (const { metadata } of requests.lister.list().filter((request) => isObsolete(request, clock.now()))) {
+        await unlessChanged(client.delete(CertificateSigningRequests, metadata.name!, { preconditions: { uid: metadata.uid } }));
+      }
+      return { requeueAfter_ms: HOUR_MS };
+    },
+  });
+  cleaner.queue.add(KEY);
+}
+
+/** The requester has an hour to fetch the answer. An approver or a signer has a day to give it. */
+function isObsolete({ metadata, status }: CertificateSigningRequest, now_ms: number): boolean {
+  const { conditions = [], certificate } = status ?? {};
+  const isOlder = (time: string | undefined, age_ms: number) => time !== undefined && now_ms - Date.parse(time) > age_ms;
+  if (conditions.length === 0) return isOlder(metadata.creationTimestamp, DAY_MS);
+  return conditions.some(({ type, lastUpdateTime }) => {
+    if (type === "Denied" || type === "Failed") return isOlder(lastUpdateTime, HOUR_MS);
+    if (type !== "Approved") return false;
+    return certificate ? isOlder(lastUpdateTime, HOUR_MS) || hasExpired(certificate, now_ms) : isOlder(lastUpdateTime, DAY_MS);
+  });
+}
+
+function hasExpired(certificate: string, now_ms: number): boolean {
+  try {
+    return Date.parse(new X509Certificate(Buffer.from(certificate, "base64").toString()).validTo) < now_ms;
+  } catch {
+    // Other signers may write certificates that we can't read.
+    return false;
+  }
+}
