@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,6 +10,7 @@ import { certify, createAuthority, createCsr, issue, parseCsr, signCsr } from ".
 
 const env = { now_ms: Date.UTC(2026, 0, 2, 3, 4, 5), random: seededRandom(1) };
 const ca = createAuthority("kubernetes", env);
+const hasOpenssl = spawnSync("openssl", ["version"]).status === 0;
 
 test("an issued certificate names its subject, its names and its authority", () => {
   const pair = issue(
@@ -49,6 +50,16 @@ test("a request whose content was changed after signing is refused", () => {
   der.write("system:node:w2", der.indexOf("system:node:w1"));
   const forged = `-----BEGIN CERTIFICATE REQUEST-----\n${der.toString("base64")}\n-----END CERTIFICATE REQUEST-----\n`;
   assert.throws(() => parseCsr(forged), /bad signature/);
+});
+
+test("requests of openssl are signed, whatever key and hash function they have", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  for (const key of ["ed25519", "rsa:2048 -sha512", "ec -pkeyopt ec_paramgen_curve:P-384 -sha384"]) {
+    const args = ["req", "-new", "-nodes", "-subj", "/CN=jane", "-keyout", join(dir, "key"), "-newkey", ...key.split(" ")];
+    const csr = execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
+    assert.equal(new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env)).subject, "CN=jane");
+  }
 });
 
 test("an authority never outlives itself", () => {

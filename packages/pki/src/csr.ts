@@ -7,6 +7,16 @@ import { decodeAltNames, decodeName, encodeAltNames, encodeName, extension, type
 const LABEL = "CERTIFICATE REQUEST";
 const OID_EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 const OID_ALT_NAMES = "2.5.29.17";
+/** The hash function of each signature algorithm (RFC 4055, RFC 5758 and RFC 8410). Ed25519 has its own. */
+const HASHES = new Map([
+  ["1.2.840.113549.1.1.11", "sha256"], // RSA
+  ["1.2.840.113549.1.1.12", "sha384"],
+  ["1.2.840.113549.1.1.13", "sha512"],
+  ["1.2.840.10045.4.3.2", "sha256"], // ECDSA
+  ["1.2.840.10045.4.3.3", "sha384"],
+  ["1.2.840.10045.4.3.4", "sha512"],
+  ["1.3.101.112", null], // Ed25519
+]);
 
 export interface ParsedCsr {
   subject: Required<Subject>;
@@ -32,11 +42,14 @@ function csrFor(key: KeyObject, subject: Subject, altNames: readonly string[]): 
 /** @throws DerError if the request is malformed or isn't signed by its own key */
 export function parseCsr(csrPem: string): ParsedCsr {
   const root = decode(pemBody(csrPem, LABEL));
-  const [body, , signature] = root.children;
-  if (!body || !signature || body.children.length < 4) throw new DerError("not a certificate request");
+  const [body, algorithm, signature] = root.children;
+  if (!body || !algorithm?.children[0] || !signature || body.children.length < 4) throw new DerError("not a certificate request");
   const [, name, spki, attributes] = body.children;
   const publicKey = createPublicKey({ key: spki!.raw, format: "der", type: "spki" });
-  if (!verify("sha256", body.raw, publicKey, signature.content.subarray(1))) throw new DerError("bad signature");
+  const signedWith = decodeOid(algorithm.children[0].content);
+  const hash = HASHES.get(signedWith);
+  if (hash === undefined) throw new DerError(`the signature algorithm ${signedWith} is not supported`);
+  if (!verify(hash, body.raw, publicKey, signature.content.subarray(1))) throw new DerError("bad signature");
   const { commonName, organizations = [] } = decodeName(name!);
   return { subject: { commonName, organizations }, altNames: requestedAltNames(attributes!), spki: Buffer.from(spki!.raw) };
 }

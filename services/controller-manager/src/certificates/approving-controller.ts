@@ -1,45 +1,47 @@
-import { type CertificateSigningRequest, CertificateSigningRequests, Nodes } from "@flotilla/api";
+import { type CertificateSigningRequest, CertificateSigningRequests, SubjectAccessReviews } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { ownKey, TerminalError } from "@flotilla/controller";
 import { type ParsedCsr, parseCsr } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
-import { hasCondition, judgeRequest } from "./approve.ts";
+import { hasCondition, permissionsFor, reviewOf } from "./approve.ts";
 
-const AGAIN_MS = 1_000;
+const SHORTEST_PAUSE_MS = 1_000;
+const LONGEST_PAUSE_MS = 60_000;
 
-/** Approves the certificate requests of kubelets that join the cluster or renew their certificate. */
+/** Approves the requests of kubelets that join the cluster or renew their client certificate, if the API server says that they may. */
 export function startCsrApprovingController(context: Needs<"client" | "informers">): void {
   const { client, clock, informers, log } = context;
   const requests = informers.informer(CertificateSigningRequests);
-  const nodes = informers.informer(Nodes);
-  const controller = startReconciler(context, [requests, nodes], {
+  const controller = startReconciler(context, [requests], {
     name: "certificatesigningrequest_approving",
     reconcile: async (name) => {
       const request = requests.lister.get(name);
       if (!request || request.status?.certificate || hasCondition(request, "Approved", "Denied", "Failed")) return;
-      const verdict = judgeRequest(request, decodeRequest(request), (node) => nodes.lister.get(node));
-      log.debug("certificate request judged", { request: name, ...verdict });
-      if (verdict.kind === "wait") return { requeueAfter_ms: AGAIN_MS };
-      if (verdict.kind === "ignore") return;
-      const time = rfc3339(clock.now());
-      const condition = {
-        type: "Approved",
-        status: "True",
-        reason: "AutoApproved",
-        message: verdict.message,
-        lastUpdateTime: time,
-        lastTransitionTime: time,
-      };
-      const conditions = [...(request.status?.conditions ?? []), condition];
-      await client.update(
-        CertificateSigningRequests,
-        { ...request, status: { ...request.status, conditions } },
-        { subresource: "approval" },
-      );
-      return;
+      const permissions = permissionsFor(request, decodeRequest(request));
+      if (permissions.length === 0) return;
+      for (const permission of permissions) {
+        const { status } = await client.create(SubjectAccessReviews, reviewOf(request, permission));
+        if (!status?.allowed) continue;
+        await client.update(CertificateSigningRequests, approved(request, permission.message, clock.now()), { subresource: "approval" });
+        return;
+      }
+      log.debug("the sender of a certificate request lacks the permission for an automatic approval", { request: name });
+      return { requeueAfter_ms: pause_ms(request, clock.now()) };
     },
   });
   controller.watch(requests, ownKey);
+}
+
+/** No event tells when the sender gets the permission, so the question is repeated. The older the request is, the less often. */
+function pause_ms({ metadata }: CertificateSigningRequest, now_ms: number): number {
+  const age_ms = now_ms - Date.parse(metadata.creationTimestamp!);
+  return Math.min(Math.max(age_ms, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS);
+}
+
+function approved(request: CertificateSigningRequest, message: string, now_ms: number): CertificateSigningRequest {
+  const time = rfc3339(now_ms);
+  const condition = { type: "Approved", status: "True", reason: "AutoApproved", message, lastUpdateTime: time, lastTransitionTime: time };
+  return { ...request, status: { ...request.status, conditions: [...(request.status?.conditions ?? []), condition] } };
 }
 
 /** @throws TerminalError if this is not a valid request or is not signed with its own key */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
-import { type CertificateSigningRequest, CertificateSigningRequests, type Node, Nodes } from "@flotilla/api";
+import { type CertificateSigningRequest, CertificateSigningRequests, type Node, Nodes, type SubjectAccessReview } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { createAuthority, createCsr } from "@flotilla/pki";
 import { startControllers } from "../testing/controllers.ts";
@@ -14,6 +14,7 @@ const NODE = { username: "system:node:w1", groups: ["system:nodes"] };
 const JOINING = { username: "system:bootstrap:abc", groups: ["system:bootstrappers:kubeadm:default-node-token"] };
 const CLIENT = ["digital signature", "client auth"];
 const SERVING = ["digital signature", "server auth"];
+const SIGNED = "O=system:nodes CN=system:node:w1";
 
 interface Case {
   signerName: string;
@@ -25,10 +26,19 @@ interface Case {
   approved?: boolean;
 }
 
-async function outcome(one: Case): Promise<string> {
+/** What kubeadm's bindings allow, as a group and a subresource. */
+const BINDINGS = [`${JOINING.groups[0]} nodeclient`, "system:nodes selfnodeclient"];
+
+function start(one: Case, bindings: readonly string[]) {
   const authority = createAuthority("ca", { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(3) });
   const clusterSigning = { certPem: authority.cert, keyPem: authority.key, duration_ms: 86_400_000 };
   const c = startControllers([startCsrApprovingController, startCsrSigningController], { clusterSigning });
+  const reviews: SubjectAccessReview["spec"][] = [];
+  c.api.react("create", "subjectaccessreviews", ({ body }: { body?: SubjectAccessReview }) => {
+    const { groups = [], resourceAttributes } = body!.spec;
+    reviews.push(body!.spec);
+    return { ...body, status: { allowed: groups.some((group) => bindings.includes(`${group} ${resourceAttributes!.subresource}`)) } };
+  });
   c.api.seed(Nodes, { metadata: { name: "w1" }, status: { addresses: [{ type: "InternalIP", address: "10.0.0.7" }] } } as Node);
   const request = Buffer.from(createCsr(one.subject ?? subject, one.altNames).csr).toString("base64");
   const spec = { request, signerName: one.signerName, usages: one.usages, ...one.who };
@@ -36,20 +46,25 @@ async function outcome(one: Case): Promise<string> {
   const condition = { type: "Approved", status: "True", reason: "KubectlApprove", lastUpdateTime: time, lastTransitionTime: time };
   const conditions = one.approved ? [condition] : [];
   c.api.seed(CertificateSigningRequests, { metadata: { name: "r" }, spec, status: { conditions } } as CertificateSigningRequest);
+  return { ...c, authority, reviews, status: () => c.api.all(CertificateSigningRequests)[0]!.status };
+}
+
+async function outcome(one: Case, bindings = BINDINGS): Promise<string> {
+  const c = start(one, bindings);
   await c.run(3_000);
   c.stop.abort();
-  const { status } = c.api.all(CertificateSigningRequests)[0]!;
+  const status = c.status();
   if (!status?.certificate) return status?.conditions?.map((x) => x.message ?? x.type).join() ?? "";
   const cert = new X509Certificate(Buffer.from(status.certificate, "base64"));
-  assert.ok(cert.checkIssued(new X509Certificate(authority.cert)));
+  assert.ok(cert.checkIssued(new X509Certificate(c.authority.cert)));
+  assert.deepEqual(cert.keyUsage, [one.usages.includes("server auth") ? "1.3.6.1.5.5.7.3.1" : "1.3.6.1.5.5.7.3.2"]);
   return cert.subject.replace("\n", " ");
 }
 
 test("requests are approved and signed only for permitted names and usages", async () => {
-  const signed = "O=system:nodes CN=system:node:w1";
   const cases: [string, Case, string][] = [
-    ["a joining machine", { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING }, signed],
-    ["a node that renews", { signerName: CLIENT_SIGNER, usages: CLIENT, who: NODE }, signed],
+    ["a joining machine", { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING }, SIGNED],
+    ["a node that renews", { signerName: CLIENT_SIGNER, usages: CLIENT, who: NODE }, SIGNED],
     ["a stranger", { signerName: CLIENT_SIGNER, usages: CLIENT, who: { username: "eve", groups: ["system:authenticated"] } }, ""],
     [
       "another node's name",
@@ -62,10 +77,35 @@ test("requests are approved and signed only for permitted names and usages", asy
       "",
     ],
     ["a server's usage", { signerName: CLIENT_SIGNER, usages: SERVING, who: JOINING }, ""],
-    ["a node's serving certificate", { signerName: SERVING_SIGNER, usages: SERVING, who: NODE, altNames: ["w1", "10.0.0.7"] }, signed],
+    ["a node's serving certificate", { signerName: SERVING_SIGNER, usages: SERVING, who: NODE, altNames: ["w1", "10.0.0.7"] }, ""],
+    ["the same after an approval", { signerName: SERVING_SIGNER, usages: SERVING, who: NODE, altNames: ["w1"], approved: true }, SIGNED],
     ["for someone else's address", { signerName: SERVING_SIGNER, usages: SERVING, who: NODE, altNames: ["10.0.0.8"] }, ""],
   ];
   for (const [name, one, expected] of cases) assert.equal(await outcome(one), expected, name);
+});
+
+test("permissions decide about an approval, and not the names of users and groups", async () => {
+  const asks = (who: object): Case => ({ signerName: CLIENT_SIGNER, usages: CLIENT, who });
+  assert.equal(await outcome(asks(JOINING), []), "");
+  assert.equal(await outcome(asks(NODE), []), "");
+  assert.equal(await outcome(asks({ username: "robot", groups: ["installers"] }), ["installers nodeclient"]), SIGNED);
+  assert.equal(await outcome(asks(NODE), ["system:nodes nodeclient"]), SIGNED);
+});
+
+test("a request is approved when its sender gets the permission later, and is reviewed rarely until then", async () => {
+  const bindings: string[] = [];
+  const identity = { uid: "7", groups: NODE.groups, extra: { origin: ["rack 1"] } };
+  const c = start({ signerName: CLIENT_SIGNER, usages: CLIENT, who: { ...NODE, ...identity } }, bindings);
+  await c.run(600_000);
+  const target = { verb: "create", group: "certificates.k8s.io", version: "*", resource: "certificatesigningrequests" };
+  const review = (subresource: string) => ({ user: NODE.username, ...identity, resourceAttributes: { ...target, subresource } });
+  assert.deepEqual(c.reviews.slice(0, 2), [review("selfnodeclient"), review("nodeclient")]);
+  assert.ok(c.reviews.length < 40, `${c.reviews.length} reviews`);
+  assert.equal(c.status()?.conditions?.[0], undefined);
+  bindings.push(...BINDINGS);
+  await c.run(70_000);
+  c.stop.abort();
+  assert.equal(c.status()?.conditions?.[0]?.message, "Auto approving self kubelet client certificate after SubjectAccessReview.");
 });
 
 test("approval isn't enough: each signer only signs what it is for", async () => {

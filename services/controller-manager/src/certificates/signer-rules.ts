@@ -4,8 +4,8 @@ import type { ParsedCsr } from "@flotilla/pki";
 
 export const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
 export const SERVING_SIGNER = "kubernetes.io/kubelet-serving";
-export const NODE_USER = "system:node:";
-export const NODES_GROUP = "system:nodes";
+const NODE_USER = "system:node:";
+const NODES_GROUP = "system:nodes";
 
 type Rule = (csr: ParsedCsr, usages: readonly string[]) => string | undefined;
 

@@ -221,7 +221,7 @@ function cloudManager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineL
 const FEDERATION_CONTROLLERS = [
   ...["namespace", "garbagecollector", "serviceaccount", "serviceaccount-token", "root-ca-cert-publisher", "clusterrole-aggregation"],
   ...["csrapproving", "csrsigning", "nodeipam", "nodelifecycle", "service-cidr", "validatingadmissionpolicy-status"],
-  ...["bootstrapsigner", "tokencleaner"],
+  ...["bootstrapsigner", "tokencleaner", "csrcleaner"],
 ].join(",");
 
 /** Distributes the objects of a federation to its members. */
