@@ -5,7 +5,7 @@ import type { Reservation } from "./reservation.ts";
 
 export type Decision =
   | { kind: "node"; node: NodeInfo; evaluated: number; feasible: readonly NodeInfo[]; reserve(): ReservedBy[] }
-  | { kind: "none"; rejections: Map<string, Rejection>; plugins: Set<string>; refusal?: string }
+  | { kind: "none"; rejections: Map<string, Rejection>; plugins: Set<string>; refusal?: string; postFilter?(): Promise<string>[] }
   | { kind: "failed"; why: string };
 
 export type ReservedBy = Reservation & { plugin: string };
@@ -56,7 +56,8 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
       plugins.add(verdict.plugin);
     }
   }
-  if (feasible.length === 0) return { kind: "none", rejections, plugins };
+  const postFilter = () => running.flatMap(({ instance }) => instance.postFilter?.() ?? []);
+  if (feasible.length === 0) return { kind: "none", rejections, plugins, postFilter };
   return chosen(running, best(running, feasible, framework.random), feasible, evaluated);
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { Nodes, Pods } from "@flotilla/api";
+import { Nodes, PersistentVolumeClaims, Pods, StorageClasses } from "@flotilla/api";
 import { asks, setUp } from "./testing/rig.ts";
 
 const namespace = "default";
@@ -75,4 +75,19 @@ test("the event names all reasons why a preemption would not be enough", async (
   await s.pod("middle", { priority: 5, containers });
   await s.start();
   assert.match(s.events().at(-1)!, /preemption: 0\/1 nodes are available: 1 Insufficient cpu, 1 Insufficient memory\.$/);
+});
+
+test("a pod that is nominated while its volume is created counts once on its node", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "2" });
+  s.api.seed(StorageClasses, { metadata: { name: "slow" }, provisioner: "disks.example.com", volumeBindingMode: "WaitForFirstConsumer" });
+  const spec = { storageClassName: "slow", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  s.api.seed(PersistentVolumeClaims, { metadata: { namespace, name: "data" }, spec });
+  await s.start();
+  await s.pod("waiting", { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }], ...asks("1") });
+  await s.pass();
+  assert.equal(podOf(s, "waiting").status?.nominatedNodeName, "w1");
+  for (const name of ["second", "third"]) await s.pod(name, asks("1"));
+  await s.pass();
+  assert.deepEqual(s.where(), { waiting: "", second: "w1", third: "" });
 });

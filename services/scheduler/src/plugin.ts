@@ -58,6 +58,11 @@ export interface Instance {
   nodeNames?: ReadonlySet<string> | undefined;
   /** @throws FilterError */
   filter?(node: NodeInfo): Rejection | undefined;
+  /**
+   * Called when no node fits, before preemption. It may give up something that keeps the pod from nodes, and then resolves to the text
+   * that tells users so. It returns undefined if there is nothing to do.
+   */
+  postFilter?(): Promise<string> | undefined;
   /** Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the scores of all nodes to it. */
   score?(node: NodeInfo): number;
   normalize?(scores: Map<NodeInfo, number>): void;

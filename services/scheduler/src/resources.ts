@@ -1,4 +1,5 @@
 import {
+  type Container,
   type Node,
   type Pod,
   type PodSpec,
@@ -34,12 +35,12 @@ export function podAmounts(pod: Pod): PodAmounts {
 }
 
 function estimate(spec: PodSpec): { cpu: number; memory: number } {
-  const filled = spec.containers.map((c) => {
+  const filled = (c: Container): Container => {
     const requests = c.resources?.requests ?? {};
     const floor = { cpu: `${UNREQUESTED_CPU_MILLI}m`, memory: String(UNREQUESTED_MEMORY_BYTES) };
     return { ...c, resources: { ...c.resources, requests: { ...floor, ...requests } } };
-  });
-  const total = podRequests({ ...spec, containers: filled });
+  };
+  const total = podRequests({ ...spec, containers: spec.containers.map(filled), initContainers: (spec.initContainers ?? []).map(filled) });
   return { cpu: quantityMilliValue(total["cpu"]), memory: quantityValue(total["memory"]) };
 }
 

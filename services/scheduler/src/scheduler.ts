@@ -170,7 +170,7 @@ export class Scheduler {
   private unschedulable(
     cycle: Cycle,
     profile: RunningProfile,
-    { rejections, plugins, refusal }: Extract<Decision, { kind: "none" }>,
+    { rejections, plugins, refusal, postFilter }: Extract<Decision, { kind: "none" }>,
   ): void {
     const { queue, metrics } = this.parts;
     const { framework, preempts, ports } = profile;
@@ -183,11 +183,18 @@ export class Scheduler {
       void reportUnscheduled(ports, pod, "Unschedulable", NO_NODES);
       return;
     }
+    const attempts = (postFilter?.() ?? []).map((attempt) => attempt.catch((error: Error) => error.message));
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
     if (result?.kind === "found") this.makeRoom(cycle, ports, result.candidates);
     else if (result?.kind !== "ineligible") this.withdrawNomination(pod);
-    const message = fitError(count, rejections, remedies(cycle, profile, result, rejections), refusal);
-    void reportUnscheduled(ports, pod, "Unschedulable", message);
+    const report = (done: string[]) =>
+      reportUnscheduled(
+        ports,
+        pod,
+        "Unschedulable",
+        fitError(count, rejections, remedies(cycle, profile, result, rejections, done), refusal),
+      );
+    void (attempts.length === 0 ? report([]) : Promise.all(attempts).then(report));
   }
 
   /** Frees the room that was kept for a pod which can't use it. */
@@ -277,14 +284,19 @@ export class Scheduler {
   }
 }
 
-/** Returns what was tried to make room for the pod, or nothing if preemption succeeds. */
+/**
+ * Returns what was tried to make room for the pod, or nothing if preemption succeeds.
+ * @param done what the plug-ins have done in `postFilter`
+ */
 function remedies(
   { pod, nodes }: Cycle,
   { framework }: RunningProfile,
   result: PreemptionResult | undefined,
   rejections: ReadonlyMap<string, Rejection>,
+  done: string[],
 ): string[] {
-  const claims = framework.plugins.some(({ plugin }) => plugin.name === "DynamicResources") ? [claimsError(pod)] : [];
+  const hasDevices = framework.plugins.some(({ plugin }) => plugin.name === "DynamicResources");
+  const claims = done.length === 0 && hasDevices ? [claimsError(pod)] : done;
   switch (result?.kind) {
     case undefined:
       return claims;

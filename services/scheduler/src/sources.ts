@@ -16,6 +16,7 @@ import {
   Services,
   StatefulSets,
   StorageClasses,
+  VolumeAttachments,
 } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer, InformerFactory } from "@flotilla/client";
@@ -79,6 +80,7 @@ function createVolumeBook(ports: Ports) {
   const csiNodes = informers.informer(CSINodes);
   const csiDrivers = informers.informer(CSIDrivers);
   const capacities = informers.informer(CSIStorageCapacities);
+  const attachments = informers.informer(VolumeAttachments);
   const book = new VolumeBook(ports, {
     claims: claims.lister,
     volumes: volumes.lister,
@@ -86,8 +88,9 @@ function createVolumeBook(ports: Ports) {
     csiNodes: csiNodes.lister,
     csiDrivers: csiDrivers.lister,
     capacities: capacities.lister,
+    attachments: attachments.lister,
   });
-  return { book, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities] as Informer<any>[] };
+  return { book, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] as Informer<any>[] };
 }
 
 function createDeviceBook(ports: Ports) {

@@ -34,6 +34,13 @@ test("plug-ins are enabled, disabled and weighted at one extension point or at a
   assert.equal(read("profiles: [{plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}}]").profiles[0]!.preempts, false);
 });
 
+test("a filter stays disabled if its plug-in has arguments", () => {
+  const config = "pluginConfig: [{name: NodeAffinity, args: {}}]";
+  const { plugins } = read(`profiles: [{plugins: {filter: {disabled: [{name: NodeAffinity}]}}, ${config}}]`).profiles[0]!;
+  const { plugin } = plugins.find((each) => each.plugin.name === "NodeAffinity")!;
+  assert.equal(plugin.begin({ pod: { metadata: {}, spec: { containers: [], nodeSelector: { a: "b" } } } } as never).filter, undefined);
+});
+
 test("fields that would have no effect are refused, and the error names their path", () => {
   const refused = (text: string, message: RegExp) => assert.throws(() => read(text), message);
   refused("healthzBindAddress: 0.0.0.0:1", /^ConfigFileError: .*\n {2}healthzBindAddress: Forbidden: unknown field$/);

@@ -37,16 +37,17 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
   checkNames(plugins, path, known, errors);
   const [everywhere, filter, score, after] = ["multiPoint", "filter", "score", "postFilter"].map((point) => plugins[point] ?? {});
   const isOn = (set: PluginSet, name: string, before: boolean) => find(set, name) !== undefined || (before && !has(set.disabled, name));
-  const weighed = defaults.flatMap(({ plugin, weight }) => {
+  const configured = defaults.flatMap(({ plugin, weight }) => {
     const { name } = plugin;
     const general = isOn(everywhere!, name, true);
     const filters = isOn(filter!, name, general);
     const scores = isOn(score!, name, general);
     if (!filters && !scores) return [];
     const given = find(score!, name)?.weight || find(everywhere!, name)?.weight || weight;
-    return [{ plugin: filters ? plugin : scoringOnly(plugin), weight: scores ? given : 0 }];
+    const whole = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
+    const filtering = isOn(after!, name, true) ? whole : withoutPostFilter(whole);
+    return [{ plugin: filters ? filtering : scoringOnly(whole), weight: scores ? given : 0 }];
   });
-  const configured = weighed.map((each) => ({ ...each, plugin: withArgs(each.plugin, pluginConfig, `${path}.pluginConfig`) }));
   for (const [i, { name }] of pluginConfig.entries()) {
     const plugin = defaults.find((each) => each.plugin.name === name)?.plugin;
     if (!plugin) errors.notSupported(`${path}.pluginConfig[${i}].name`, name, known);
@@ -85,6 +86,10 @@ function scoringOnly(plugin: Plugin): Plugin {
       return { score, normalize };
     },
   };
+}
+
+function withoutPostFilter(plugin: Plugin): Plugin {
+  return { ...plugin, begin: (cycle) => ({ ...plugin.begin(cycle), postFilter: () => undefined }) };
 }
 
 function withArgs(plugin: Plugin, config: NonNullable<ProfileDocument["pluginConfig"]>, path: string): Plugin {

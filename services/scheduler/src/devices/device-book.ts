@@ -40,6 +40,11 @@ interface Promised {
   unseenUntil_ms?: number | undefined;
 }
 
+function hasLostDevices(earlier: ResourceClaim, later: ResourceClaim): boolean {
+  const [before, after] = [earlier.status?.allocation, later.status?.allocation];
+  return before !== undefined && (!after || after.allocationTimestamp !== before.allocationTimestamp);
+}
+
 /**
  * Knows the devices of the cluster and their claims, including allocations of earlier decisions that the cache doesn't show yet.
  * Invariant: a promised allocation counts until the cache shows the claim as it was written, or the write has failed.
@@ -80,6 +85,22 @@ export class DeviceBook {
   hasRoom({ status }: ResourceClaim, pod: Pod): boolean {
     const users = status?.reservedFor ?? [];
     return users.length < USERS_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
+  }
+
+  /** Whether the claim has devices that no other pod uses. An allocation that is only promised is about to get its user. */
+  isIdle({ metadata, status }: ResourceClaim, pod: Pod): boolean {
+    if (!status?.allocation || this.promised.has(metadata.uid!)) return false;
+    return (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid);
+  }
+
+  /** Takes the devices from the claim. This fails if the claim has changed meanwhile, since it may have got a user. */
+  async deallocate(claim: ResourceClaim): Promise<void> {
+    await this.ports.client.updateStatus(ResourceClaims, { ...claim, status: {} });
+  }
+
+  /** Returns the claims that earlier attempts have created for the pod's extended resources. */
+  extendedClaimsOf(pod: Pod): ResourceClaim[] {
+    return this.listers.claims.list({ namespace: pod.metadata.namespace! }).filter((claim) => isExtendedClaimOf(claim, pod));
   }
 
   /**
@@ -152,8 +173,7 @@ export class DeviceBook {
       release,
       commit: async () => {
         try {
-          for (const claim of this.listers.claims.list({ namespace: namespace! }))
-            if (isExtendedClaimOf(claim, pod)) await this.remove(claim);
+          for (const claim of this.extendedClaimsOf(pod)) await this.remove(claim);
           const claim = await client.create(ResourceClaims, extendedClaim(pod, requests));
           release();
           key = claim.metadata.uid!;
@@ -171,7 +191,7 @@ export class DeviceBook {
     };
   }
 
-  private async remove(claim: ResourceClaim): Promise<void> {
+  async remove(claim: ResourceClaim): Promise<void> {
     const { name, namespace, finalizers = [] } = claim.metadata;
     const rest = finalizers.filter((one) => one !== CLAIM_PROTECTION);
     try {
@@ -192,6 +212,8 @@ export class DeviceBook {
         if (claim.metadata.uid !== uid) throw new Error(`resourceclaim "${name}" was replaced`);
         const { status = {}, metadata } = claim;
         if (isUsedBy(claim, pod)) return claim;
+        // The devices that the decision has counted on may belong to another claim by now.
+        if (hasLostDevices(known, claim)) throw new Error(`resourceclaim "${name}" was deallocated`);
         // The finalizer keeps a deleted claim until its devices are released.
         if (!status.allocation && !metadata.finalizers?.includes(CLAIM_PROTECTION)) {
           const finalizers = [...(metadata.finalizers ?? []), CLAIM_PROTECTION];

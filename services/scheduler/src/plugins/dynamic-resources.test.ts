@@ -1,14 +1,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DeviceClasses, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
+import { profileOf } from "../configuration/profile.ts";
+import { extendedClaim } from "../devices/extended-resources.ts";
 import { setUp } from "../testing/rig.ts";
 import { awaitsClaims } from "./dynamic-resources.ts";
+import { DEFAULT_PLUGINS } from "./index.ts";
 
 const uses = (resourceClaimName: string) => ({ resourceClaims: [{ name: "gpu", resourceClaimName }] });
 
 /** A scheduler with two nodes, of which w2 has a device. */
-async function withDevice(t: Parameters<typeof setUp>[0]) {
-  const s = setUp(t);
+async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<typeof setUp>[1]) {
+  const s = setUp(t, config);
   s.node("w1");
   s.node("w2");
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
@@ -139,4 +142,77 @@ test("a pod goes to the node that has the first of its alternatives, even if ano
   await s.pod("a", uses("best"));
   await s.pass();
   assert.equal(s.where()["a"], "w1");
+});
+
+/** Gives the claim "old" a device of a node that doesn't exist any more. */
+async function stranded(s: Awaited<ReturnType<typeof withDevice>>, users: string[] = []) {
+  s.claim("old");
+  const nodeSelector = { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["gone"] }] }] };
+  const results = [{ request: "one", driver: "toy.example.com", pool: "gone", device: "lost" }];
+  const reservedFor = users.map((name) => ({ resource: "pods", name, uid: name }));
+  const status = { allocation: { nodeSelector, devices: { results } }, reservedFor };
+  await s.api.updateStatus(ResourceClaims, { ...s.api.all(ResourceClaims)[0]!, status });
+  await s.pass();
+  await s.pod("a", uses("old"));
+  await s.pass(3_000);
+}
+
+test("an unused claim whose devices fit no node gets other devices", async (t) => {
+  const s = await withDevice(t);
+  await stranded(s);
+  assert.match(s.events()[0]!, /2 resourceclaim not available on the node\. deallocation of ResourceClaim completed, preemption: /);
+  assert.deepEqual([s.where(), s.stateOf("old").devices], [{ a: "w2" }, ["gpu-0"]]);
+});
+
+test("a claim that another pod uses keeps its devices", async (t) => {
+  const s = await withDevice(t);
+  await stranded(s, ["other"]);
+  assert.match(s.events()[0]!, /still not schedulable/);
+  assert.deepEqual([s.where(), s.stateOf("old").devices], [{ a: "" }, ["lost"]]);
+});
+
+test("a claim keeps its devices if the profile turns postFilter off", async (t) => {
+  const document = { schedulerName: "default-scheduler", plugins: { postFilter: { disabled: [{ name: "DynamicResources" }] } } };
+  const s = await withDevice(t, { profiles: [profileOf(document, "profiles[0]", DEFAULT_PLUGINS, 0)] });
+  await stranded(s);
+  assert.deepEqual(s.stateOf("old").devices, ["lost"]);
+});
+
+test("a pod isn't bound with devices that its claim has lost since the decision", async (t) => {
+  const s = await withDevice(t);
+  s.claim("shared");
+  await s.pod("a", uses("shared"));
+  await s.pass();
+  const updateStatus = s.api.updateStatus;
+  s.api.updateStatus = async (type, object) => {
+    s.api.updateStatus = updateStatus;
+    await s.api.updateStatus(ResourceClaims, { ...s.api.all(ResourceClaims)[0]!, status: {} });
+    return s.api.updateStatus(type, object);
+  };
+  await s.pod("b", uses("shared"));
+  await s.pass();
+  assert.match(s.events().at(-1)!, /resourceclaim "shared" was deallocated/);
+});
+
+test("a claim from an earlier attempt for extended resources is deleted if no node fits", async (t) => {
+  const s = await withDevice(t);
+  const resources = { requests: { "deviceclass.resource.kubernetes.io/gpu": "2" } };
+  const pod = await s.pod("a", { containers: [{ name: "c", image: "i", resources }] });
+  await s.api.create(ResourceClaims, extendedClaim(pod, []));
+  await s.pass(3_000);
+  assert.deepEqual(s.api.all(ResourceClaims), []);
+  assert.match(s.events().join("\n"), /deletion of ResourceClaim completed/);
+});
+
+test("a pod can only use a claim from its template if it owns the claim", async (t) => {
+  const s = await withDevice(t);
+  s.claim("made");
+  const pod = await s.pod("a", { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }] });
+  await s.api.updateStatus(Pods, { ...pod, status: { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "made" }] } });
+  await s.pass();
+  assert.match(s.events()[0]!, /ResourceClaim default\/made was not created for Pod default\/a \(Pod is not owner\)/);
+  const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "a", uid: pod.metadata.uid, controller: true }];
+  await s.api.patch(ResourceClaims, "made", { type: "merge", body: { metadata: { ownerReferences } } }, { namespace: "default" });
+  await s.pass(3_000);
+  assert.deepEqual(s.where(), { a: "w2" });
 });

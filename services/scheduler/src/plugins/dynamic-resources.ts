@@ -1,4 +1,5 @@
-import type { Pod, ResourceClaim } from "@flotilla/api";
+import { controllerOf, type Pod, type ResourceClaim } from "@flotilla/api";
+import type { DeviceBook } from "../devices/device-book.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
 import type { Allocation } from "../devices/usage.ts";
 import type { NodeInfo } from "../node-info.ts";
@@ -23,6 +24,36 @@ const classNames = ({ spec }: ResourceClaim): { request: string; className: stri
   (spec.devices?.requests ?? []).flatMap(({ name: request, exactly, firstAvailable = [] }) =>
     [...(exactly ? [exactly] : []), ...firstAvailable].map(({ deviceClassName: className }) => ({ request, className })),
   );
+
+/** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
+function claimsOf(pod: Pod, book: DeviceBook): ResourceClaim[] | string {
+  const { namespace, uid } = pod.metadata;
+  const claims: ResourceClaim[] = [];
+  for (const name of new Set(claimNames(pod).filter((name) => name !== undefined))) {
+    const claim = book.claim(namespace!, name);
+    if (!claim) return `resourceclaim.resource.k8s.io "${name}" not found`;
+    if (claim.metadata.deletionTimestamp) return `resourceclaim "${name}" is being deleted`;
+    const isFromTemplate = pod.status?.resourceClaimStatuses?.some(({ resourceClaimName }) => resourceClaimName === name);
+    if (isFromTemplate && controllerOf(claim)?.uid !== uid)
+      return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
+    if (!book.hasRoom(claim, pod)) return "resourceclaim in use";
+    const unknown = classNames(claim).find(({ className }) => !book.deviceClass(className));
+    if (unknown) return `request ${unknown.request}: device class ${unknown.className} does not exist`;
+    claims.push(claim);
+  }
+  return claims;
+}
+
+/**
+ * Frees the devices of one claim of a pod for which no node was found, so that the next attempt can choose others. One claim may be
+ * enough, so the others keep theirs for now.
+ */
+function giveUpDevices(pod: Pod, hindering: readonly ResourceClaim[], book: DeviceBook): Promise<string> | undefined {
+  const idle = hindering.find((claim) => book.isIdle(claim, pod));
+  if (idle) return book.deallocate(idle).then(() => "deallocation of ResourceClaim completed");
+  const [leftover] = book.extendedClaimsOf(pod);
+  return leftover && book.remove(leftover).then(() => "deletion of ResourceClaim completed");
+}
 
 /** The most alternatives that a request can list (FirstAvailableDeviceRequestMaxSize). */
 const ALTERNATIVES_MAX = 8;
@@ -50,31 +81,25 @@ export const dynamicResources: Plugin = {
   name: "DynamicResources",
   retryOn: ["node-added", "node-changed", "claims-changed"],
   begin({ pod, amounts, listers: { devices: book } }) {
-    const names = [...new Set(claimNames(pod).filter((name) => name !== undefined))];
+    const claims = claimsOf(pod, book);
+    if (typeof claims === "string") return { refusal: claims };
     const offered = book.offered(amounts.requested);
-    if (names.length === 0 && offered.size === 0) return {};
-    const claims: ResourceClaim[] = [];
-    for (const name of names) {
-      const claim = book.claim(pod.metadata.namespace!, name);
-      if (!claim) return { refusal: `resourceclaim.resource.k8s.io "${name}" not found` };
-      if (claim.metadata.deletionTimestamp) return { refusal: `resourceclaim "${name}" is being deleted` };
-      if (!book.hasRoom(claim, pod)) return { refusal: "resourceclaim in use" };
-      const unknown = classNames(claim).find(({ className }) => !book.deviceClass(className));
-      if (unknown) return { refusal: `request ${unknown.request}: device class ${unknown.className} does not exist` };
-      claims.push(claim);
-    }
+    if (claims.length === 0 && offered.size === 0) return {};
+    /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */
+    const hindering = new Set<ResourceClaim>();
     const waiting = claims.filter((claim) => !book.allocationOf(claim));
     const world = waiting.length > 0 || offered.size > 0 ? book.world(pod) : undefined;
     const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
       const present = claims.map((claim) => book.allocationOf(claim));
-      if (present.some((allocation) => allocation && !book.isAvailableOn(node, allocation)))
-        return reject("resourceclaim not available on the node", true);
       const missing = new Map([...offered].filter(([name]) => !allocatable.get(name)));
       const needs = missing.size > 0 ? deviceNeeds(pod.spec!, missing) : undefined;
       const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
         const fresh = world ? book.allocate(wanted, node, world) : [];
         if (!fresh) return reject("cannot allocate all claims", true);
+        const elsewhere = claims.filter((_, index) => present[index] && !book.isAvailableOn(node, present[index]));
+        for (const claim of elsewhere) hindering.add(claim);
+        if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
         const allocations = present.map((allocation) => allocation ?? fresh.shift()!);
         return { allocations, extended: needs && { needs, allocation: fresh.shift()! } };
       } catch (error) {
@@ -90,6 +115,7 @@ export const dynamicResources: Plugin = {
         points.set(node, sum);
         return undefined;
       },
+      postFilter: () => giveUpDevices(pod, [...hindering], book),
       score: (node) => points.get(node) ?? 0,
       normalize: normalizeByMax,
       reserve(node) {

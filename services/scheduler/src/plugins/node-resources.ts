@@ -1,3 +1,4 @@
+import { isExtendedResourceName } from "@flotilla/api";
 import type { NodeInfo } from "../node-info.ts";
 import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
@@ -14,7 +15,8 @@ export const nodeResourcesFit: Plugin = {
 };
 
 function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [] }: FitArgs): Plugin["begin"] {
-  const counts = (name: string) => !ignoredResources.includes(name) && !ignoredResourceGroups.includes(name.split("/")[0]!);
+  const isListed = (name: string) => ignoredResources.includes(name) || ignoredResourceGroups.includes(name.split("/")[0]!);
+  const counts = (name: string) => !isExtendedResourceName(name) || !isListed(name);
   return (cycle) => {
     const requested = [...cycle.amounts.requested].filter(([name, amount]) => amount > 0 && counts(name));
     const offered = cycle.listers.devices.offered(cycle.amounts.requested);

@@ -11,6 +11,7 @@ export const nodeVolumeLimits: Plugin = {
   begin({ pod, listers: { volumes: book } }) {
     const wanted = volumesByDriver([pod], book);
     if (wanted.size === 0) return {};
+    const attached = attachedByNode(book);
     return {
       filter(node) {
         const limits = (book.csiNode(node.name)?.spec?.drivers ?? []).filter(
@@ -19,7 +20,8 @@ export const nodeVolumeLimits: Plugin = {
         if (limits.length === 0) return undefined;
         const present = volumesByDriver(podsOn(node), book);
         const over = limits.some(({ name, allocatable }) => {
-          const before = present.get(name) ?? new Set();
+          const held = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
+          const before = new Set([...(present.get(name) ?? []), ...held]);
           const after = new Set([...before, ...wanted.get(name)!]);
           return after.size > before.size && after.size > allocatable!.count!;
         });
@@ -28,6 +30,18 @@ export const nodeVolumeLimits: Plugin = {
     };
   },
 };
+
+/** Returns the attached volumes of each node. A volume keeps its place after its pod has gone, until the driver has detached it. */
+function attachedByNode(book: VolumeBook): Map<string, { driver: string; handle: string }[]> {
+  const found = new Map<string, { driver: string; handle: string }[]>();
+  for (const { spec } of book.attachments()) {
+    const handle = book.volume(spec.source.persistentVolumeName ?? "")?.spec?.csi?.volumeHandle;
+    if (handle === undefined) continue;
+    if (!found.has(spec.nodeName)) found.set(spec.nodeName, []);
+    found.get(spec.nodeName)!.push({ driver: spec.attacher, handle });
+  }
+  return found;
+}
 
 const podsOn = (node: NodeInfo): Pod[] => [...node.pods.values()].map(({ pod }) => pod);
 

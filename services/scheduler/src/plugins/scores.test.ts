@@ -6,7 +6,7 @@ import type { Cycle, Listers } from "../plugin.ts";
 import { podAmounts } from "../resources.ts";
 import { imageLocality } from "./image-locality.ts";
 import { interPodAffinity } from "./inter-pod-affinity.ts";
-import { balancedAllocation } from "./node-resources.ts";
+import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
 import { LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 
 const podWith = (requests: Record<string, string>, spec: Partial<PodSpec> = {}): Pod => ({
@@ -60,4 +60,23 @@ test("the preferences of running pods are only ignored for a pod that has none i
   const begin = interPodAffinity.settings!.apply({ hardPodAffinityWeight: 1, ignorePreferredTermsOfExistingPods: true });
   const score = (pod: Pod) => begin(cycleOf(pod, node)).score?.(node);
   assert.deepEqual([score(podWith({})), score(social)], [undefined, 10]);
+});
+
+test("init containers without requests are scored with the assumed minimum, too", () => {
+  const estimated = (more: object) =>
+    podAmounts(podWith({ cpu: "10m" }, { initContainers: [{ name: "first", image: "i", ...more }] })).estimated.cpu;
+  assert.deepEqual([estimated({}), estimated({ restartPolicy: "Always" })], [100, 110]);
+});
+
+test("only extended resources can be ignored", () => {
+  const ignoredResources = ["cpu", "hugepages-2Mi", "example.com/toy"];
+  const begin = nodeResourcesFit.settings!.apply({ scoringStrategy: LEAST_ALLOCATED, ignoredResources });
+  const node = nodeWith();
+  const cycle = cycleOf(podWith({ cpu: "5", "hugepages-2Mi": "2Mi", "example.com/toy": "1" }), node);
+  const listers = { devices: { offered: (_: unknown) => new Map() } } as Listers;
+  const { reasons } = begin({ ...cycle, listers }).filter!(node)!;
+  assert.deepEqual(
+    reasons.filter((reason) => reason.startsWith("Insufficient")),
+    ["Insufficient cpu", "Insufficient hugepages-2Mi"],
+  );
 });

@@ -33,13 +33,9 @@ export const volumeBinding: Plugin = {
     if (bound.length + waiting.length === 0) return {};
     return {
       filter(node) {
-        for (const claim of bound) {
-          const volume = book.volume(claim.spec!.volumeName!);
-          if (!volume) return reject(MISSING, true);
-          if (!isReachableFrom(volume, node.node)) return reject(OUT_OF_REACH, true);
-        }
         const choice = choose(waiting, node, book);
-        return "reasons" in choice ? choice : undefined;
+        const reasons = [...boundReasons(bound, node, book), ...("reasons" in choice ? choice.reasons : [])];
+        return reasons.length > 0 ? { reasons, unresolvable: true } : undefined;
       },
       reserve(node) {
         const choice = choose(waiting, node, book);
@@ -48,6 +44,16 @@ export const volumeBinding: Plugin = {
     };
   },
 };
+
+/** Tells why the node cannot use the volumes of bound claims. As upstream, only the first such claim gives a reason. */
+function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeBook): string[] {
+  for (const claim of claims) {
+    const volume = book.volume(claim.spec!.volumeName!);
+    if (!volume) return [MISSING];
+    if (!isReachableFrom(volume, node.node)) return [OUT_OF_REACH];
+  }
+  return [];
+}
 
 /**
  * Chooses existing volumes for the claims on this node, smallest claim first. For the remaining claims, new volumes must be

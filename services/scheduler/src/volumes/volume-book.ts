@@ -15,6 +15,7 @@ import {
   reserveFor,
   SELECTED_NODE,
   type StorageClass,
+  type VolumeAttachment,
 } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, Lister } from "@flotilla/client";
@@ -40,6 +41,7 @@ export interface VolumeListers {
   csiNodes: Lister<CSINode>;
   csiDrivers: Lister<CSIDriver>;
   capacities: Lister<CSIStorageCapacity>;
+  attachments: Lister<VolumeAttachment>;
 }
 
 export const isBound = ({ metadata, spec }: PersistentVolumeClaim): boolean =>
@@ -68,6 +70,7 @@ export class VolumeBook {
   volumes = (): PersistentVolume[] => this.listers.volumes.list();
   storageClass = (name: string): StorageClass | undefined => this.listers.classes.get(name);
   csiNode = (name: string): CSINode | undefined => this.listers.csiNodes.get(name);
+  attachments = (): VolumeAttachment[] => this.listers.attachments.list();
 
   /**
    * Whether the driver can create a volume of this size for the node. Most drivers don't report their capacity, in which case the

@@ -13,6 +13,7 @@ import {
   type Pod,
   Pods,
   StorageClasses,
+  VolumeAttachments,
 } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
@@ -209,4 +210,34 @@ test("a limit of no volumes is a limit, and a volume out of reach is reported wi
   await c.pod("a", "a");
   await c.clock.advanceAsync(100);
   assert.match(c.events().at(-1)!, /: 1 node\(s\) didn't match PersistentVolume's node affinity, 1 node\(s\) exceed max volume count\./);
+});
+
+test("a volume that is still attached counts towards the limit until it is detached", async (t) => {
+  const disks = ["old", "new"].map((name) => on(name, "w1"));
+  for (const { metadata, spec } of disks) spec!.csi = { driver: "disks.example.com", volumeHandle: metadata.name! };
+  const c = await cluster(t, disks);
+  const drivers = [{ name: "disks.example.com", nodeID: "x", allocatable: { count: 1 } }];
+  await c.api.create(CSINodes, { metadata: { name: "w1" }, spec: { drivers } });
+  const spec = { attacher: "disks.example.com", nodeName: "w1", source: { persistentVolumeName: "old" } };
+  await c.api.create(VolumeAttachments, { metadata: { name: "left" }, spec });
+  await c.claim("a", "by-hand");
+  await c.bind("a", "new");
+  await c.pod("a", "a");
+  await c.clock.advanceAsync(100);
+  assert.match(c.events().at(-1)!, /1 node\(s\) exceed max volume count/);
+  await c.api.delete(VolumeAttachments, "left");
+  await c.clock.advanceAsync(2_000);
+  await c.pod("b", "a");
+  await c.clock.advanceAsync(100);
+  assert.deepEqual(c.where(), { a: "w1", b: "w1" });
+});
+
+test("a node gets a reason for the bound claims and one for those that wait", async (t) => {
+  const c = await cluster(t, [on("disk", "w1", "other")]);
+  for (const name of ["bound", "waiting"]) await c.claim(name, "by-hand");
+  await c.bind("bound", "disk");
+  await c.pod("a", "bound", "waiting");
+  await c.clock.advanceAsync(100);
+  const reasons = "1 node(s) didn't match PersistentVolume's node affinity, 2 node(s) didn't find available persistent volumes to bind";
+  assert.deepEqual(c.events(), [`0/2 nodes are available: ${reasons}. ${NOT_HELPFUL}`]);
 });
