@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { filledPod } from "../testing/rig.ts";
+import { admit, filledPod, PODS, podOf } from "../testing/rig.ts";
 import { alwaysPullImages } from "./always-pull-images.ts";
 
 test("images of containers and volumes are pulled again, whatever the pod says", async () => {
@@ -16,4 +16,12 @@ test("images of containers and volumes are pulled again, whatever the pod says",
     [spec["containers"][0].imagePullPolicy, spec["initContainers"][0].imagePullPolicy, spec["volumes"][0].image.pullPolicy],
     ["Always", "Always", "Always"],
   );
+});
+
+test("an update only gets the policy if it brings a new image", async () => {
+  const pod = (image: string) => podOf({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
+  const [same, other] = [pod("a"), pod("b")];
+  for (const object of [same, other]) await admit(alwaysPullImages(), { ...PODS, operation: "UPDATE" }, object, pod("a"));
+  assert.deepEqual(same, pod("a"));
+  assert.deepEqual(other.spec.containers, [{ name: "c", image: "b", imagePullPolicy: "Always" }]);
 });

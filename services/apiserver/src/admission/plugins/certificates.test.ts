@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createCsr } from "@flotilla/pki";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { admit, type What } from "../testing/rig.ts";
 import { certificateApproval, certificateSigning, certificateSubjectRestriction } from "./certificates.ts";
@@ -35,7 +36,7 @@ test("to approve a request takes a permission for its signer, or for all signers
   assert.equal(await approve("approve kubernetes.io/*"), "");
 });
 
-test("to write a certificate takes the permission to sign; other changes of the status don't", async () => {
+test("to write a certificate or a condition takes the permission to sign", async () => {
   const sign = (status: object, ...granted: string[]) =>
     admit(
       certificateSigning({ authorizer: allowing(...granted) }),
@@ -46,7 +47,8 @@ test("to write a certificate takes the permission to sign; other changes of the 
   assert.match(await sign({ certificate: "c" }), /user not permitted to sign/);
   assert.match(await sign({ conditions: [{ type: "Failed" }] }), /user not permitted to sign/);
   assert.equal(await sign({ certificate: "c" }, `sign ${SIGNER}`), "");
-  assert.equal(await sign({ conditions: [{ type: "Approved" }] }), "");
+  assert.match(await sign({ conditions: [{ type: "Issuing" }] }), /user not permitted to sign/);
+  assert.equal(await sign({ conditions: [] }), "");
 });
 
 test("nobody can request a client certificate of the group system:masters", async () => {
@@ -58,4 +60,16 @@ test("nobody can request a client certificate of the group system:masters", asyn
   assert.match(await ask("O=system:masters"), /signer with system:masters group is not allowed/);
   assert.equal(await ask("O=developers"), "");
   assert.equal(await ask("O=system:masters", "example.com/own"), "");
+});
+
+test("neither text in front of the request nor another encoding hides the group system:masters", async () => {
+  const ask = (before: string, organization: string) => {
+    const { csr } = createCsr({ commonName: "jane", organizations: [organization] });
+    return admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, Buffer.from(before + csr).toString("base64")));
+  };
+  for (const before of ["a\n", "ab\n", "abc\n", "a=\n"]) {
+    assert.match(await ask(before, "system:masters"), /system:masters group is not allowed/);
+    assert.equal(await ask(before, "developers"), "");
+  }
+  assert.match(await ask("", "system:masters".replace(/./g, "\0$&")), /system:masters group is not allowed/);
 });

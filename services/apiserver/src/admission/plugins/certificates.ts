@@ -1,4 +1,4 @@
-import type { CertificateSigningRequest, KubeObject } from "@flotilla/api";
+import { type CertificateSigningRequest, jsonEqual, type KubeObject } from "@flotilla/api";
 import { checkOf } from "../../authz/attributes.ts";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { forbidden } from "../../request/errors.ts";
@@ -6,6 +6,8 @@ import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 
 const GROUP = "certificates.k8s.io";
 const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
+/** The group's name in UTF-8, and as a BMPString, which has two bytes for each character. */
+const MASTERS = [Buffer.from("system:masters"), Buffer.from("system:masters", "utf16le").swap16()];
 
 /** To approve a request, a user needs the verb `approve` on its signer, in addition to access to the subresource `approval`. */
 export function certificateApproval({ authorizer }: { authorizer: Authorizer }): AdmissionPlugin {
@@ -18,16 +20,15 @@ export function certificateApproval({ authorizer }: { authorizer: Authorizer }):
   };
 }
 
-/** To write the certificate or mark the request as failed, a user needs the verb `sign` on its signer. */
+/** To write the certificate or conditions through the status, a user needs the verb `sign` on its signer. */
 export function certificateSigning({ authorizer }: { authorizer: Authorizer }): AdmissionPlugin {
-  const failed = ({ status }: CertificateSigningRequest) =>
-    JSON.stringify((status?.conditions ?? []).filter(({ type }) => type === "Failed"));
+  const conditions = ({ status }: CertificateSigningRequest) => status?.conditions ?? [];
   return {
     name: "CertificateSigning",
     validate(attributes, object, old) {
       if (!isRequest(attributes) || attributes.operation !== "UPDATE" || attributes.subresource !== "status" || !object || !old) return;
       const [now, before] = [requestOf(object), requestOf(old)];
-      if (now.status?.certificate === before.status?.certificate && failed(now) === failed(before)) return;
+      if (now.status?.certificate === before.status?.certificate && jsonEqual(conditions(now), conditions(before))) return;
       mayUse(authorizer, attributes, "sign", before.spec.signerName);
     },
   };
@@ -59,9 +60,15 @@ function mayUse(authorizer: Authorizer, { user, definition, name }: AdmissionAtt
   if (!allowed) throw forbidden(definition, name, `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`);
 }
 
-/** Looks for the group's name in the DER bytes of the request, which contain the organization as plain text. */
+/**
+ * Looks for the group's name in the DER bytes of the request, which contain the organization as plain text. Signers skip text in
+ * front of the PEM block, which shifts the groups of four characters in base64. So all four shifts are tried.
+ */
 function asksForMasters(request: string): boolean {
   const pem = Buffer.from(request, "base64").toString();
-  const der = Buffer.from(pem.replace(/-----[^-]+-----|\s/g, ""), "base64");
-  return der.includes("system:masters");
+  const base64 = pem.replace(/[^A-Za-z0-9+/]/g, "");
+  return [0, 1, 2, 3].some((shift) => {
+    const der = Buffer.from(base64.slice(shift), "base64");
+    return MASTERS.some((name) => der.includes(name));
+  });
 }

@@ -19,8 +19,7 @@ test("setting owners takes the right to delete; blocking their deletion takes th
   assert.match(await admit(denied, PODS, owned(owner({ blockOwnerDeletion: true }))), /refers to a resource you can't set finalizers on/);
   const allowed = ownerReferencesPermission({ authorizer: alwaysAllow, definitions: builtinDefinitions() });
   assert.equal(await admit(allowed, update, owned(owner({ blockOwnerDeletion: true })), owned()), "");
-  assert.match(
-    await admit(allowed, PODS, owned(owner({ kind: "Nothing", blockOwnerDeletion: true }))),
-    /cannot find RESTMapping for APIVersion apps\/v1 Kind Nothing/,
-  );
+  const unknown = owned(owner({ kind: "Nothing", blockOwnerDeletion: true }));
+  assert.equal(await admit(allowed, PODS, unknown), "");
+  assert.match(await admit(denied, PODS, unknown), /cannot find RESTMapping for APIVersion apps\/v1 Kind Nothing/);
 });

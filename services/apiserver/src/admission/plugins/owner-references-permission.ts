@@ -6,6 +6,8 @@ import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 
 type Owner = NonNullable<KubeObject["metadata"]["ownerReferences"]>[number];
 
+const ALL_FINALIZERS = { group: "*", resource: "*", subresource: "finalizers", name: "*" };
+
 /**
  * An owner reference lets the garbage collector delete an object. So users who change the references of an existing object must
  * be allowed to delete it. With `blockOwnerDeletion`, the object also delays the deletion of its owner. So users who set it must
@@ -30,7 +32,10 @@ export function ownerReferencesPermission({
         if (!decision.allowed) throw refuse(`${why}: ${decision.reason}, <nil>`);
       };
       if (attributes.operation !== "CREATE") may(deletion(attributes), "cannot set an ownerRef on a resource you can't delete");
-      for (const owner of newlyBlocking(owners, ownersOf(old))) {
+      const blocking = newlyBlocking(owners, ownersOf(old));
+      // Whoever may update all finalizers can also name an owner whose kind this server doesn't know, such as an extension server's.
+      if (blocking.length === 0 || authorizer.authorize(checkOf(attributes.user, "update", ALL_FINALIZERS)).allowed) return;
+      for (const owner of blocking) {
         const kinds = kindsOf(definitions, owner);
         if (kinds.length === 0) {
           const what = `APIVersion ${owner.apiVersion} Kind ${owner.kind}`;

@@ -4,6 +4,7 @@ import { forbidden, invalidName } from "../../request/errors.ts";
 import { cachedObject } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { type AdmissionAttributes, type AdmissionPlugin, isPod } from "../plugin.ts";
+import { unlistedSecret } from "./mountable-secrets.ts";
 
 const VOLUME_PREFIX = "kube-api-access-";
 const MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -20,6 +21,19 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
     await store.fresh();
     return get();
   };
+  const accountOf = async (attributes: AdmissionAttributes, name: string) => {
+    const account = await find(attributes.namespace, name);
+    if (account) return account;
+    const problems = pathSegmentErrors(name);
+    const why = problems.length > 0 ? invalidName(name, problems) : `serviceaccount ${JSON.stringify(name)} not found`;
+    throw forbidden(attributes.definition, attributes.name, `error looking up service account ${attributes.namespace}/${name}: ${why}`);
+  };
+  const checkSecrets = async (attributes: AdmissionAttributes, { metadata, spec }: Pod, ephemeral: boolean) => {
+    const refuse = (why: string) => forbidden(attributes.definition, attributes.name, why);
+    if (!spec?.serviceAccountName) throw refuse(`no service account specified for pod ${attributes.namespace}/${metadata.name}`);
+    const problem = unlistedSecret(await accountOf(attributes, spec.serviceAccountName), spec, ephemeral);
+    if (problem) throw refuse(problem);
+  };
   return {
     name: "ServiceAccount",
     async mutate(attributes, object) {
@@ -30,17 +44,20 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
       const name = pod.spec.serviceAccountName || pod.spec.serviceAccount || "default";
       pod.spec.serviceAccountName = name;
       pod.spec.serviceAccount = name;
-      const account = await find(attributes.namespace, name);
-      if (!account) {
-        const problems = pathSegmentErrors(name);
-        const why = problems.length > 0 ? invalidName(name, problems) : `serviceaccount ${JSON.stringify(name)} not found`;
-        const message = `error looking up service account ${attributes.namespace}/${name}: ${why}`;
-        throw forbidden(attributes.definition, attributes.name, message);
-      }
+      const account = await accountOf(attributes, name);
       if (pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) mountToken(pod, random);
       if ((pod.spec.imagePullSecrets ?? []).length === 0 && account.imagePullSecrets?.length) {
         pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }));
       }
+    },
+    validate(attributes, object) {
+      const { definition, operation, subresource } = attributes;
+      if (definition.group !== "" || definition.resource !== "pods") return;
+      const pod = object as Pod;
+      if (operation === "UPDATE" && subresource === "ephemeralcontainers") return checkSecrets(attributes, pod, true);
+      if (operation !== "CREATE" || subresource !== "") return;
+      // A webhook may have changed the pod after `mutate` has seen it.
+      return pod.metadata.annotations?.[MIRROR] === undefined ? checkSecrets(attributes, pod, false) : checkMirror(attributes, pod);
     },
   };
 }

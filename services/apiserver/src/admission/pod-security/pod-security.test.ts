@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { admit, MemoryStore } from "../testing/rig.ts";
 import { podSecurity } from "./pod-security.ts";
+import { NO_SETTINGS } from "./settings.ts";
 
 const labels = (modes: Record<string, string>) =>
   Object.fromEntries(Object.entries(modes).map(([mode, level]) => [`pod-security.kubernetes.io/${mode}`, level]));
@@ -158,4 +159,18 @@ test("a namespace that gets stricter warns of existing pods that violate its lev
     "a (and 2 other pods): privileged",
     "d: seccompProfile",
   ]);
+});
+
+test("pods of an exempt runtime class aren't named in these warnings, and exempt users get the warnings, too", async () => {
+  const store = new MemoryStore().seed(
+    "pods",
+    { metadata: { name: "a", namespace: "ns" }, spec: { ...one({ privileged: true }), runtimeClassName: "sandbox" } },
+    { metadata: { name: "b", namespace: "ns" }, spec: one({ privileged: true }) },
+  );
+  const exemptions = { usernames: ["jane"], runtimeClasses: ["sandbox"], namespaces: [] };
+  const plugin = podSecurity({ store, settings: { podSecurity: { ...NO_SETTINGS, exemptions } } });
+  const warnings: string[] = [];
+  const what = { resource: "namespaces", name: "ns", operation: "UPDATE" as const, warnings };
+  await admit(plugin, what, namespace({ enforce: "baseline" }), namespace({}));
+  assert.deepEqual(warnings.slice(1), ["b: privileged"]);
 });

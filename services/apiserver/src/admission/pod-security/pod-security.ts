@@ -101,17 +101,18 @@ function checkNamespace(
   if (!errors.empty && (!before || texts(errors) !== texts(before.errors))) {
     throw invalidError("", "Namespace", attributes.name, errors);
   }
-  if (!before || exemptionOf(settings, { ...attributes, namespace: attributes.name })) return;
+  if (!before || settings.exemptions.namespaces.includes(attributes.name)) return;
   const [now, then] = [policy.enforce, before.policy.enforce];
   const relaxed = now.minor === then.minor && LEVELS.indexOf(now.level) <= LEVELS.indexOf(then.level);
   if (sameLevel(now, then) || now.level === "privileged" || relaxed) return;
-  attributes.warnings.push(...existingViolations(store, attributes.name, now));
+  attributes.warnings.push(...existingViolations(store, settings, attributes.name, now));
 }
 
 /** Returns warnings about existing pods that violate the new level. Pods with the same violations share a line. */
-function existingViolations(store: CacheReader, namespace: string, level: LevelVersion): string[] {
+function existingViolations(store: CacheReader, { exemptions }: PodSecuritySettings, namespace: string, level: LevelVersion): string[] {
   const byReason = new Map<string, string[]>();
   for (const pod of cachedObjects(store, "pods", namespace).slice(0, CHECKED_PODS_MAX)) {
+    if (exemptions.runtimeClasses.includes(pod.spec?.runtimeClassName ?? "")) continue;
     const findings = findViolations(level, pod as Subject);
     if (findings.length === 0) continue;
     const reasons = reasonsOf(findings);

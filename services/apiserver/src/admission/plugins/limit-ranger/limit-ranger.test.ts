@@ -85,3 +85,18 @@ test("updates of a pod are not checked, since they can't change its resources", 
   const strict = plugin({ type: "Container", max: { memory: "1Gi" } });
   assert.equal(await admit(strict, { resource: "pods", operation: "UPDATE" }, pod({}), pod({})), "");
 });
+
+test("the overhead of a pod's runtime doesn't count for the bounds of the pod", async () => {
+  const { metadata, spec } = pod({ requests: { cpu: "1" }, limits: { cpu: "1" } });
+  const heavy = { metadata, spec: { ...spec, overhead: { cpu: "250m" } } };
+  assert.equal(await admit(plugin({ type: "Pod", max: { cpu: "1" } }), { resource: "pods" }, heavy), "");
+  assert.match(await admit(plugin({ type: "Pod", min: { cpu: "1100m" } }), { resource: "pods" }, heavy), /but request is 1$/);
+});
+
+test("a resize gets the defaults, too", async () => {
+  const resized = pod({ requests: { cpu: "200m" } });
+  const resize = { resource: "pods", operation: "UPDATE" as const, subresource: "resize" };
+  const limits = { type: "Container", default: { cpu: "1" }, max: { cpu: "1" } };
+  assert.equal(await admit(plugin(limits), resize, resized, pod({ requests: { cpu: "100m" } })), "");
+  assert.deepEqual(resized.spec.containers[0]!.resources, { requests: { cpu: "200m" }, limits: { cpu: "1" } });
+});

@@ -1,7 +1,7 @@
 import type { Container, KubeObject, LimitRange, PersistentVolumeClaim, Pod } from "@flotilla/api";
 import { aggregate, forbidden } from "../../../request/errors.ts";
 import { type CacheReader, cachedObjects } from "../../../storage/cached.ts";
-import { type AdmissionAttributes, type AdmissionPlugin, isPod } from "../../plugin.ts";
+import type { AdmissionAttributes, AdmissionPlugin } from "../../plugin.ts";
 import { claimViolations, podViolations } from "./violations.ts";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
@@ -11,8 +11,8 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
   const rangesOf = (namespace: string) => cachedObjects(store, "limitranges", namespace);
   return {
     name: "LimitRanger",
-    mutate(attributes, object) {
-      if (!isPod(attributes) || attributes.operation !== "CREATE") return;
+    mutate(attributes, object, old) {
+      if (attributes.definition.resource !== "pods" || !concerns(attributes, old)) return;
       for (const range of rangesOf(attributes.namespace)) applyContainerDefaults(range, object as Pod);
     },
     validate(attributes, object, old) {
@@ -30,13 +30,9 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
 
 /** Whether the request can change resources. An existing pod's resources only change through the subresource `resize`. */
 function concerns({ definition, operation, subresource }: AdmissionAttributes, old: KubeObject | undefined): boolean {
-  if (definition.group !== "") return false;
+  if (definition.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (definition.resource === "pods") return operation === "CREATE" ? subresource === "" : subresource === "resize";
-  return (
-    subresource === "" &&
-    definition.resource === "persistentvolumeclaims" &&
-    (operation === "CREATE" || (operation === "UPDATE" && !old?.metadata.deletionTimestamp))
-  );
+  return subresource === "" && definition.resource === "persistentvolumeclaims" && (operation === "CREATE" || operation === "UPDATE");
 }
 
 function applyContainerDefaults(range: LimitRange, pod: Pod): void {

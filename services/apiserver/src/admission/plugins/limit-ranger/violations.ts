@@ -12,8 +12,9 @@ type Item = NonNullable<LimitRange["spec"]>["limits"][number];
 
 /** Returns how the pod violates the LimitRange, with upstream's messages. */
 export function podViolations(range: LimitRange, pod: Pod): string[] {
-  const { spec } = pod;
-  if (!spec) return [];
+  if (!pod.spec) return [];
+  // The bounds are for what the pod's author asks for, so the overhead of its runtime doesn't count.
+  const { overhead: _, ...spec } = pod.spec;
   return (range.spec?.limits ?? []).flatMap((item) => {
     if (item.type === "Container") {
       return [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ resources }) =>
