@@ -65,7 +65,11 @@ export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: Kit
     claims: plugins?.claims,
     podCache: new PodCache(runtime, clock),
     images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
-    volumes: new VolumeManager({ clock, random, exec, csi: plugins?.volumes }, rootDirectory, config.hostPathMounts),
+    volumes: new VolumeManager(
+      { clock, random, exec, csi: plugins?.volumes, warn: (pod, reason, message) => events.emit(pod, "Warning", reason, message) },
+      rootDirectory,
+      config.hostPathMounts,
+    ),
     devices: new DeviceManager({ clock, log, changed: () => notices.node.send() }, join(rootDirectory, "device-plugins")),
     node: createNodeFacts(config, { own: node, network, runtimeWatch }),
     api: api ? createApiFacts({ client: api.client, clock, informers: api.informers }) : noApiFacts,

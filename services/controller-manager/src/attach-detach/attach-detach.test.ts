@@ -136,3 +136,35 @@ test("the event about a volume on another node doesn't name pods of other namesp
   assert.deepEqual(w.events(), ['b: FailedAttachVolume Multi-Attach error for volume "v" Volume is already used by pod(s) a']);
   w.stop.abort();
 });
+
+test("a volume stays on a ready node for as long as it is mounted there", async () => {
+  const w = await world();
+  const ready = (status: string) =>
+    w.api.patch(Nodes, "w1", { type: "merge", body: { status: { conditions: [{ type: "Ready", status }] } } }, { subresource: "status" });
+  await ready("True");
+  await w.pod("a", "w1");
+  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.remove("a");
+  await w.run(7 * 60_000);
+  assert.deepEqual(w.where(), ["v on w1"]);
+  await ready("Unknown");
+  await w.run();
+  assert.deepEqual(w.where(), []);
+  w.stop.abort();
+});
+
+test("the claim of an ephemeral volume is only attached if it belongs to the pod", async () => {
+  const w = await world();
+  const metadata = { name: "a-d", namespace: "n" };
+  const asked = { volumeName: "v", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  w.api.seed(PersistentVolumeClaims, { metadata, spec: asked, status: { phase: "Bound" } });
+  const spec = { nodeName: "w1", containers: [{ name: "c", image: "i" }], volumes: [{ name: "d", ephemeral: {} }] };
+  const [pod] = w.api.seed(Pods, { metadata: { name: "a", namespace: "n" }, spec });
+  await w.run();
+  assert.deepEqual(w.where(), []);
+  const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "a", uid: pod!.metadata.uid, controller: true }];
+  await w.api.patch(PersistentVolumeClaims, "a-d", { type: "merge", body: { metadata: { ownerReferences } } }, { namespace: "n" });
+  await w.run();
+  assert.deepEqual(w.where(), ["v on w1"]);
+  w.stop.abort();
+});

@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import {
   type CSIDriver,
+  controllerOf,
   csiVolumeName,
+  isConditionTrue,
   isPodTerminal,
   jsonEqual,
   type Node,
@@ -12,7 +14,7 @@ import {
 } from "@flotilla/api";
 import { claimsOf } from "../storage-protection/protection.ts";
 
-/** How long to wait for a node that still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
+/** How long to wait for a node that isn't ready and still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
 export const UNMOUNT_PATIENCE_MS = 6 * 60_000;
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
@@ -54,7 +56,7 @@ export function wantedAttachments(view: ClusterView): Map<string, Wanted> {
     if (!node || isPodTerminal(pod)) continue;
     for (const claimName of claimsOf(pod)) {
       const claim = view.claim(pod.metadata.namespace!, claimName);
-      const volume = claim?.status?.phase === "Bound" ? view.volume(claim.spec?.volumeName ?? "") : undefined;
+      const volume = claim?.status?.phase === "Bound" && mayUse(pod, claim) ? view.volume(claim.spec?.volumeName ?? "") : undefined;
       const csi = volume?.spec?.csi;
       if (!volume || !csi || view.driver(csi.driver)?.spec?.attachRequired === false) continue;
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
@@ -64,6 +66,12 @@ export function wantedAttachments(view: ClusterView): Map<string, Wanted> {
     }
   }
   return wanted;
+}
+
+/** A claim that merely has the name of a pod's ephemeral volume holds somebody else's data, unless the pod also asks for it by name. */
+function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
+  if (pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name)) return true;
+  return controllerOf(claim)?.uid === pod.metadata.uid;
 }
 
 /**
@@ -121,14 +129,15 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
 
 /**
  * Whether the volume has to stay because the node's status says that it is still mounted there. The taint "out-of-service"
- * promises that the machine is off, so nothing can write to the volume any more (KEP-2268).
+ * promises that the machine is off, so nothing can write to the volume any more (KEP-2268). A node that is ready gets all
+ * the time it needs, because it may still be writing.
  */
 function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
   if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
   if (node.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE)) return false;
-  return unneeded_ms < UNMOUNT_PATIENCE_MS;
+  return isConditionTrue(node.status.conditions, "Ready") || unneeded_ms < UNMOUNT_PATIENCE_MS;
 }
 
 function conflictOf({ volume, node, pods }: Wanted, view: ClusterView): string | undefined {

@@ -52,18 +52,21 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
   const init = initContainers(pod);
   const attempt = observed.sandboxes.length === 0 ? 0 : observed.sandboxes[0]!.attempt + 1;
   const wanted = mainContainers(pod).filter((c) => shouldStart(pod, c, latest(observed, c.name)));
+  // An init container that may run only once is stopped first. Its exit code then decides whether the pod goes on.
+  const runsOnce = init.some((c) => latest(observed, c.name)?.state === "running" && restartPolicyOf(pod, c) === "Never");
   // No new sandbox is needed if all containers have ended for good.
-  const create = attempt === 0 || wanted.length > 0;
+  const create = attempt === 0 || (wanted.length > 0 && !runsOnce);
   const alive = observed.sandboxes.some((s) => s.ready) || observed.containers.some((c) => c.state === "running");
   // Before a new sandbox is created, the old one is stopped even if it has ended, so that its address is freed.
   const kill = alive || (create && observed.sandboxes.length > 0);
-  if (init.length > 0) return { kind: "recreate", create, attempt, kill, init: init[0], containers: [] };
+  if (create && init.length > 0) return { kind: "recreate", create, attempt, kill, init: init[0], containers: [] };
   return { kind: "recreate", create, attempt, kill, containers: create ? wanted : [] };
 }
 
 function shouldStart(pod: Pod, container: Container, last: ObservedContainer | undefined): boolean {
   if (!last || last.state === "created" || last.state === "unknown") return true;
-  if (last.state === "running") return true; // this container belongs to a sandbox that has ended
+  // This container belongs to a sandbox that has ended. It is stopped, and must not run twice if its policy forbids that.
+  if (last.state === "running") return restartPolicyOf(pod, container) !== "Never";
   return restartsAfter(pod, container, last.exitCode);
 }
 

@@ -88,6 +88,10 @@ function sysctls(pod: Pod, _others: readonly Pod[], { allowedUnsafeSysctls }: Ho
 }
 
 function operatingSystem(pod: Pod): PodFailure | undefined {
+  if ((pod.metadata.labels?.["kubernetes.io/os"] ?? "linux") !== "linux") {
+    const message = "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label";
+    return { reason: "PodOSSelectorNodeLabelDoesNotMatch", message };
+  }
   const wanted = pod.spec?.os?.name;
   if (wanted === undefined || wanted === "linux") return undefined;
   return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };

@@ -116,3 +116,12 @@ test("runAsNonRoot refuses a container that would run as root", () => {
   });
   assert.equal(containerSecurity(pod({ securityContext: { runAsUser: 7 } }), c, setting).runAsUser?.value, 7);
 });
+
+test("root is named as the user if the pod only chooses groups, and the image has no user", () => {
+  const userOf = (securityContext: object, image?: object) => {
+    const setting = { image: image as never, targetId: "", seccompRoot: "/s", users: undefined };
+    return containerSecurity(pod({ securityContext }), { name: "c" }, setting).runAsUser?.value;
+  };
+  assert.deepEqual([userOf({ runAsGroup: 5 }), userOf({ supplementalGroupsPolicy: "Strict" })], [0, 0]);
+  assert.equal(userOf({ runAsGroup: 5 }, { username: "web" }), undefined);
+});

@@ -43,6 +43,9 @@ export function containerSecurity(
   const uid = own.runAsUser ?? forPod.runAsUser ?? image?.uid?.value;
   const gid = own.runAsGroup ?? forPod.runAsGroup;
   if (own.runAsNonRoot ?? forPod.runAsNonRoot) requireNonRoot(pod, container, uid, image);
+  // An image without a user runs as root. Containerd must be told so before it can give that user other groups.
+  const needsUser = !image?.username && (gid !== undefined || forPod.supplementalGroupsPolicy === "Strict");
+  const user = uid ?? (needsUser ? 0 : undefined);
   const privileged = own.privileged === true;
   const appArmor = own.appArmorProfile ?? forPod.appArmorProfile;
   return cri.LinuxContainerSecurityContext.create({
@@ -53,7 +56,7 @@ export function containerSecurity(
     namespaceOptions: namespaceOptions(pod, users, targetId),
     supplementalGroups: supplementalGroups(pod),
     supplementalGroupsPolicy: cri.SupplementalGroupsPolicy[(forPod.supplementalGroupsPolicy ?? "Merge") as "Merge" | "Strict"],
-    ...(uid !== undefined ? { runAsUser: { value: uid } } : { runAsUsername: image?.username ?? "" }),
+    ...(user !== undefined ? { runAsUser: { value: user } } : { runAsUsername: image?.username ?? "" }),
     ...(gid !== undefined ? { runAsGroup: { value: gid } } : {}),
     ...(privileged || own.procMount === "Unmasked" ? {} : { maskedPaths: MASKED, readonlyPaths: READ_ONLY }),
     seccomp: profile(own.seccompProfile ?? forPod.seccompProfile, privileged, (name) => join(seccompRoot, name)),

@@ -48,6 +48,8 @@ export class CsiDriver {
   expands = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
   /** Whether the driver itself sets the group of the files to that of the pod. */
   setsGroup = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
+  /** Whether the driver knows the access modes that tell one writer on a node from several. */
+  countsWriters = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
 
   close(): void {
     this.channel.close();

@@ -82,11 +82,19 @@ const MODES: Record<string, Mode> = {
   ReadWriteOnce: Mode.SINGLE_NODE_WRITER,
   ReadWriteOncePod: Mode.SINGLE_NODE_WRITER,
 };
+const MODES_BY_WRITERS: Record<string, Mode> = {
+  ...MODES,
+  ReadWriteOnce: Mode.SINGLE_NODE_MULTI_WRITER,
+  ReadWriteOncePod: Mode.SINGLE_NODE_SINGLE_WRITER,
+};
 
-/** @param group the pod's fsGroup if the driver sets the group of the files itself */
-export function capabilityOf(use: CsiUse, group: number | undefined): VolumeCapability {
-  const mode = Object.keys(MODES).find((name) => use.accessModes.includes(name)) ?? "ReadWriteOnce";
-  const accessMode = { mode: MODES[mode]! };
+/**
+ * A request has room for one access mode. Like upstream, we name the volume's first.
+ * @param group the pod's fsGroup if the driver sets the group of the files itself
+ * @param countsWriters whether the driver tells one writer on a node from several
+ */
+export function capabilityOf(use: CsiUse, group: number | undefined, countsWriters: boolean): VolumeCapability {
+  const accessMode = { mode: (countsWriters ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
   if (use.block) return { accessType: { $case: "block", value: {} }, accessMode };
   const mount = { fsType: use.fsType, mountFlags: [...use.mountOptions], volumeMountGroup: group === undefined ? "" : String(group) };
   return { accessType: { $case: "mount", value: mount }, accessMode };

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
@@ -58,13 +59,19 @@ export class CsiVolumes {
   private readonly lines = new Map<string, Promise<unknown>>();
   private readonly ready = new Set<string>();
   private readonly expansion: VolumeExpansion;
+  /** The volumes that the node's status lists, or undefined if we can't be sure of them. */
   private told: string | undefined;
+  /** Whether the node's status may list other volumes than those in use. */
+  private mustTell: boolean;
+  private telling: Promise<unknown> = Promise.resolve();
 
   constructor(ports: CsiPorts, root: string, nodeName: string) {
     this.ports = ports;
     this.root = root;
     this.nodeName = nodeName;
     this.expansion = new VolumeExpansion({ ...ports.expansion, nodeName });
+    // The previous kubelet may have ended between unstaging a volume and saying so.
+    this.mustTell = existsSync(join(root, PLUGINS));
   }
 
   /**
@@ -85,7 +92,7 @@ export class CsiVolumes {
       if (mounted && !told?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) return result;
       const staged = !use.inline && (await driver.stages());
       const data: VolumeData = { driverName: use.driver, volumeHandle: use.handle, inline: use.inline, staged };
-      const volumeCapability = capabilityOf(use, delegated ? group : undefined);
+      const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.countsWriters());
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
       const expand = async (volumePath: string) => {
@@ -99,7 +106,8 @@ export class CsiVolumes {
       checkMode(use, told);
       if (use.accessModes.includes("ReadWriteOncePod") && (await this.othersWith(pod.metadata.uid!, data)).length > 0)
         throw new Error("volume uses the ReadWriteOncePod access mode and is already in use by another pod");
-      const publishContext = use.inline || told?.spec?.attachRequired === false ? {} : await this.attached(use, told, sources.objects);
+      const needsAttachment = !use.inline && told?.spec?.attachRequired !== false;
+      const publishContext = needsAttachment ? await this.attached(pod, use, told, sources.objects) : {};
       this.record(pod.metadata.uid!, use.name).save(data);
       await this.unused(data).remove();
       await this.tellInUse();
@@ -135,13 +143,15 @@ export class CsiVolumes {
    * succeeds.
    */
   async unmount(uid: string): Promise<void> {
-    const names = await readdir(join(this.root, "pods", uid, "volumes", FOLDER)).catch(() => []);
+    const names = await readdir(join(this.root, "pods", uid, "volumes", FOLDER)).catch(() => undefined);
+    if (!names) return;
     for (const name of names) {
       const data = this.record(uid, name).load();
       if (!data) continue;
       await this.inLine({ driver: data.driverName, handle: data.volumeHandle }, () => this.release(uid, name, data));
     }
-    if (names.length > 0) await this.tellInUse();
+    // If the folder is empty, an earlier attempt has unmounted everything, but may have failed to say so.
+    await this.tellInUse();
   }
 
   private async release(uid: string, name: string, data: VolumeData): Promise<void> {
@@ -156,6 +166,7 @@ export class CsiVolumes {
       await this.unstage(data).catch(() => {}); // unstageUnused repeats it
     }
     await rm(this.folder(uid, name), { recursive: true, force: true });
+    this.mustTell = true; // another volume of the pod may fail to unmount, which mustn't keep this one attached
   }
 
   private async unstage(data: VolumeData): Promise<void> {
@@ -165,7 +176,8 @@ export class CsiVolumes {
   }
 
   /**
-   * Unstages volumes again whose driver has failed to do so, unless a pod uses them meanwhile.
+   * Unstages volumes again whose driver has failed to do so, unless a pod uses them meanwhile. It also repeats a failed report
+   * of the volumes in use, without which they would stay attached to this node for ever.
    * @throws the last driver's error, after all volumes have been tried
    */
   async unstageUnused(): Promise<void> {
@@ -177,7 +189,7 @@ export class CsiVolumes {
         failure = error;
       });
     }
-    if (left.length > 0) await this.tellInUse();
+    if (left.length > 0 || this.mustTell) await this.tellInUse();
     if (failure) throw failure;
   }
 
@@ -195,12 +207,15 @@ export class CsiVolumes {
    * Returns the metadata that the attachment of the volume has produced.
    * @throws Error if the volume isn't attached yet; PodRejection if the node holds fewer volumes than the scheduler knew (KEP-4876)
    */
-  private async attached(use: CsiUse, told: CSIDriver | undefined, source: CsiSource): Promise<Record<string, string>> {
+  private async attached(pod: Pod, use: CsiUse, told: CSIDriver | undefined, source: CsiSource): Promise<Record<string, string>> {
     const attachment = await source.attachment(attachmentName(use.handle, use.driver, this.nodeName)).catch((error) => {
       // A node may only read its own attachments, so it is also refused one that doesn't exist yet.
       if (isApiError(error, "Forbidden")) return undefined;
       throw error;
     });
+    // A driver that is detaching the volume would take it away from under the new pod. A new attachment follows afterwards.
+    if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid!, use.name).load())
+      throw new Error("volume attachment is being deleted");
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
     const { message: why, errorCode } = attachment?.status?.attachError ?? {};
     if (errorCode === Code.RESOURCE_EXHAUSTED && told?.spec?.nodeAllocatableUpdatePeriodSeconds) {
@@ -234,7 +249,18 @@ export class CsiVolumes {
     return held;
   }
 
-  private async tellInUse(): Promise<void> {
+  /** Reports take turns, because an older list that arrived last would stay in the node's status. */
+  private tellInUse(): Promise<void> {
+    const turn = this.telling.then(() => this.report());
+    this.telling = turn.catch(() => {
+      this.told = undefined; // the request may have had its effect all the same
+      this.mustTell = true;
+    });
+    return turn;
+  }
+
+  private async report(): Promise<void> {
+    this.mustTell = false;
     const held = (await this.held()).flatMap(({ data }) => (data.inline ? [] : data));
     const all = [...held, ...(await this.leftStaged())];
     const names = [...new Set(all.map(({ driverName, volumeHandle }) => csiVolumeName(driverName, volumeHandle)))].sort();

@@ -86,12 +86,36 @@ test("a reference to a missing object is a configuration error unless it is opti
   assert.equal((await resolve(true)).has("X"), false);
 });
 
-test("a file of variables may have quoted values and comments, and the last of equal names wins", () => {
-  const text = "# made by init\nA='1'\n\n  B = 'two\nlines = #2'  \nA='3'";
-  assert.deepEqual(Object.fromEntries(parseEnvFile(text)), { A: "3", B: "two\nlines = #2" });
-  for (const wrong of ["A=1", 'A="1"', "A='1' B='2'", "A='1", "='1'"]) {
+test("a file of variables may have quoted values and comments, and the first of equal names wins", () => {
+  const text = "# made by init\nA='1' # one\n\n  B='two\nlines = #2'  \nA='3'\nE= 'x'\nnonsense";
+  assert.deepEqual(Object.fromEntries(parseEnvFile(text, "E")), { A: "1", B: "two\nlines = #2", E: "" });
+  for (const wrong of ["A=1", 'A="1"', "A='1' B='2'", "A='1", "='1'", "A ='1'"]) {
     assert.throws(() => parseEnvFile(`C='x'\n${wrong}`), /invalid environment variable format at line 2/, wrong);
   }
+});
+
+test("an empty variable in a file counts as missing, and a malformed file is an error", async () => {
+  const resolve = (read: () => Promise<string>, optional = false) => {
+    const env = [{ name: "X", valueFrom: { fileKeyRef: { volumeName: "v", path: "env", key: "K", optional } } }];
+    const input = { services: [], volumes: new Map([["v", { path: "/v" }]]), variableInFile: read };
+    return resolveEnv(pod, { name: "a", env }, input as never);
+  };
+  await assert.rejects(
+    resolve(async () => ""),
+    { message: 'environment variable key "K" not found in file "/v/env"' },
+  );
+  assert.equal((await resolve(async () => "", true)).has("X"), false);
+  await assert.rejects(
+    resolve(() => Promise.reject(new Error("line 1"))),
+    { message: "couldn't parse env file" },
+  );
+});
+
+test("a limit of 0 is replaced like a missing one, but a missing limit for huge pages is 0", () => {
+  const container = { name: "c", resources: { limits: { cpu: "0" } } };
+  const node = { cpu: "2", "hugepages-2Mi": "4Mi" };
+  assert.equal(resourceValue(container, { resource: "limits.cpu" }, node), "2");
+  assert.equal(resourceValue(container, { resource: "limits.hugepages-2Mi" }, node), "0");
 });
 
 test("links in the volume can't lead to files outside of it", async () => {

@@ -67,8 +67,10 @@ export function resourceValue(
   if (!match) return undefined;
   const resources = container.resources ?? {};
   const name = match[2]!;
-  const given =
-    match[1] === "limits" ? (resources.limits?.[name] ?? allocatable[name]) : (resources.requests?.[name] ?? resources.limits?.[name]);
+  const own = resources.limits?.[name];
+  // A limit of 0 is no limit. Huge pages are different, because a container gets none unless it asks for them.
+  const limit = name.startsWith("hugepages-") || (own !== undefined && quantity(own) > 0) ? own : allocatable[name];
+  const given = match[1] === "limits" ? limit : (resources.requests?.[name] ?? own);
   const divisor = ref.divisor && ref.divisor !== "0" ? ref.divisor : "1";
   if (name === "cpu") return String(Math.ceil(milliCpu(given) / milliCpu(divisor)));
   return String(Math.ceil(bytes(given) / quantity(divisor)));

@@ -15,5 +15,5 @@ export async function variableInFile(volume: string, path: string, key: string):
   const found = await stat(file);
   if (!found.isFile()) return undefined;
   if (found.size > FILE_BYTES_MAX) throw new Error(`environment variable file ${path} is larger than ${FILE_BYTES_MAX} bytes`);
-  return parseEnvFile(await readFile(file, "utf8")).get(key);
+  return parseEnvFile(await readFile(file, "utf8"), key).get(key);
 }

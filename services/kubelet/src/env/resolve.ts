@@ -1,5 +1,5 @@
 import type { ConfigMap, Container, Pod, Secret, Service } from "@flotilla/api";
-import { messageOf, StartError } from "../errors.ts";
+import { StartError } from "../errors.ts";
 import { expand } from "./expand.ts";
 import { availableTo, fieldValue, type PodAddresses, resourceValue } from "./fields.ts";
 import { serviceEnv, visibleServices } from "./services.ts";
@@ -97,12 +97,13 @@ async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input
   if (from.fileKeyRef) {
     const { volumeName, path, key, optional } = from.fileKeyRef;
     const volume = input.volumes.get(volumeName);
-    if (!volume) throw configError(`cannot find the volume ${JSON.stringify(volumeName)} of environment variable ${variable.name}`);
-    const value = await input.variableInFile(volume.path, path, key).catch((error: unknown) => {
-      throw configError(messageOf(error));
+    if (!volume) throw configError(`cannot find the volume ${JSON.stringify(volumeName)} referenced by FileKeyRef`);
+    const value = await input.variableInFile(volume.path, path, key).catch(() => {
+      throw configError("couldn't parse env file");
     });
-    if (value === undefined && !optional) throw configError(`environment variable key ${JSON.stringify(key)} not found in file ${path}`);
-    return value;
+    // An empty value counts as a missing one.
+    if (value || optional) return value || undefined;
+    throw configError(`environment variable key ${JSON.stringify(key)} not found in file ${JSON.stringify(`${volume.path}/${path}`)}`);
   }
   throw configError(`environment variable ${variable.name}: this kubelet does not know ${Object.keys(from).join(", ") || "its source"}`);
 }

@@ -1,5 +1,5 @@
 import { type Pod, podLimits, podRequests, quantityValue } from "@flotilla/api";
-import { isCritical, mainContainers } from "../pods/pod.ts";
+import { gracePeriodOf, initContainers, isCritical, mainContainers } from "../pods/pod.ts";
 import type { Observation } from "./observe.ts";
 import { amountIn, SIGNALS, type Threshold } from "./thresholds.ts";
 import { type EvictionCandidate, sum } from "./usage.ts";
@@ -51,13 +51,20 @@ export function rank(threshold: Threshold, usages: readonly EvictionCandidate[])
   return usages.filter((u) => !isCritical(u.pod)).sort((a, b) => over(a) - over(b) || priority(a) - priority(b) || excess(b) - excess(a));
 }
 
+/** Returns the grace period of a pod that is evicted because of a soft threshold. The node's setting can only shorten the pod's own. */
+export const softGraceOf = (pod: Pod, most_s: number): number => Math.max(1, Math.min(most_s, gracePeriodOf(pod)));
+
 /** Returns the message in the status of an evicted pod. */
 export function shortageMessage(threshold: Threshold, observed: Observation, { pod, memory, disk }: EvictionCandidate): string {
   const { resource } = SIGNALS[threshold.signal];
   const text = resource === "memory" || resource === "ephemeral-storage" ? bytesText : String;
   const least = text(amountIn(threshold.least, observed.capacity));
   const parts = [`The node was low on resource: ${resource}. Threshold quantity: ${least}, available: ${text(observed.available)}. `];
-  for (const { name, resources } of mainContainers(pod)) {
+  const whole = resource === "memory" ? pod.spec?.resources?.requests?.[resource] : undefined;
+  if (whole !== undefined) {
+    parts.push(`Pod ${pod.metadata.name} was using ${bytesText(sum(memory))}, request is ${whole}, has larger consumption of memory. `);
+  }
+  for (const { name, resources } of [...mainContainers(pod), ...initContainers(pod)]) {
     const amount = (resource === "memory" ? memory : resource === "ephemeral-storage" ? disk : new Map<string, number>()).get(name) ?? 0;
     const request = resources?.requests?.[resource];
     if (amount <= quantityValue(request)) continue;

@@ -6,7 +6,7 @@ import { Nodes, type Pod, Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import { systemExec } from "../exec.ts";
 import { makePod, NODE, startHarness } from "../testing/harness.ts";
-import { overLimit, rank, shortageMessage } from "./choose.ts";
+import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import type { Observations } from "./observe.ts";
 import { look, NO_PRESSURE } from "./pressure.ts";
 import { evictionReserve, parseThresholds, type Threshold } from "./thresholds.ts";
@@ -80,6 +80,19 @@ test("pods above their requests are evicted first, then by priority, then by usa
     shortageMessage(threshold, { available: 2048, capacity: 4096 }, usage("much", 3 * 2 ** 20, "1Mi")),
     "The node was low on resource: memory. Threshold quantity: 100, available: 2Ki. Container much was using 3Mi, request is 1Mi, has larger consumption of memory. ",
   );
+});
+
+test("the message of an eviction also names sidecars, and the request of the pod as a whole", () => {
+  const [threshold] = flags({ hard: ["memory.available<100"] }) as [Threshold];
+  const spec = { resources: { requests: { memory: "1Mi" } }, containers: [], initContainers: [{ name: "s", restartPolicy: "Always" }] };
+  const candidate = { ...usage("s", 2 ** 21, "0"), pod: { metadata: { name: "p" }, spec } };
+  const message = shortageMessage(threshold, { available: 1, capacity: 4096 }, candidate);
+  assert.match(message, /Pod p was using 2Mi, request is 1Mi, .* Container s was using 2Mi, request is 0, /);
+});
+
+test("a soft threshold gives a pod no more time than it asks for, and at least a second", () => {
+  const pod = { metadata: {}, spec: { containers: [], terminationGracePeriodSeconds: 10 } };
+  assert.deepEqual([softGraceOf(pod, 60), softGraceOf(pod, 5), softGraceOf(pod, 0)], [10, 5, 1]);
 });
 
 test("a pod exceeds its limits for disk space", () => {

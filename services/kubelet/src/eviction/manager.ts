@@ -6,7 +6,7 @@ import { type CollectionSettings, ImageCollector } from "../images/collector.ts"
 import { describePod, isCritical } from "../pods/pod.ts";
 import type { Kit } from "../worker/kit.ts";
 import type { PodWorkers } from "../worker/workers.ts";
-import { overLimit, rank, shortageMessage } from "./choose.ts";
+import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import { type Observations, observe } from "./observe.ts";
 import { look, NO_PRESSURE } from "./pressure.ts";
 import { type Pressure, SIGNALS, type Threshold } from "./thresholds.ts";
@@ -23,7 +23,7 @@ const HARD_GRACE_S = 1;
 export interface EvictionSettings {
   thresholds: readonly Threshold[];
   pressureTransition_ms: number;
-  /** The grace period of pods that are evicted because of a soft threshold. */
+  /** The longest grace period of pods that are evicted because of a soft threshold. */
   softGrace_s: number;
 }
 
@@ -106,7 +106,9 @@ export class EvictionManager {
     const [first] = rank(threshold, usages);
     if (!first) return [];
     const message = shortageMessage(threshold, observations.get(threshold.signal)!, first);
-    return [this.evict(first.pod, message, threshold.grace_ms === 0 ? HARD_GRACE_S : this.settings.softGrace_s, true)];
+    return [
+      this.evict(first.pod, message, threshold.grace_ms === 0 ? HARD_GRACE_S : softGraceOf(first.pod, this.settings.softGrace_s), true),
+    ];
   }
 
   private evict(pod: Pod, message: string, grace_s: number, forTheNode: boolean): Pod {

@@ -88,3 +88,14 @@ test("a container is ready as soon as it listens, and only the regular probes be
   await at(0, "the readiness probe follows at once", () => probes.readiness("id") === true);
   assert.deepEqual(results, [false, true, true]);
 });
+
+test("a container that has passed its startup probe still counts as started while its pod is being stopped", () => {
+  const clock = new FakeClock();
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: reachBy(new FakeRuntime()), starved, changed() {}, event() {} });
+  const probe = { exec: { command: ["check"] } };
+  const container = { name: "c", startupProbe: probe, livenessProbe: probe } as Container;
+  probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now(), { started: true });
+  probes.stopLiveness("u");
+  assert.deepEqual([probes.startup("id"), probes.liveness("id")], [true, undefined]);
+  probes.close();
+});

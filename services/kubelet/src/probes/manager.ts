@@ -112,13 +112,13 @@ export class ProbeManager implements ProbeVerdicts {
 
   /**
    * Ends the liveness and startup probes of a pod that is being stopped. Readiness probes continue, so that traffic stops when
-   * the pod can't serve it any more.
+   * the pod can't serve it any more. A container that has started keeps this verdict, without which it couldn't be ready.
    */
   stopLiveness(uid: string): void {
     for (const p of this.probed.values()) {
       if (p.pod.metadata.uid !== uid) continue;
       for (const watch of p.watches) if (watch.kind !== "readiness") watch.timer?.cancel();
-      p.watches = p.watches.filter((w) => w.kind === "readiness");
+      p.watches = p.watches.filter((w) => w.kind === "readiness" || (w.kind === "startup" && w.state.verdict === true));
     }
   }
 

@@ -6,6 +6,7 @@ import { httpGet } from "./network.ts";
 
 const LOCATIONS: Record<string, string> = { "/": "/login?a=1", "/out": "http://elsewhere.example/", "/circle": "/circle" };
 const server = createServer((request, response) => {
+  if (request.url === "/endless") return void response.write("x".repeat(20_000));
   const location = LOCATIONS[request.url!];
   response.writeHead(location ? 302 : 503, location ? { location } : {}).end(request.url);
 });
@@ -21,4 +22,9 @@ test("a probe follows redirects to the same host, but not to others", async () =
   assert.deepEqual(await get("/"), { status: 503, body: "/login?a=1", location: undefined });
   assert.equal((await get("/out")).status, 302);
   await assert.rejects(get("/circle"), /stopped after 10 redirects/);
+});
+
+test("a probe doesn't wait for the end of a long answer", async () => {
+  const { status, body } = await get("/endless");
+  assert.deepEqual([status, body.length], [200, 10 * 1024]);
 });

@@ -54,17 +54,21 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpAnswer> {
     const request = (target.scheme === "https" ? https : http).get(url, options, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
-      response.on("data", (chunk: Buffer) => {
-        if (size < BODY_BYTES_MAX) chunks.push(chunk);
-        size += chunk.length;
-      });
-      response.on("end", () =>
+      const answer = () =>
         resolve({
           status: response.statusCode ?? 0,
           body: Buffer.concat(chunks).toString("utf8").slice(0, BODY_BYTES_MAX),
           location: response.headers.location,
-        }),
-      );
+        });
+      response.on("data", (chunk: Buffer) => {
+        chunks.push(chunk);
+        size += chunk.length;
+        if (size < BODY_BYTES_MAX) return;
+        // The rest isn't needed, and a stream would never end.
+        answer();
+        response.destroy();
+      });
+      response.on("end", answer);
       response.on("error", fail);
     });
     request.on("error", fail);

@@ -1,8 +1,8 @@
 import type { Container } from "@flotilla/api";
 import { KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
 
-/** The User-Agent header of the kubelet's HTTP probes. */
-const PROBER = `kube-probe/${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
+/** Who sends a request. Servers see this in the header User-Agent. */
+type Sender = "probe" | "lifecycle";
 
 /**
  * Returns the number of a port that is given by its number or by the name of a container's port. Returns undefined if no port has
@@ -29,17 +29,24 @@ type HttpGet = NonNullable<NonNullable<Container["livenessProbe"]>["httpGet"]>;
  * Returns the target of an httpGet action, or undefined if its port doesn't exist.
  * @param podIP the pod's address; in the host's network this is that of the host
  */
-export function httpTarget(action: HttpGet, container: Container, podIP: string): HttpTarget | undefined {
+export function httpTarget(action: HttpGet, container: Container, podIP: string, sender: Sender = "probe"): HttpTarget | undefined {
   const port = resolvePort(action.port, container);
   if (port === undefined) return undefined;
   const path = action.path || "/";
-  const headers: Record<string, string> = { "User-Agent": PROBER, Accept: "*/*", Connection: "close" };
-  for (const { name, value } of action.httpHeaders ?? []) headers[name] = value;
   return {
     scheme: action.scheme === "HTTPS" ? "https" : "http",
     host: action.host || podIP,
     port,
     path: path.startsWith("/") ? path : `/${path}`,
-    headers,
+    headers: headersOf(action, sender),
   };
+}
+
+/** The action's headers replace the usual ones, however they are spelled. An empty Accept or User-Agent means that none is sent. */
+function headersOf({ httpHeaders = [] }: HttpGet, sender: Sender): HttpTarget["headers"] {
+  const usual = { "User-Agent": `kube-${sender}/${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`, Accept: "*/*", Connection: "close" };
+  const given = new Set(httpHeaders.map(({ name }) => name.toLowerCase()));
+  const kept = Object.entries(usual).filter(([name]) => !given.has(name.toLowerCase()));
+  const own = httpHeaders.filter(({ name, value }) => value || !/^(accept|user-agent)$/i.test(name));
+  return Object.fromEntries([...kept, ...own.map(({ name, value }) => [name, value])]);
 }

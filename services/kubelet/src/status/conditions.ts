@@ -1,4 +1,4 @@
-import { type ContainerStatus, type Int64, type Pod, type PodStatus, transitionTime } from "@flotilla/api";
+import { type ContainerStatus, type Int64, isConditionTrue, type Pod, type PodStatus, transitionTime } from "@flotilla/api";
 import { initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
 import type { PodPhase } from "./phase.ts";
 
@@ -48,7 +48,7 @@ export function podConditions(
   const containersReady = containersReadyVerdict(pod, phase, init, main);
   const verdicts: Verdict[] = [
     { type: "PodReadyToStartContainers", status: sandboxReady },
-    initializedVerdict(pod, phase, init, main),
+    initializedVerdict(pod, phase, init, main, previous),
     readyVerdict(pod, containersReady, previous),
     containersReady,
     { type: "PodScheduled", status: true },
@@ -72,9 +72,17 @@ function condition(v: Verdict, previous: readonly PodCondition[], now_ms: number
   };
 }
 
-function initializedVerdict(pod: Pod, phase: PodPhase, init: readonly ContainerStatus[], main: readonly ContainerStatus[]): Verdict {
+function initializedVerdict(
+  pod: Pod,
+  phase: PodPhase,
+  init: readonly ContainerStatus[],
+  main: readonly ContainerStatus[],
+  previous: readonly PodCondition[],
+): Verdict {
   const type = "Initialized";
   if (phase === "Succeeded") return { type, status: true, reason: "PodCompleted" };
+  // A pod stays initialized, even if a sidecar ends before the main containers could start.
+  if (isConditionTrue(previous, type)) return { type, status: true };
   const mainHasRun = main.some((s) => s.state?.running || s.state?.terminated || s.lastState?.terminated);
   const incomplete = initContainers(pod)
     .filter((c) => {

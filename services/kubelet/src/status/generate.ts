@@ -37,6 +37,8 @@ export interface ResizeFacts {
 
 export interface StatusInput extends ContainerFacts {
   previous: PodStatus;
+  /** The last status from before the kubelet began to stop the pod. */
+  beforeEnd?: PodStatus | undefined;
   hostIPs: readonly string[];
   now_ms: number;
   failure?: PodFailure;
@@ -84,7 +86,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
       : {}),
     qosClass: podQosClass(pod.spec!),
   };
-  return input.terminal && !running ? asEnded(pod, status, input.previous) : status;
+  return input.terminal && !running ? asEnded(pod, status, input.beforeEnd ?? input.previous) : status;
 }
 
 /**
@@ -108,7 +110,8 @@ function restartCondition({ spec }: Pod, phase: PodPhase, restarting: boolean): 
   if (!spec || !featuresToRun(spec).includes(RESTART_ALL_CONTAINERS)) return [];
   const about = { type: RESTARTING, generation: undefined };
   if (isTerminalPhase(phase)) return [{ ...about, status: false, reason: `Pod${phase === "Failed" ? "Failed" : "Completed"}` }];
-  return [{ ...about, status: restarting }];
+  if (!restarting) return [{ ...about, status: false }];
+  return [{ ...about, status: true, reason: "RestartAllContainersStarted", message: "container exited with restart policy rule" }];
 }
 
 function extraConditions({ resize = {}, failure }: StatusInput): Verdict[] {

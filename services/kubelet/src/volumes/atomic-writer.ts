@@ -57,13 +57,15 @@ async function writeEntry(path: string, entry: FileEntry, gid: number | undefine
 }
 
 async function linkNames(directory: string, names: Set<string>, gid: number | undefined): Promise<void> {
-  const present = new Set((await readdir(directory)).filter((name) => !name.startsWith("..")));
+  const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !name.startsWith(".."));
+  const present = new Set(entries.map(({ name }) => name));
   for (const name of names) {
     if (present.has(name)) continue;
     await symlink(join(DATA, name), join(directory, name));
     if (gid !== undefined) await lchown(join(directory, name), 0, gid);
   }
-  for (const name of present) if (!names.has(name)) await unlink(join(directory, name));
+  // What isn't a link is a place where a container mounts another volume.
+  for (const entry of entries) if (entry.isSymbolicLink() && !names.has(entry.name)) await unlink(join(directory, entry.name));
 }
 
 async function same(directory: string, files: ReadonlyMap<string, FileEntry>): Promise<boolean> {

@@ -32,8 +32,9 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
   if (ephemeral && !claim.metadata.ownerReferences?.some((owner) => owner.controller && owner.uid === pod.metadata.uid)) {
     throw failed("not the ephemeral PVC for the pod");
   }
-  // A deleted claim stays until its pods have ended, so running pods can still use it.
-  if (claim.metadata.deletionTimestamp && pod.status?.phase !== "Running") throw failed("PVC is being deleted");
+  // A deleted claim stays until its pods have ended, so they can still use it. Without the finalizer, it may go at any moment.
+  const isProtected = claim.metadata.finalizers?.includes("kubernetes.io/pvc-protection");
+  if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running") throw failed("PVC is being deleted");
   if (claim.status?.phase !== "Bound") throw failed("PVC is not bound");
   const persistent = await source.volume(claim.spec?.volumeName ?? "");
   if (persistent?.spec?.claimRef?.uid !== claim.metadata.uid) throw failed(`PV ${claim.spec?.volumeName} is not bound to the claim`);

@@ -135,7 +135,7 @@ function addDownward(files: Map<string, FileEntry>, pod: Pod, items: DownwardIte
     let value: string | undefined;
     if (item.fieldRef) value = fieldValue(pod, item.fieldRef.fieldPath, sources.addresses);
     else if (item.resourceFieldRef) {
-      const container = pod.spec?.containers.find((c) => c.name === item.resourceFieldRef!.containerName);
+      const container = [...mainContainers(pod), ...initContainers(pod)].find((c) => c.name === item.resourceFieldRef!.containerName);
       if (container)
         value = resourceValue(
           container,

@@ -18,7 +18,7 @@ import { memoryDir_bytes } from "./memory-size.ts";
 import { mountPoints } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
-import { planVolume, podDirectory, usedVolumes, type VolumePlan } from "./plan.ts";
+import { nestedMountPaths, planVolume, podDirectory, usedVolumes, type VolumePlan } from "./plan.ts";
 
 /** A volume that containers can mount. */
 export interface MountedVolume {
@@ -42,17 +42,28 @@ export interface VolumeSources extends FileSources {
   objects: FileSources["objects"] & ClaimSource & CsiSource;
 }
 
+interface VolumePorts {
+  clock: Clock;
+  random: Random;
+  exec: Exec;
+  csi?: CsiVolumes;
+  /** Records an event about a failure that doesn't stop the pod. */
+  warn(pod: Pod, reason: string, message: string): void;
+}
+
 /** Creates the volumes of pods, updates their contents, and removes them. */
 export class VolumeManager {
   /** Volumes whose files already have the pod's fsGroup, as "uid/name". */
   private readonly owned = new Set<string>();
   /** The mounted claims by the uid of their pod. */
   private readonly claimed = new Map<string, MountedClaim[]>();
-  private readonly ports: { clock: Clock; random: Random; exec: Exec; csi?: CsiVolumes };
+  /** The volumes that pods have got, by their uid. */
+  private readonly mounted = new Map<string, Map<string, MountedVolume>>();
+  private readonly ports: VolumePorts;
   private readonly root: string;
   private readonly hostPathMounts: Record<string, string>;
 
-  constructor(ports: VolumeManager["ports"], root: string, hostPathMounts: Record<string, string> = {}) {
+  constructor(ports: VolumePorts, root: string, hostPathMounts: Record<string, string> = {}) {
     this.ports = ports;
     this.root = root;
     this.hostPathMounts = hostPathMounts;
@@ -64,16 +75,9 @@ export class VolumeManager {
     const volumes = usedVolumes(pod);
     const resolved = await this.resolve(pod, volumes, sources);
     const paths = await Promise.all(
-      resolved.map(async (one) => {
-        try {
-          return await this.setUp(pod, planVolume(this.root, pod, one.volume), one, sources);
-        } catch (error) {
-          if (error instanceof PodRejection) throw error;
-          const name = one.persistent?.metadata.name ?? one.volume.name;
-          if (one.block) throw new SyncError("FailedMapVolume", `MapVolume.SetUpDevice failed for volume "${name}" : ${messageOf(error)}`);
-          throw new SyncError("FailedMount", `MountVolume.SetUp failed for volume "${name}" : ${messageOf(error)}`);
-        }
-      }),
+      resolved.map((one) =>
+        this.setUp(pod, planVolume(this.root, pod, one.volume), one, sources).catch((error) => this.failed(pod, one, error)),
+      ),
     );
     // Block devices are left out, because a device file doesn't show how full the device is.
     const claims = resolved.flatMap(({ persistent, block }, i) => (block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }]));
@@ -81,12 +85,30 @@ export class VolumeManager {
       pod.metadata.uid!,
       claims.filter((claim): claim is MountedClaim => claim.name !== undefined),
     );
-    return new Map(
+    const mounted = new Map<string, MountedVolume>(
       volumes.map((volume, i) => {
         const { readOnly, block } = resolved[i]!;
         return [volume.name, { path: paths[i]!, readOnly, ...(block ? { block } : {}) }];
       }),
     );
+    this.mounted.set(pod.metadata.uid!, mounted);
+    return mounted;
+  }
+
+  /**
+   * Returns the path of a volume that only couldn't be updated, as after its ConfigMap was deleted. It keeps its old contents, so that
+   * the pod's containers can still be restarted. @throws SyncError or PodRejection if the pod doesn't have the volume yet
+   */
+  private failed(pod: Pod, { volume, persistent, block }: ResolvedVolume, error: unknown): string {
+    if (error instanceof PodRejection) throw error;
+    const [reason, step] = block
+      ? (["FailedMapVolume", "MapVolume.SetUpDevice"] as const)
+      : (["FailedMount", "MountVolume.SetUp"] as const);
+    const message = `${step} failed for volume "${persistent?.metadata.name ?? volume.name}" : ${messageOf(error)}`;
+    const before = this.mounted.get(pod.metadata.uid!)?.get(volume.name);
+    if (!before) throw new SyncError(reason, message);
+    this.ports.warn(pod, reason, message);
+    return before.path;
   }
 
   /** Lists all mounted claims. A claim that several pods use occurs several times. */
@@ -134,7 +156,8 @@ export class VolumeManager {
         const source = onHost(this.hostPathMounts, plan.source);
         if (block) return blockDevice(source);
         const path = await mountLocal(this.ports.exec, { path: source, fsType: plan.fsType, readOnly, mountOptions }, plan.path);
-        await this.own(pod, volume.name, path, readOnly);
+        // A pod that only reads mustn't take the files away from the group that writes them.
+        if (!readOnly) await this.own(pod, volume.name, path);
         return path;
       }
       case "nfs": {
@@ -142,16 +165,13 @@ export class VolumeManager {
         await mountNfs(this.ports.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
         return plan.path;
       }
-      case "files": {
-        // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
-        const mode = volume.configMap ? 0o777 : 0o1777;
-        await writeAtomically(plan.path, await volumeFiles(pod, plan.volume, sources), version(this.ports), fsGroup, mode);
+      case "files":
+        await this.files(pod, plan, sources);
         return plan.path;
-      }
       case "csi": {
         if (!this.ports.csi) throw new Error("no API server to ask for storage drivers");
         const { path, takesGroup } = await this.ports.csi.mount(pod, useOf(pod, volume, persistent, readOnly, block), sources);
-        if (takesGroup) await this.own(pod, volume.name, path, readOnly);
+        if (takesGroup) await this.own(pod, volume.name, path);
         return path;
       }
       case "image":
@@ -161,11 +181,22 @@ export class VolumeManager {
     }
   }
 
-  private async own(pod: Pod, volume: string, path: string, readOnly: boolean): Promise<void> {
+  private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
+    const files = await volumeFiles(pod, volume, sources);
+    // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
+    const mode = volume.configMap ? 0o777 : 0o1777;
+    await writeAtomically(path, files, version(this.ports), pod.spec?.securityContext?.fsGroup, mode);
+    // A runtime can't create the mount points of other volumes in that read-only mount.
+    for (const nested of nestedMountPaths(pod, volume.name)) {
+      if (!existsSync(join(path, nested))) await mkdir(join(path, nested), { recursive: true, mode: 0o755 });
+    }
+  }
+
+  private async own(pod: Pod, volume: string, path: string): Promise<void> {
     const { fsGroup, fsGroupChangePolicy } = pod.spec?.securityContext ?? {};
     const key = `${pod.metadata.uid}/${volume}`;
     if (fsGroup === undefined || this.owned.has(key)) return;
-    await setOwnership(path, fsGroup, fsGroupChangePolicy, readOnly);
+    await setOwnership(path, fsGroup, fsGroupChangePolicy);
     this.owned.add(key);
   }
 
@@ -186,6 +217,7 @@ export class VolumeManager {
   async remove(uid: string): Promise<void> {
     const directory = podDirectory(this.root, uid);
     this.claimed.delete(uid);
+    this.mounted.delete(uid);
     for (const key of this.owned) if (key.startsWith(`${uid}/`)) this.owned.delete(key);
     await this.ports.csi?.unmount(uid);
     for (const path of (await mountsIn(directory)).reverse()) await this.ports.exec("umount", ["-l", path]).catch(() => "");

@@ -3,32 +3,31 @@ import { join } from "node:path";
 
 const SET_GROUP = 0o2000;
 const GROUP_WRITES = 0o660;
-const GROUP_READS = 0o440;
 const GROUP_ENTERS = 0o110;
 
-const maskOf = (isDirectory: boolean, readOnly: boolean): number =>
-  (readOnly ? GROUP_READS : GROUP_WRITES) | (isDirectory ? SET_GROUP | GROUP_ENTERS : 0);
+const maskOf = (isDirectory: boolean): number => GROUP_WRITES | (isDirectory ? SET_GROUP | GROUP_ENTERS : 0);
 
 /**
  * Sets the group of a volume and of everything in it to the pod's fsGroup.
  * @param policy with "OnRootMismatch" nothing is done if the volume's top folder has the right group already; the default is
  * "Always"
  */
-export async function setOwnership(path: string, gid: number, policy: string | undefined, readOnly: boolean): Promise<void> {
+export async function setOwnership(path: string, gid: number, policy: string | undefined): Promise<void> {
   const root = await lstat(path);
-  const mask = maskOf(true, readOnly);
+  const mask = maskOf(true);
   if (policy === "OnRootMismatch" && root.gid === gid && (root.mode & mask) === mask) return;
-  await setOne(path, gid, readOnly);
+  await setOne(path, gid);
 }
 
 /**
  * Sets the group of a file, or of a folder and everything in it. The folder itself comes last, so its group shows that everything
  * else is done.
  */
-async function setOne(path: string, gid: number, readOnly: boolean): Promise<void> {
+async function setOne(path: string, gid: number): Promise<void> {
   const found = await lstat(path);
   if (found.isSymbolicLink()) return;
-  if (found.isDirectory()) for (const name of await readdir(path)) await setOne(join(path, name), gid, readOnly);
-  await lchown(path, found.uid, gid);
-  await chmod(path, (found.mode & 0o7777) | maskOf(found.isDirectory(), readOnly));
+  if (found.isDirectory()) for (const name of await readdir(path)) await setOne(join(path, name), gid);
+  // Some files can't be changed, such as snapshots or those of a server that distrusts root. The pod starts all the same.
+  await lchown(path, found.uid, gid).catch(() => {});
+  await chmod(path, (found.mode & 0o7777) | maskOf(found.isDirectory())).catch(() => {});
 }

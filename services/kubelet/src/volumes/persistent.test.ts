@@ -50,7 +50,9 @@ function mounting(found: PersistentVolumeClaim | undefined, spec: PersistentVolu
     commands.push([command, ...args].join(" "));
     return "";
   };
-  const manager = new VolumeManager({ clock: new FakeClock(), random: seededRandom(1), exec }, join(dir, "root"));
+  const warnings: string[] = [];
+  const warn = (_: Pod, reason: string, message: string) => void warnings.push(`${reason} ${message}`);
+  const manager = new VolumeManager({ clock: new FakeClock(), random: seededRandom(1), exec, warn }, join(dir, "root"));
   const volume = { metadata: { name: "v", annotations }, spec: { ...spec, claimRef: { uid: "c" } } };
   const none = async () => undefined;
   const objects = {
@@ -62,7 +64,7 @@ function mounting(found: PersistentVolumeClaim | undefined, spec: PersistentVolu
     attachment: none,
   };
   const sources = { objects, addresses: { podIPs: [], hostIPs: [] }, allocatable: {}, token: async () => "" } as VolumeSources;
-  return { commands, mount: async (pod: Pod) => (await manager.mount(pod, sources)).get("d") };
+  return { commands, warnings, sources, mount: async (pod: Pod) => (await manager.mount(pod, sources)).get("d") };
 }
 
 test("a pod waits for a claim that can't be used yet, and the event says why", async () => {
@@ -75,6 +77,53 @@ test("a pod waits for a claim that can't be used yet, and the event says why", a
   const { mount } = mounting(leaving, { hostPath: { path: dir } });
   await assert.rejects(mount(usesClaim()), /PVC is being deleted/);
   assert.ok(await mount({ ...usesClaim(), status: { phase: "Running" } }), "a pod that runs keeps its volume");
+});
+
+test("a deleted claim that waits for its pods can still be mounted", async () => {
+  const leaving = claim();
+  Object.assign(leaving.metadata, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] });
+  assert.ok(await mounting(leaving, { hostPath: { path: dir } }).mount(usesClaim()));
+});
+
+test("a pod that only reads a local volume doesn't give it its fsGroup", async () => {
+  const modeAfter = async (readOnly: boolean) => {
+    const pod = usesClaim(readOnly);
+    pod.spec!.securityContext = { fsGroup: process.getgid!() };
+    await mounting(claim(), { local: { path: dir } }).mount(pod);
+    return (statSync(dir).mode & 0o7777).toString(8);
+  };
+  assert.deepEqual([await modeAfter(true), await modeAfter(false)], ["700", "2770"]);
+});
+
+test("a volume of files has folders for the volumes that are mounted in it, and an update leaves them", async () => {
+  const pod = usesClaim();
+  const items = [{ path: "labels", fieldRef: { fieldPath: "metadata.labels" } }];
+  pod.spec!.volumes = [{ name: "d", downwardAPI: { items } }, { name: "e" }];
+  pod.spec!.containers[0]!.volumeMounts!.push({ name: "e", mountPath: "/d/in/side/" }, { name: "e", mountPath: "/door" });
+  const { mount } = mounting(undefined, {});
+  await mount(pod);
+  pod.metadata.labels = { a: "b" };
+  const { path } = (await mount(pod))!;
+  const names = readdirSync(path).filter((name) => !name.startsWith(".."));
+  assert.deepEqual(names.sort(), ["in", "labels"]);
+  assert.ok(statSync(join(path, "in/side")).isDirectory());
+});
+
+test("a pod keeps its volume after the ConfigMap was deleted, and an event says so", async () => {
+  const pod = usesClaim();
+  pod.spec!.volumes = [{ name: "d", configMap: { name: "settings" } }];
+  const { mount, sources, warnings } = mounting(undefined, {});
+  await assert.rejects(mount(pod), { reason: "FailedMount" });
+  sources.objects.configMap = async () => ({ metadata: {}, data: { a: "1" } });
+  const volume = await mount(pod);
+  sources.objects.configMap = async () => undefined;
+  assert.deepEqual(await mount(pod), volume);
+  assert.ok(existsSync(join(volume!.path, "a")));
+  assert.deepEqual(warnings, ['FailedMount MountVolume.SetUp failed for volume "d" : configmap "settings" not found']);
+});
+
+test("a group that the files can't get doesn't fail the mount", async () => {
+  await assert.doesNotReject(setOwnership(dir, 2 ** 32, "Always"));
 });
 
 test("any user can write to a provisioned folder, and a missing local folder is an error", async () => {
@@ -142,11 +191,11 @@ test("the files of a volume get the fsGroup, but not the targets of its links", 
   writeFileSync(outside, "", { mode: 0o600 });
   symlinkSync(outside, join(volume, "link"));
   const gid = process.getgid!();
-  await setOwnership(volume, gid, "Always", false);
+  await setOwnership(volume, gid, "Always");
   const mode = (path: string) => (statSync(path).mode & 0o7777).toString(8);
   assert.deepEqual([mode(volume), mode(join(volume, "sub/file")), mode(outside)], ["2775", "660", "600"]);
   chmodSync(join(volume, "sub/file"), 0o600);
-  await setOwnership(volume, gid, "OnRootMismatch", false);
+  await setOwnership(volume, gid, "OnRootMismatch");
   assert.equal(mode(join(volume, "sub/file")), "600", "the volume itself is right: the walk is spared");
 });
 

@@ -1,4 +1,4 @@
-import { join, normalize } from "node:path";
+import { join, normalize, resolve } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { allContainers, type Volume } from "../pods/pod.ts";
 
@@ -25,6 +25,19 @@ export function usedVolumes(pod: Pod): Volume[] {
     ...env.map(({ valueFrom }) => valueFrom?.fileKeyRef?.volumeName),
   ]);
   return (pod.spec?.volumes ?? []).filter(({ name }) => names.includes(name));
+}
+
+/**
+ * Returns the paths in a volume at which containers mount other volumes. Mounts with a subPath are left out, because they may be files
+ * as well as folders.
+ */
+export function nestedMountPaths(pod: Pod, volume: string): string[] {
+  return allContainers(pod).flatMap(({ volumeMounts = [] }) => {
+    const whole = volumeMounts.filter(({ subPath, subPathExpr }) => !subPath && !subPathExpr);
+    const paths = whole.map(({ mountPath }) => resolve("/", mountPath));
+    const own = paths.filter((_, i) => whole[i]!.name === volume);
+    return own.flatMap((outer) => paths.filter((path) => path.startsWith(`${outer}/`)).map((path) => path.slice(outer.length + 1)));
+  });
 }
 
 /** Returns the plan for a volume. Only volumes from a PersistentVolume can have the field `local`. */

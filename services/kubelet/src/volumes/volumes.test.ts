@@ -89,6 +89,13 @@ test("a token belongs to the user of the pod's containers if it is known, and no
   }
 });
 
+test("a file can tell the resources of an init container", async () => {
+  const spec = { containers: [], initContainers: [{ name: "init", resources: { limits: { cpu: "2" } } }] };
+  const items = [{ path: "cpu", resourceFieldRef: { containerName: "init", resource: "limits.cpu" } }];
+  const files = await volumeFiles({ ...pod, spec }, { name: "v", downwardAPI: { items } }, { allocatable: {} } as never);
+  assert.equal(String(files.get("cpu")!.data), "2");
+});
+
 test("each type of volume has its own plan", () => {
   const plan = (volume: object) => planVolume("/root", pod, { name: "v", ...volume } as never);
   assert.deepEqual(plan({ emptyDir: {} }), {

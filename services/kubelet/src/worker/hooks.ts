@@ -23,7 +23,7 @@ export async function runHook(
     throw new Error(`command '${command.join(" ")}' exited with ${result.exitCode}: ${output}`);
   }
   if (hook.httpGet) {
-    const target = httpTarget(hook.httpGet, container, podIP);
+    const target = httpTarget(hook.httpGet, container, podIP, "lifecycle");
     if (!target) throw new Error("couldn't find port for hook");
     await httpGet(target, limit_ms);
     return;

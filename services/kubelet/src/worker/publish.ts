@@ -23,6 +23,8 @@ export interface PodMemory {
   seen_ms: number | undefined;
   /** When all containers were last removed to start again. The back-off of each container is counted from this time. */
   startedOver_ms: number | undefined;
+  /** The last status from before the kubelet began to stop the pod. */
+  beforeEnd?: PodStatus;
 }
 
 export const createMemory = (): PodMemory => ({
@@ -45,10 +47,12 @@ export async function publish(
 ): Promise<PodStatus> {
   const previous = kit.status.current(pod);
   memory.seen_ms ??= kit.clock.monotonic();
+  if (end) memory.beforeEnd ??= previous;
   if (!end?.terminal) attachProbes(kit, pod, observed, previous);
   await readLastWords(kit, pod, observed, memory);
   const status = generatePodStatus(pod, observed, {
     previous,
+    beforeEnd: memory.beforeEnd,
     hostIPs: kit.node.hostIPs(),
     now_ms: kit.clock.now(),
     runtimeName: kit.node.runtimeName(),

@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { admit, type Host } from "./admission.ts";
+
+const host: Host = {
+  node: { metadata: {} },
+  allocatable: {},
+  pressures: [],
+  allowedUnsafeSysctls: [],
+  appArmor: false,
+  switchingOff: false,
+};
+
+test("a pod whose label names another operating system is refused", () => {
+  const reasonFor = (os: string) => admit({ metadata: { labels: { "kubernetes.io/os": os } }, spec: { containers: [] } }, [], host)?.reason;
+  assert.deepEqual([reasonFor("windows"), reasonFor("linux")], ["PodOSSelectorNodeLabelDoesNotMatch", undefined]);
+});

@@ -1,0 +1,107 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import type { PersistentVolume, Pod, VolumeAttachment } from "@flotilla/api";
+import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
+import { useOf } from "./requests.ts";
+import { CsiVolumes } from "./volumes.ts";
+
+/** A node whose driver and API server are only pretended. Each pod has the volume of its own name. */
+function world(t: TestContext) {
+  const root = mkdtempSync(join(tmpdir(), "kubelet-csi-"));
+  t.after(() => rmSync(root, { recursive: true, force: true }));
+  const attachment: VolumeAttachment = { metadata: {}, status: { attached: true } } as VolumeAttachment;
+  const state = { listed: [] as string[], modes: [] as unknown[], stages: false, countsWriters: false, stuck: "", answer: async () => {} };
+  const nothing = async () => {};
+  const driver = {
+    stages: async () => state.stages,
+    countsWriters: async () => state.countsWriters,
+    stage: nothing,
+    unstage: async () => assert.notEqual(state.stuck, "unstage"),
+    publish: async ({ volumeCapability }: NodePublishVolumeRequest) => state.modes.push(volumeCapability?.accessMode?.mode),
+    unpublish: async ({ volumeId }: { volumeId: string }) => assert.notEqual(volumeId, state.stuck),
+  };
+  const inUse = async (names: readonly string[]) => {
+    await state.answer();
+    state.listed = names.map((name) => name.split("^")[1]!);
+  };
+  const start = () => new CsiVolumes({ driver: () => driver, inUse } as never, root, "node");
+  const volumes = start();
+  const mount = (name: string, accessModes = ["ReadWriteOnce"], uid = name) => {
+    const pod = { metadata: { uid } } as Pod;
+    const volume: PersistentVolume = { metadata: { name }, spec: { accessModes, csi: { driver: "toy", volumeHandle: name } } };
+    const objects = { csiDriver: nothing, attachment: async () => attachment };
+    return volumes.mount(pod, useOf(pod, { name }, volume, false, false), { objects } as never);
+  };
+  /** Lets the API server refuse reports while `work` runs, which must fail therefore. */
+  const offline = async (work: () => Promise<unknown>) => {
+    state.answer = () => Promise.reject(new Error("offline"));
+    await assert.rejects(work(), /offline/);
+    state.answer = nothing;
+  };
+  return { state, attachment, volumes, start, mount, offline };
+}
+
+test("a failed report of the last unmount is repeated, also after a restart", async (t) => {
+  for (const restarts of [false, true]) {
+    const w = world(t);
+    await w.mount("a");
+    await w.offline(() => w.volumes.unmount("a"));
+    assert.deepEqual(w.state.listed, ["a"]);
+    await (restarts ? w.start() : w.volumes).unmount("a");
+    assert.deepEqual(w.state.listed, []);
+  }
+});
+
+test("a failed report of a late unstaging is repeated, also after a restart", async (t) => {
+  for (const restarts of [false, true]) {
+    const w = world(t);
+    Object.assign(w.state, { stages: true, stuck: "unstage" });
+    await w.mount("a");
+    await w.volumes.unmount("a");
+    w.state.stuck = "";
+    await w.offline(() => w.volumes.unstageUnused());
+    await (restarts ? w.start() : w.volumes).unstageUnused();
+    assert.deepEqual(w.state.listed, []);
+  }
+});
+
+test("a volume is reported as free although another one of its pod can't be unmounted", async (t) => {
+  const w = world(t);
+  for (const name of ["a", "b"]) await w.mount(name, undefined, "pod");
+  w.state.stuck = "b";
+  await assert.rejects(w.volumes.unmount("pod"));
+  await w.volumes.unstageUnused();
+  assert.deepEqual(w.state.listed, ["b"]);
+});
+
+test("a slow report doesn't replace a newer one", async (t) => {
+  const w = world(t);
+  await w.mount("a");
+  let second: Promise<unknown> | undefined;
+  w.state.answer = async () => {
+    if (second) return;
+    second = w.mount("b");
+    await Promise.race([second, new Promise((resolve) => setTimeout(resolve, 100))]);
+  };
+  await w.volumes.unmount("a");
+  await second;
+  assert.deepEqual(w.state.listed, ["b"]);
+});
+
+test("a volume that is being detached isn't mounted for a new pod", async (t) => {
+  const w = world(t);
+  w.attachment.metadata.deletionTimestamp = "2026-01-01T00:00:00Z";
+  await assert.rejects(w.mount("a"), /volume attachment is being deleted/);
+});
+
+test("a driver learns the first access mode, and whether several pods may write if it can tell this apart", async (t) => {
+  const w = world(t);
+  await w.mount("a", ["ReadWriteOnce", "ReadOnlyMany"]);
+  w.state.countsWriters = true;
+  await w.mount("b", ["ReadWriteOnce"]);
+  await w.mount("c", ["ReadWriteOncePod"]);
+  assert.deepEqual(w.state.modes, [Mode.SINGLE_NODE_WRITER, Mode.SINGLE_NODE_MULTI_WRITER, Mode.SINGLE_NODE_SINGLE_WRITER]);
+});

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Pod, PodStatus } from "@flotilla/api";
+import { FakeClock } from "@flotilla/testing";
+import type { ObservedPod } from "../cri/observed.ts";
+import { createMemory, publish } from "./publish.ts";
+
+/** Returns a function that publishes the status of a pod whose only container so far runs, or has ended with the given code. */
+function publisher(spec: object, name: string) {
+  const pod = { metadata: { name: "p", namespace: "d", uid: "u" }, spec } as Pod;
+  let status: PodStatus = {};
+  const kit = {
+    clock: new FakeClock(),
+    devices: { health: () => [] },
+    node: { hostIPs: () => [], runtimeName: () => "fake" },
+    probes: { add() {}, retain() {} },
+    status: { current: () => status, set: (_: Pod, next: PodStatus) => (status = next) },
+  };
+  const memory = createMemory();
+  return (exitCode?: number, end?: { terminal: boolean }) => {
+    const state = exitCode === undefined ? "running" : "exited";
+    const container = { id: "c", sandboxId: "s", name, state, exitCode, restartCount: 0, startedAt_ms: 0, finishedAt_ms: 0 };
+    const observed = { sandboxes: [{ id: "s", ready: true, ips: [] }], containers: [container] } as unknown as ObservedPod;
+    if (state === "exited") memory.messages.set("c", "");
+    return publish(kit as never, pod, observed, memory, end);
+  };
+}
+const conditionOf = ({ conditions }: PodStatus, type: string) => conditions!.find((c) => c.type === type)!;
+
+test("the main containers still wait if the init container of a stopped pod exits with 0", async () => {
+  const tell = publisher({ initContainers: [{ name: "i" }], containers: [{ name: "a" }] }, "i");
+  await tell();
+  await tell(0, { terminal: false });
+  const { phase, containerStatuses } = await tell(0, { terminal: true });
+  assert.deepEqual([phase, containerStatuses![0]!.state], ["Failed", { waiting: { reason: "PodInitializing" } }]);
+});
+
+test("a pod stays initialized if its sidecar ends before the main containers have started", async () => {
+  const tell = publisher({ initContainers: [{ name: "s", restartPolicy: "Always" }], containers: [{ name: "a" }] }, "s");
+  await tell();
+  assert.equal(conditionOf(await tell(1), "Initialized").status, "True");
+});
+
+test("the condition AllContainersRestarting has a reason while it is true", async () => {
+  const restartPolicyRules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [88] } }];
+  const tell = publisher({ containers: [{ name: "a", restartPolicy: "Never", restartPolicyRules }] }, "a");
+  const { status, reason } = conditionOf(await tell(88), "AllContainersRestarting");
+  assert.deepEqual([status, reason], ["True", "RestartAllContainersStarted"]);
+});
