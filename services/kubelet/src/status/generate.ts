@@ -47,6 +47,9 @@ export interface StatusInput extends ContainerFacts {
 
 const RESTARTING = "AllContainersRestarting";
 
+/** Scripts that read statuses by their position expect upstream's order. Only those of init containers are in the order of the spec. */
+const byName = <T extends { name: string }>(statuses: T[]): T[] => statuses.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+
 /** Returns the complete status of a pod, based on the state of the runtime. */
 export function generatePodStatus(pod: Pod, observed: ObservedPod, input: StatusInput): PodStatus {
   const restarting = restartSources(pod, observed).length > 0;
@@ -77,11 +80,13 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     ...(ips.length ? { podIP: ips[0], podIPs: ips.map((ip) => ({ ip })) } : {}),
     startTime: input.previous.startTime ?? rfc3339(input.now_ms),
     ...(initContainers(pod).length ? { initContainerStatuses: init } : {}),
-    containerStatuses: main,
+    containerStatuses: byName(main),
     ...wholePod(pod, input.resize),
     ...(ephemeralContainers(pod).length
       ? {
-          ephemeralContainerStatuses: containerStatuses(pod, observed, input, input.previous.ephemeralContainerStatuses ?? [], "ephemeral"),
+          ephemeralContainerStatuses: byName(
+            containerStatuses(pod, observed, input, input.previous.ephemeralContainerStatuses ?? [], "ephemeral"),
+          ),
         }
       : {}),
     qosClass: podQosClass(pod.spec!),

@@ -47,3 +47,9 @@ test("the condition AllContainersRestarting has a reason while it is true", asyn
   const { status, reason } = conditionOf(await tell(88), "AllContainersRestarting");
   assert.deepEqual([status, reason], ["True", "RestartAllContainersStarted"]);
 });
+
+test("containers are listed by name, and init containers in their order", async () => {
+  const tell = publisher({ initContainers: [{ name: "j" }, { name: "i" }], containers: [{ name: "b" }, { name: "a" }] }, "j");
+  const { initContainerStatuses = [], containerStatuses = [] } = await tell();
+  assert.equal([...initContainerStatuses, ...containerStatuses].map(({ name }) => name).join(), "j,i,a,b");
+});
