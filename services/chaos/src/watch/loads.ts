@@ -18,7 +18,10 @@ export interface LoadClient {
   finish: () => Promise<string | undefined>;
 }
 
-/** Counts up in a ConfigMap of its own, so that it shows at the end whether an acknowledged write was lost. */
+/**
+ * Counts up in a ConfigMap of its own, so that it shows at the end whether an acknowledged write was lost. A write that has failed may
+ * still be applied later, and would then replace higher counts. So after a failure the writer goes on under another key.
+ */
 export async function countingWriter(experiment: string, load: string, client: number, api: ApiClient): Promise<LoadClient> {
   const name = `chaos-${experiment}-${load}-${client}`;
   const options = { namespace: NAMESPACE };
@@ -28,17 +31,28 @@ export async function countingWriter(experiment: string, load: string, client: n
   const metadata = { name, namespace: NAMESPACE, labels: { [EXPERIMENT_LABEL]: experiment } };
   await api.create(ConfigMaps, { metadata, data: { count: "0" } });
   let sent = 0;
-  let acknowledged = 0;
+  let key = "count";
+  /** The last acknowledged count of each key. */
+  const acknowledged = new Map<string, number>();
   return {
     async attempt(signal) {
       const count = ++sent;
-      await api.patch(ConfigMaps, name, { type: "merge", body: { data: { count: String(count) } } }, { ...options, signal });
-      acknowledged = Math.max(acknowledged, count);
+      try {
+        await api.patch(ConfigMaps, name, { type: "merge", body: { data: { [key]: String(count) } } }, { ...options, signal });
+      } catch (error) {
+        key = `count-after-${count}`;
+        throw error;
+      }
+      acknowledged.set(key, count);
     },
     async finish() {
-      const stored = Number((await api.get(ConfigMaps, name, options)).data?.["count"]);
+      const { data } = await api.get(ConfigMaps, name, options);
       await api.delete(ConfigMaps, name, options);
-      return stored < acknowledged ? `${name} holds ${stored}, and ${acknowledged} was acknowledged` : undefined;
+      for (const [each, count] of acknowledged) {
+        const stored = Number(data?.[each] ?? 0);
+        if (stored < count) return `${name} holds ${stored}, and ${count} was acknowledged`;
+      }
+      return undefined;
     },
   };
 }
