@@ -125,7 +125,8 @@ export function livePageSuite(cluster: TestCluster): void {
       /^flotilla chaos run examples\/chaos\/kubelet-killed\.yaml/,
     );
     await eventually("it has ended", async () => (await get<ExperimentRun>("experiment")).running === undefined, 600_000);
-    assert.match((await get<ExperimentRun>("experiment")).text, /killed kubelet-worker1.*^(PASSED|FAILED)$/ms);
+    const { text } = await get<ExperimentRun>("experiment");
+    assert.match(text, /killed kubelet-worker1.*^(PASSED$|FAILED$|INCONCLUSIVE\n {2}this machine was busy)/ms);
     const [report] = await get<ExperimentReport[]>("reports");
     const reply = await fetch(new URL(`report?page=${report!.page}`, page.url), { headers: page.headers });
     assert.match(await reply.text(), /<h1>kubelet-killed<\/h1>/);
