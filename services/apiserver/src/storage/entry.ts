@@ -62,7 +62,7 @@ export class Entry {
  */
 export function encodeForStorage(object: KubeObject): Buffer {
   const { kind, apiVersion, metadata } = object;
-  // JSON omits what is undefined. V8 takes much longer to copy an object without some of its fields.
+  // JSON omits fields that are undefined, so these two needn't be removed.
   const stored = { metadata: { ...metadata, resourceVersion: undefined, selfLink: undefined } };
   return Buffer.from(jsonText(Object.assign({ kind, apiVersion, metadata }, object, stored)));
 }

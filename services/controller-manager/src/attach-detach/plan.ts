@@ -12,11 +12,11 @@ import {
   type Pod,
   type VolumeAttachment,
 } from "@flotilla/api";
+import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
 import { claimsOf } from "../storage-protection/protection.ts";
 
 /** How long to wait for a node that isn't ready and still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
 export const UNMOUNT_PATIENCE_MS = 6 * 60_000;
-const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 export interface ClusterView {
   pods: readonly Pod[];
@@ -136,7 +136,7 @@ function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: numb
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
   if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
-  if (node.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE)) return false;
+  if (hasOutOfServiceTaint(node)) return false;
   return isConditionTrue(node.status.conditions, "Ready") || unneeded_ms < UNMOUNT_PATIENCE_MS;
 }
 

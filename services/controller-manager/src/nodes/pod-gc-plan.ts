@@ -1,6 +1,5 @@
 import { isConditionTrue, isPodTerminal, type Node, type Pod } from "@flotilla/api";
-
-const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
+import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
 
 export interface GcPlan {
   /** Finished pods beyond the threshold: first the evicted ones, then the oldest. */
@@ -32,4 +31,4 @@ const byDispensability = (a: Pod, b: Pod): number =>
 
 /** The kubelet of a ready node still runs its pods, so they must not vanish before it has stopped them. */
 const isOutOfService = (node: Node | undefined): boolean =>
-  !isConditionTrue(node?.status?.conditions, "Ready") && (node?.spec?.taints ?? []).some(({ key }) => key === OUT_OF_SERVICE);
+  !isConditionTrue(node?.status?.conditions, "Ready") && hasOutOfServiceTaint(node);

@@ -45,7 +45,7 @@ function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultPorts): Dis
       }
       await inner.sync();
     },
-    // While the disk has a fault, the caller must take the two steps above.
+    // While the disk has a fault, this method is missing. The log then calls `append` and `sync`, which inject the fault.
     get appendSynced() {
       const { full, sync_delay_ms, syncFailure_permille } = faults.current.disk;
       return full || sync_delay_ms > 0 || syncFailure_permille > 0 ? undefined : inner.appendSynced;
