@@ -199,10 +199,9 @@ function carryMeta(obj: KubeObject, old: KubeObject): void {
     if (old.metadata[field] !== undefined) meta[field] = old.metadata[field];
     else if (field in meta) delete meta[field];
   }
-  for (const field of IDENTITY_FIELDS) meta[field] ??= old.metadata[field];
+  for (const field of IDENTITY_FIELDS) if (old.metadata[field] !== undefined) meta[field] ??= old.metadata[field];
   // No update can take back a deletion, whatever it says.
   if (old.metadata.deletionTimestamp) meta["deletionTimestamp"] = old.metadata.deletionTimestamp;
-  for (const field of IDENTITY_FIELDS) if (meta[field] === undefined) delete meta[field];
 }
 
 function bumpGeneration(def: ResourceDefinition, obj: KubeObject, old: KubeObject): void {

@@ -55,12 +55,19 @@ export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(
  * order is another one.
  */
 export function inOrder(set: FieldSet): FieldSet {
-  const elements = Object.keys(set);
-  const below = elements.map((element) => inOrder(set[element]!));
-  const isSorted = elements.every((element, i) => below[i] === set[element] && (i === 0 || elements[i - 1]! < element));
-  return isSorted
-    ? set
-    : Object.fromEntries(elements.map((element, i) => [element, below[i]!] as const).sort(([a], [b]) => (a < b ? -1 : 1)));
+  if (isSorted(set)) return set;
+  const sorted: FieldSet = {};
+  for (const element of Object.keys(set).sort()) sorted[element] = inOrder(set[element]!);
+  return sorted;
+}
+
+function isSorted(set: FieldSet): boolean {
+  let previous = "";
+  for (const element in set) {
+    if (element < previous || !isSorted(set[element]!)) return false;
+    previous = element;
+  }
+  return true;
 }
 
 export type Relation = "in" | "above" | "out";

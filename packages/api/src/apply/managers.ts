@@ -1,6 +1,5 @@
 /** Reads and writes metadata.managedFields, which say what manager owns which fields, and by which operation. */
 import { rfc3339 } from "@flotilla/base";
-import { cloneJson } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
 import { type FieldSet, inOrder, isEmptySet, union } from "./field-set.ts";
@@ -17,9 +16,12 @@ export interface ManagerEntry {
 
 export type ManagerId = Pick<ManagerEntry, "manager" | "operation" | "apiVersion"> & { subresource?: string };
 
-/** Returns the object's managers. Of several entries for the same manager and operation only the last counts. */
+/**
+ * Returns the object's managers. Of several entries for the same manager and operation only the last counts. The entries are those of
+ * the object, so callers must not change them.
+ */
 export function managersOf(obj: KubeObject | undefined): ManagerEntry[] {
-  const entries = cloneJson((obj?.metadata.managedFields ?? []) as ManagerEntry[]);
+  const entries = (obj?.metadata.managedFields ?? []) as ManagerEntry[];
   return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));
 }
 
@@ -30,7 +32,7 @@ export const isEntry = ({ operation, apiVersion, fieldsType, fieldsV1 }: Partial
 const ELEMENT = /^(\.|[fkvi]:.*)$/s;
 
 const isFieldSet = (value: unknown): boolean =>
-  isObject(value) && Object.entries(value).every(([element, inner]) => ELEMENT.test(element) && isFieldSet(inner));
+  isObject(value) && Object.keys(value).every((element) => ELEMENT.test(element) && isFieldSet(value[element]));
 
 /** An applying manager has one entry, whatever version it applies. Updates of different versions have entries of their own. */
 export const isSame = (entry: ManagerId, id: ManagerId): boolean =>
