@@ -147,27 +147,35 @@ export class SimDisk {
       // A real file's number may belong to another file by now, which would then be damaged.
       if (closed) this.onWrong("a closed file is written");
     };
+    const append = async (data: Buffer) => {
+      mustBeOpen();
+      writing++;
+      await work(WRITE_MS);
+      writing--;
+      const fits = Math.min(data.length, this.room_bytes);
+      this.room_bytes -= fits;
+      file.pieces.push(copyOf(data.subarray(0, fits)));
+      file.length += fits;
+      if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
+    };
+    /** Syncs the end of the file from `from_bytes` on. If something before it isn't synced, a power failure may still lose both. */
+    const syncFrom = async (from_bytes: number) => {
+      const upTo = file.length;
+      const synced = work(SYNC_MS).then(() => {
+        if (this.broken) throw new Error("EIO: i/o error, fdatasync");
+        if (from_bytes <= file.durable_bytes) file.durable_bytes = Math.max(file.durable_bytes, upTo);
+      });
+      if (!this.lies) return synced;
+      synced.catch(() => {});
+    };
     return {
-      append: async (data) => {
-        mustBeOpen();
-        writing++;
-        await work(WRITE_MS);
-        writing--;
-        const fits = Math.min(data.length, this.room_bytes);
-        this.room_bytes -= fits;
-        file.pieces.push(copyOf(data.subarray(0, fits)));
-        file.length += fits;
-        if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
+      append,
+      appendSynced: async (data) => {
+        const from_bytes = file.length;
+        await append(data);
+        await syncFrom(from_bytes);
       },
-      sync: async () => {
-        const upTo = file.length;
-        const synced = work(SYNC_MS).then(() => {
-          if (this.broken) throw new Error("EIO: i/o error, fdatasync");
-          file.durable_bytes = Math.max(file.durable_bytes, upTo);
-        });
-        if (!this.lies) return synced;
-        synced.catch(() => {});
-      },
+      sync: () => syncFrom(0),
       close: async () => {
         if (writing > 0) this.onWrong("a file is closed while it is being written");
         closed = true;
