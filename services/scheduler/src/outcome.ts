@@ -43,13 +43,19 @@ export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: strin
     try {
       await patchStatus(ports, victim, { conditions: [{ ...why, observedGeneration }] });
       await ports.client.delete(Pods, name!, { namespace, preconditions: { uid } });
-      const by = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}`;
-      ports.recorder.event(reference(victim), "Normal", "Preempted", by);
+      ports.recorder.event(reference(victim), "Normal", "Preempted", preemptedBy(preemptor, nodeName));
     } catch (error) {
       if (!isNotFound(error)) ports.log.warn("could not preempt a pod", { pod: `${namespace}/${name}`, error });
     }
   }
 }
+
+/** Records that a victim has lost its room before it was bound. */
+export function reportPreemptedInMemory(ports: OutcomePorts, preemptor: Pod, nodeName: string, victim: Pod): void {
+  ports.recorder.event(reference(victim), "Normal", "Preempted", `${preemptedBy(preemptor, nodeName)} (in kube-scheduler memory).`);
+}
+
+const preemptedBy = ({ metadata }: Pod, nodeName: string) => `Preempted by pod ${metadata.uid} on node ${nodeName}`;
 
 /** Writes nominatedNodeName into the pod's status. The value null removes the nomination. */
 export async function nominate(ports: OutcomePorts, pod: Pod, nodeName: string | null): Promise<void> {

@@ -82,3 +82,45 @@ test("a changed pod is tried again, and a removed pod never returns", () => {
   clock.advance(600_000);
   assert.deepEqual([pop(), queue.sizes()], [undefined, { active: 0, backoff: 0, unschedulable: 0 }]);
 });
+
+/** Returns a queue in which these pods have found no node, and may skip their back-off. */
+function withRefused(...pods: Pod[]) {
+  const s = setUp();
+  for (const p of pods) {
+    s.queue.set(p, false);
+    s.pop();
+    s.queue.failed(p, s.fit);
+    s.queue.allowEarly(p);
+  }
+  return s;
+}
+
+test("revived pods skip their back-off when no other pod is ready", () => {
+  const { queue, pop } = withRefused(pod("a", 1), pod("b", 5));
+  assert.equal(pop(), undefined, "nothing has changed yet");
+  queue.moved("pod-removed");
+  assert.equal(queue.nextWake_ms(), 0);
+  queue.set(pod("new"), false);
+  assert.deepEqual([pop(), pop(), pop(), pop()], ["new", "b", "a", undefined]);
+});
+
+test("after a pod has skipped its back-off in vain, the next one waits a moment", () => {
+  const { clock, queue, fit, pop } = withRefused(pod("a"), pod("b"));
+  queue.moved("pod-removed");
+  assert.equal(pop(), "a");
+  queue.failed(pod("a"), fit);
+  assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 100]);
+  clock.advance(100);
+  assert.equal(pop(), "b");
+});
+
+test("a pod never skips the back-off after an error", () => {
+  const { clock, queue, pop } = withRefused(pod("a"));
+  queue.moved("pod-removed");
+  assert.equal(pop(), "a");
+  queue.retry(pod("a"));
+  queue.allowEarly(pod("a"));
+  queue.moved("pod-removed");
+  clock.advance(500);
+  assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 1_500]);
+});

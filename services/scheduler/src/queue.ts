@@ -14,6 +14,11 @@ export interface QueueBackoff {
 }
 /** An unschedulable pod is tried again after this time even without any relevant event. */
 const UNSCHEDULABLE_LIMIT_MS = 5 * 60_000;
+/**
+ * After a pod was taken early in vain, no pod is taken early for this long. Most events help none of the pods that they revive, so
+ * without a pause a few pods that fit nowhere would keep the scheduler of a lively cluster busy.
+ */
+const EARLY_PAUSE_MS = 100;
 
 type Place =
   | { at: "active" }
@@ -28,6 +33,10 @@ interface Entry {
   place: Place;
   /** End of the back-off after the last failure. */
   until_ms: number;
+  /** Whether the pod may be taken before its back-off ends. This only holds until it is taken. */
+  early: boolean;
+  /** Whether the last attempt has ended with an error. */
+  erred: boolean;
 }
 
 /**
@@ -35,6 +44,8 @@ interface Entry {
  * 1. A pod is in one place, and in the collection that belongs to this place.
  * 2. A pod that was taken by `pop` returns by `failed` or `retry`, or leaves by `remove`.
  * 3. Pods are taken by priority, and pods of the same priority by the time since they were added or last failed.
+ * 4. A pod is only taken before its back-off ends if no other pod is ready, and if an event has revived it (KEP-5142). After an
+ *    error it always waits, since that back-off protects the API server.
  */
 export class Queue {
   private readonly entries = new Map<string, Entry>();
@@ -44,6 +55,8 @@ export class Queue {
   private readonly clock: Clock;
   private readonly interested: (plugin: string, event: ClusterEvent) => boolean;
   private order = 0;
+  /** No pod is taken early before this time. */
+  private earlyFrom_ms = 0;
 
   constructor(
     ports: { clock: Clock; random: Random },
@@ -60,7 +73,7 @@ export class Queue {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (!entry) {
-      const fresh: Entry = { pod, order: this.order++, place: { at: "taken" }, until_ms: 0 };
+      const fresh: Entry = { pod, order: this.order++, place: { at: "taken" }, until_ms: 0, early: false, erred: false };
       this.entries.set(key, fresh);
       this.move(fresh, { at: "active" });
       return;
@@ -85,12 +98,18 @@ export class Queue {
     return this.entries.has(podKey(pod));
   }
 
+  /** Whether the back-off after the pod's last failure is still running. For a taken pod this means that it was taken early. */
+  isBackingOff(pod: Pod): boolean {
+    return this.clock.monotonic() < (this.entries.get(podKey(pod))?.until_ms ?? 0);
+  }
+
   /** Takes and returns the next pod to schedule, or returns undefined if none is ready. */
   pop(): Pod | undefined {
     this.wake();
     const first = this.active.minKey();
-    const best = first && this.active.get(first);
+    const best = first ? this.active.get(first) : this.firstEarly();
     if (!best) return undefined;
+    best.early = false;
     this.move(best, { at: "taken" });
     return best.pod;
   }
@@ -99,17 +118,25 @@ export class Queue {
    * Returns a taken pod for which no node was found. It then waits for an event that one of the rejecting plug-ins listens to.
    */
   failed(pod: Pod, plugins: ReadonlySet<string>): void {
-    const entry = this.taken(pod);
+    const entry = this.taken(pod, false);
     if (entry) this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins });
+  }
+
+  /** Lets a pod that has returned by `failed` skip its back-off once it is revived. Returns true if it has been revived already. */
+  allowEarly(pod: Pod): boolean {
+    const entry = this.entries.get(podKey(pod));
+    if (!entry || entry.place.at === "taken" || entry.place.at === "active") return false;
+    entry.early = !entry.erred;
+    return entry.place.at === "backoff";
   }
 
   /** Returns a taken pod after an error, such as a failed bind. It is tried again after the back-off. */
   retry(pod: Pod): void {
-    const entry = this.taken(pod);
+    const entry = this.taken(pod, true);
     if (entry) this.move(entry, { at: "backoff", until_ms: entry.until_ms });
   }
 
-  /** Reports a change in the cluster. Pods that may fit now are tried again after the rest of their back-off. */
+  /** Reports a change in the cluster. Pods that may fit now are tried again, at the latest after the rest of their back-off. */
   moved(event: ClusterEvent): void {
     for (const entry of [...this.waiting.unschedulable]) {
       const { place } = entry;
@@ -127,7 +154,7 @@ export class Queue {
     if (this.active.size > 0) return 0;
     const now = this.clock.monotonic();
     let next = Number.POSITIVE_INFINITY;
-    for (const entry of this.waiting.backoff) next = Math.min(next, dueAt(entry));
+    for (const entry of this.waiting.backoff) next = Math.min(next, dueAt(entry), entry.early ? this.earlyFrom_ms : next);
     // The set is in the order of insertion, so its first pod is the next one due.
     for (const entry of this.waiting.unschedulable) {
       next = Math.min(next, dueAt(entry));
@@ -140,13 +167,25 @@ export class Queue {
     return { active: this.active.size, backoff: this.waiting.backoff.size, unschedulable: this.waiting.unschedulable.size };
   }
 
-  private taken(pod: Pod): Entry | undefined {
+  private taken(pod: Pod, erred: boolean): Entry | undefined {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (entry?.place.at !== "taken") return undefined; // deleted or bound meanwhile
+    const now = this.clock.monotonic();
+    if (this.isBackingOff(pod)) this.earlyFrom_ms = now + EARLY_PAUSE_MS;
     entry.order = this.order++;
-    entry.until_ms = this.clock.monotonic() + this.backoff.next(key);
+    entry.until_ms = now + this.backoff.next(key);
+    entry.erred = erred;
     return entry;
+  }
+
+  private firstEarly(): Entry | undefined {
+    if (this.clock.monotonic() < this.earlyFrom_ms) return undefined;
+    let first: Entry | undefined;
+    for (const entry of this.waiting.backoff) {
+      if (entry.early && (!first || compare(rank(entry), rank(first)) < 0)) first = entry;
+    }
+    return first;
   }
 
   private revive(entry: Entry): void {

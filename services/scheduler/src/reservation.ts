@@ -1,7 +1,10 @@
 /** Something that a decision has reserved besides the node, such as volumes. */
 export interface Reservation {
-  /** Completes the reservation before the pod is bound. If that is impossible, it releases the reservation and rejects. */
-  commit(): Promise<void>;
+  /**
+   * Completes the reservation before the pod is bound. If that is impossible, it releases the reservation and rejects.
+   * @param signal aborts if the pod is preempted. A commit that waits for something should then fail with the signal's reason.
+   */
+  commit(signal: AbortSignal): Promise<void>;
   /** Gives it up without a commit, because another reservation of the same decision has failed. */
   release(): void;
 }
@@ -13,9 +16,13 @@ export function allOf(parts: readonly Reservation[]): Reservation {
   };
   return {
     release: () => releaseFrom(0),
-    async commit() {
+    async commit(signal) {
       for (const [index, part] of parts.entries()) {
-        await part.commit().catch((error) => {
+        if (signal.aborted) {
+          releaseFrom(index);
+          throw signal.reason;
+        }
+        await part.commit(signal).catch((error) => {
           releaseFrom(index + 1);
           throw error;
         });

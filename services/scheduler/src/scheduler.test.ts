@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, PodDisruptionBudgets, Pods, ReplicaSets, Services } from "@flotilla/api";
+import { apiError, Nodes, PodDisruptionBudgets, Pods, ReplicaSets, Services } from "@flotilla/api";
 import { asks, setUp } from "./testing/rig.ts";
 
 test("a pod is bound, and an event says so", async (t) => {
@@ -264,4 +264,49 @@ test("binds and lists that never finish are reported as faults", async (t) => {
   await s.pod("a");
   await s.pass(302_000);
   assert.match(s.fault()!, /^the bind of \S+ has had no answer for 30\d s$/);
+});
+
+test("an idle scheduler doesn't wait for a pod's back-off, but for the condition of the last attempt to be written", async (t) => {
+  const s = setUp(t);
+  s.node("small", { cpu: "1" });
+  await s.start();
+  const patch = s.api.patch.bind(s.api);
+  const slow = Promise.withResolvers<void>();
+  s.api.patch = (...args) => slow.promise.then(() => patch(...args));
+  await s.pod("a", asks("2"));
+  await s.pass();
+  s.node("big");
+  await s.pass();
+  assert.deepEqual(s.where(), { a: "" });
+  slow.resolve();
+  await s.pass();
+  assert.deepEqual(s.where(), { a: "big" });
+});
+
+test("a pod that has just chosen victims waits out its back-off, so that it doesn't choose again", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "1" });
+  await s.pod("low", { nodeName: "w1", ...asks("1") });
+  await s.start();
+  let deletions = 0;
+  s.api.delete = () => new Promise(() => deletions++);
+  await s.pod("boss", { priority: 9, ...asks("1") });
+  await s.pass();
+  s.node("tiny", { cpu: "100m" });
+  await s.pass(500);
+  assert.equal(deletions, 1);
+});
+
+test("many early attempts with the same result don't hide the event of a later one", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "1" });
+  await s.start();
+  await s.pod("a", asks("2"));
+  for (let i = 0; i < 30; i++) {
+    await s.api.patch(Nodes, "w1", { type: "merge", body: { metadata: { labels: { round: `${i}` } } } });
+    await s.pass(200);
+  }
+  s.node("w2", { cpu: "1" });
+  await s.pass(200);
+  assert.match(s.events().at(-1)!, /2 Insufficient cpu/);
 });

@@ -1,4 +1,4 @@
-import { isNotFound, type Pod } from "@flotilla/api";
+import { findCondition, isNotFound, type Pod } from "@flotilla/api";
 import type { Timer } from "@flotilla/base";
 import type { Cache } from "./cache.ts";
 import { type Decision, decide, type Framework, type ReservedBy } from "./decide.ts";
@@ -9,8 +9,9 @@ import { claimsError, fitError, NO_NODES, preemptionError } from "./fit-error.ts
 import type { SchedulerMetrics } from "./metrics.ts";
 import { type NodeInfo, podKey } from "./node-info.ts";
 import type { Nominations } from "./nominations.ts";
-import { bind, evict, nominate, type OutcomePorts, reportUnscheduled } from "./outcome.ts";
+import { bind, evict, nominate, type OutcomePorts, reportPreemptedInMemory, reportUnscheduled } from "./outcome.ts";
 import type { Cycle, Listers, Plugin, Rejection } from "./plugin.ts";
+import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, type PreemptionResult, preempt } from "./preempt.ts";
 import type { Queue } from "./queue.ts";
 import { podAmounts } from "./resources.ts";
@@ -54,6 +55,7 @@ export class Scheduler {
   private soon = false;
   /** Binds that have not ended, with their start time. */
   private readonly binds = new Map<string, number>();
+  private readonly preBinds = new PreBinds();
   private rotation = 0;
   /** Time since which extenders are being asked about a pod, or undefined if they are not. */
   private asking_ms: number | undefined;
@@ -176,32 +178,40 @@ export class Scheduler {
     const { framework, preempts, ports } = profile;
     const { pod } = cycle;
     metrics.attempts.inc({ result: "unschedulable" });
+    const early = queue.isBackingOff(pod);
     queue.failed(pod, plugins);
     const count = cycle.nodes.length;
     if (count === 0) {
-      this.withdrawNomination(pod);
+      void this.withdrawNomination(pod);
       void reportUnscheduled(ports, pod, "Unschedulable", NO_NODES);
       return;
     }
     const attempts = (postFilter?.() ?? []).map((attempt) => attempt.catch((error: Error) => error.message));
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
     if (result?.kind === "found") this.makeRoom(cycle, ports, result.candidates);
-    else if (result?.kind !== "ineligible") this.withdrawNomination(pod);
-    const report = (done: string[]) =>
-      reportUnscheduled(
-        ports,
-        pod,
-        "Unschedulable",
-        fitError(count, rejections, remedies(cycle, profile, result, rejections, done), refusal),
-      );
-    void (attempts.length === 0 ? report([]) : Promise.all(attempts).then(report));
+    const withdrawn = !result || result.kind === "none" ? this.withdrawNomination(pod) : undefined;
+    const report = async (done: string[]) => {
+      const message = fitError(count, rejections, remedies(cycle, profile, result, rejections, done), refusal);
+      // The recorder drops a pod's warnings if there are too many. Early attempts without news must not use them up.
+      if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
+      await reportUnscheduled(ports, pod, "Unschedulable", message);
+    };
+    const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
+    // A pod that is making room waits out its back-off. Before the cache shows what it has done, it would do the same again.
+    if (result?.kind !== "found" && attempts.length === 0) void this.allowEarlyAfter(pod, [withdrawn, reported]);
+  }
+
+  /** The writes of the failed attempt must end first, or they could overwrite what the next attempt writes. */
+  private async allowEarlyAfter(pod: Pod, writes: (Promise<void> | undefined)[]): Promise<void> {
+    await Promise.all(writes);
+    if (this.parts.queue.allowEarly(pod)) this.poke();
   }
 
   /** Frees the room that was kept for a pod which can't use it. */
-  private withdrawNomination(pod: Pod): void {
+  private async withdrawNomination(pod: Pod): Promise<void> {
     if (!pod.status?.nominatedNodeName) return;
     this.parts.nominations.remove(pod);
-    void nominate(this.profileOf(pod).ports, pod, null);
+    await nominate(this.profileOf(pod).ports, pod, null);
   }
 
   private makeRoom({ pod, amounts }: Cycle, ports: OutcomePorts, candidates: readonly Preemption[]): void {
@@ -223,7 +233,12 @@ export class Scheduler {
     const { nominations } = this.parts;
     const outranked = nominations.outrank(pod, node.name);
     nominations.set(pod, node.name);
-    void nominate(ports, pod, node.name).then(() => evict(ports, pod, node.name, victims));
+    const bound: Pod[] = [];
+    for (const victim of victims) {
+      if (this.preBinds.preempt(victim)) reportPreemptedInMemory(ports, pod, node.name, victim);
+      else bound.push(victim);
+    }
+    void nominate(ports, pod, node.name).then(() => evict(ports, pod, node.name, bound));
     for (const other of outranked) void nominate(ports, other, null);
   }
 
@@ -233,17 +248,14 @@ export class Scheduler {
    */
   private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], begun_ms: number): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
-    if (decided.status?.nominatedNodeName !== nodeName) await nominate(this.profileOf(pod).ports, pod, nodeName);
-    for (const [index, reservation] of reservations.entries()) {
-      try {
-        await reservation.commit();
-      } catch (error) {
-        for (const later of reservations.slice(index + 1)) later.release();
-        this.forget(pod);
-        await this.failed(pod, `running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`);
-        this.poke();
-        return;
-      }
+    const announced = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).ports, pod, nodeName);
+    try {
+      await this.preBinds.run(pod, reservations, announced);
+    } catch (error) {
+      this.forget(pod);
+      await this.failed(pod, (error as Error).message);
+      this.poke();
+      return;
     }
     await this.bind(pod, nodeName, begun_ms);
   }
@@ -279,7 +291,7 @@ export class Scheduler {
     this.parts.metrics.attempts.inc({ result: "error" });
     this.ports.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.parts.queue.retry(pod);
-    this.withdrawNomination(pod);
+    void this.withdrawNomination(pod);
     await reportUnscheduled(this.profileOf(pod).ports, pod, "SchedulerError", why);
   }
 }

@@ -148,11 +148,11 @@ export class DeviceBook {
     };
     return {
       release,
-      commit: async () => {
+      commit: async (signal) => {
         try {
           const written: ResourceClaim[] = [];
           for (const { claim, allocation } of claims) written.push(await this.write(pod, claim, allocation));
-          await prepareDevices(this.ports, pod, nodeName, written);
+          await prepareDevices(this.ports, pod, nodeName, written, signal);
         } catch (error) {
           release();
           throw error;
@@ -171,7 +171,7 @@ export class DeviceBook {
     const release = () => void this.promised.delete(key);
     return {
       release,
-      commit: async () => {
+      commit: async (signal) => {
         try {
           for (const claim of this.extendedClaimsOf(pod)) await this.remove(claim);
           const claim = await client.create(ResourceClaims, extendedClaim(pod, requests));
@@ -181,7 +181,7 @@ export class DeviceBook {
           const written = await this.write(pod, claim, allocation);
           const status = { extendedResourceClaimStatus: { requestMappings, resourceClaimName: claim.metadata.name! } };
           await client.patch(Pods, name!, { type: "strategic", body: { metadata: { uid }, status } }, { namespace, subresource: "status" });
-          await prepareDevices(this.ports, pod, nodeName, [written]);
+          await prepareDevices(this.ports, pod, nodeName, [written], signal);
           if (promise.unseenUntil_ms !== undefined) promise.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
         } catch (error) {
           release();

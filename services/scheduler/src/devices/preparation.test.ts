@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { apiError, DeviceClasses, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
-import { setUp } from "../testing/rig.ts";
+import { asks, setUp } from "../testing/rig.ts";
 
 const TEN_MINUTES_MS = 600_000;
 const driver = "fabric.example.com";
@@ -19,7 +19,7 @@ async function waiting(t: TestContext) {
   const requests = [{ name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } }];
   s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "gpu" }, spec: { devices: { requests } } });
   await s.start();
-  await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }] });
+  await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }], ...asks("1") });
   await s.pass();
   const claim = () => s.api.all(ResourceClaims)[0]!;
   const report = async (type: string, reason: string, message: string) => {
@@ -82,4 +82,14 @@ test("nobody waits for the device of a deleted pod", async (t) => {
   await s.api.updateStatus(ResourceClaims, { ...s.claim(), status: {} });
   await s.pass(2_000);
   assert.deepEqual(s.claim().status, {});
+});
+
+test("a pod that is preempted while it waits for its device gives the device up, and stays", async (t) => {
+  const s = await waiting(t);
+  const node = s.api.all(Pods)[0]!.status!.nominatedNodeName!;
+  await s.pod("boss", { priority: 9, nodeSelector: { "kubernetes.io/hostname": node }, ...asks("4") });
+  await s.pass();
+  assert.deepEqual(s.claim().status, {});
+  await s.pass(2_000);
+  assert.deepEqual(s.where(), { train: "", boss: node });
 });

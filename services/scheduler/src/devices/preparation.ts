@@ -19,10 +19,17 @@ export interface PreparationPorts {
  * Waits until the devices of a pod's claims are ready on the node. Some devices are only attached to a node when a pod needs them
  * there, such as GPUs that several machines share over a network. They have binding conditions, which their driver sets in the
  * claim's status (KEP-5007). The pod is bound after that.
- * @throws Error if a device can't be prepared. Its claim is free again then, so that the pod can get other devices.
+ * @throws Error if a device can't be prepared or the signal aborts. Its claim is free again then, so that the pod can get other
+ * devices.
  * @throws ApiError if the API doesn't answer. The claim keeps its devices.
  */
-export async function prepareDevices(ports: PreparationPorts, pod: Pod, nodeName: string, claims: readonly ResourceClaim[]): Promise<void> {
+export async function prepareDevices(
+  ports: PreparationPorts,
+  pod: Pod,
+  nodeName: string,
+  claims: readonly ResourceClaim[],
+  signal: AbortSignal,
+): Promise<void> {
   const waiting = claims.filter(({ status }) => devicesToPrepare(status?.allocation).length > 0);
   if (waiting.length === 0) return;
   const message = `waiting for binding conditions for device on node ${nodeName}`;
@@ -30,7 +37,7 @@ export async function prepareDevices(ports: PreparationPorts, pod: Pod, nodeName
     .recorder(schedulerOf(pod))
     .event({ ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" }, "Normal", "BindingConditionsPending", message);
   try {
-    for (const claim of waiting) await prepared(ports, claim, pod);
+    for (const claim of waiting) await prepared(ports, claim, pod, signal);
   } catch (error) {
     // If the API doesn't answer, the devices are still being prepared, and the next attempt goes on waiting for them.
     if (isApiError(error)) throw error;
@@ -39,7 +46,12 @@ export async function prepareDevices(ports: PreparationPorts, pod: Pod, nodeName
   }
 }
 
-async function prepared({ client, clock }: PreparationPorts, { metadata, status }: ResourceClaim, pod: Pod): Promise<void> {
+async function prepared(
+  { client, clock }: PreparationPorts,
+  { metadata, status }: ResourceClaim,
+  pod: Pod,
+  signal: AbortSignal,
+): Promise<void> {
   const { name, namespace, uid } = metadata;
   const end_ms = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + LIMIT_MS;
   for (;;) {
@@ -47,7 +59,8 @@ async function prepared({ client, clock }: PreparationPorts, { metadata, status 
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) throw new Error(`claim ${name} is no longer reserved for the pod`);
     if (isPrepared(claim)) return;
     if (clock.now() >= end_ms) throw new Error(`claim ${name} binding timeout`);
-    await sleep(clock, LOOK_AGAIN_MS);
+    await sleep(clock, LOOK_AGAIN_MS, signal);
+    signal.throwIfAborted();
   }
 }
 

@@ -1,23 +1,39 @@
-import { type Plugin, reject } from "../plugin.ts";
+import { type Cycle, type Plugin, reject } from "../plugin.ts";
 import { claimNamesOf } from "../volumes/claims.ts";
+import { conflictsWith, inlineDisksOf } from "../volumes/inline-disks.ts";
 
+const NO_DISK = "node(s) had no available disk";
 const IN_USE = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
 
-/** Ensures that a claim with the access mode ReadWriteOncePod is used by only one pod in the whole cluster. */
+/**
+ * Ensures that the pods of a node don't get in each other's way on a disk that they name directly, and that a claim with the access
+ * mode ReadWriteOncePod is used by only one pod in the whole cluster.
+ */
 export const volumeRestrictions: Plugin = {
   name: "VolumeRestrictions",
-  retryOn: ["pod-removed", "volumes-changed"],
-  begin({ pod, nodes, listers: { volumes: book } }) {
-    const { namespace } = pod.metadata;
-    const exclusive = claimNamesOf(pod)
-      .map(({ name }) => name)
-      .filter((name) => book.claim(namespace!, name)?.spec?.accessModes?.includes("ReadWriteOncePod"));
-    if (exclusive.length === 0) return {};
-    const inUse = nodes.some((node) =>
-      [...node.pods.values()].some(
-        ({ pod: other }) => other.metadata.namespace === namespace && claimNamesOf(other).some(({ name }) => exclusive.includes(name)),
-      ),
-    );
-    return inUse ? { filter: () => reject(IN_USE) } : {};
+  retryOn: ["node-added", "pod-removed", "volumes-changed"],
+  begin(cycle) {
+    const disks = inlineDisksOf(cycle.pod);
+    const inUse = isExclusiveClaimInUse(cycle);
+    if (disks.length === 0 && !inUse) return {};
+    return {
+      filter(node) {
+        if ([...node.pods.values()].some(({ pod }) => conflictsWith(disks, pod))) return reject(NO_DISK);
+        return inUse ? reject(IN_USE) : undefined;
+      },
+    };
   },
 };
+
+function isExclusiveClaimInUse({ pod, nodes, listers: { volumes: book } }: Cycle): boolean {
+  const { namespace } = pod.metadata;
+  const exclusive = claimNamesOf(pod)
+    .map(({ name }) => name)
+    .filter((name) => book.claim(namespace!, name)?.spec?.accessModes?.includes("ReadWriteOncePod"));
+  if (exclusive.length === 0) return false;
+  return nodes.some((node) =>
+    [...node.pods.values()].some(
+      ({ pod: other }) => other.metadata.namespace === namespace && claimNamesOf(other).some(({ name }) => exclusive.includes(name)),
+    ),
+  );
+}

@@ -110,10 +110,10 @@ export class VolumeBook {
       for (const { volume } of choice.bindings) this.taken.delete(volume.metadata.name!);
       for (const claim of choice.provisions) this.nodes.delete(claimKey(claim));
     };
-    return { commit: () => this.commit(choice, node).finally(release), release };
+    return { commit: (signal) => this.commit(choice, node, signal).finally(release), release };
   }
 
-  private async commit({ bindings, provisions }: VolumeChoice, node: NodeInfo): Promise<void> {
+  private async commit({ bindings, provisions }: VolumeChoice, node: NodeInfo, signal: AbortSignal): Promise<void> {
     const { client, clock } = this.ports;
     for (const { claim, volume } of bindings) {
       const reserved = reserveFor(volume, claim);
@@ -131,7 +131,8 @@ export class VolumeBook {
       if (clock.monotonic() >= end_ms) throw new Error("binding volumes: context deadline exceeded");
       const wake = new AbortController();
       this.waiting.push(wake);
-      await sleep(clock, LOOK_AGAIN_MS, wake.signal);
+      await sleep(clock, LOOK_AGAIN_MS, wake.signal, signal);
+      signal.throwIfAborted();
     }
   }
 

@@ -1,0 +1,49 @@
+import type { Pod } from "@flotilla/api";
+import type { ReservedBy } from "./decide.ts";
+import { podKey } from "./node-info.ts";
+import { allOf, type Reservation } from "./reservation.ts";
+
+/**
+ * Owns the pods whose reservations are being completed, which upstream calls PreBind. Such a pod has its room only in the scheduler's
+ * memory, so preemption can take the room back without deleting the pod.
+ */
+export class PreBinds {
+  private readonly running = new Map<string, AbortController>();
+
+  /**
+   * Completes the reservations. Rejects if the pod must not be bound, because one of them has failed or the pod was preempted.
+   * @param announced is waited for first. The pod can be preempted during this time, too.
+   */
+  async run(pod: Pod, reservations: readonly ReservedBy[], announced: Promise<void> | undefined): Promise<void> {
+    const preemption = new AbortController();
+    this.running.set(podKey(pod), preemption);
+    try {
+      await announced;
+      await allOf(reservations.map(namingPlugin)).commit(preemption.signal);
+      preemption.signal.throwIfAborted();
+    } finally {
+      this.running.delete(podKey(pod));
+    }
+  }
+
+  /** Keeps a victim from being bound. Returns false if it is too late for that, so that the pod must be deleted. */
+  preempt(victim: Pod): boolean {
+    const preemption = this.running.get(podKey(victim));
+    preemption?.abort(new Error("preempted by DefaultPreemption"));
+    return preemption !== undefined;
+  }
+}
+
+/** Returns the reservation with errors that tell which plug-in has failed. */
+function namingPlugin(reservation: ReservedBy): Reservation {
+  return {
+    release: () => reservation.release(),
+    async commit(signal) {
+      try {
+        await reservation.commit(signal);
+      } catch (error) {
+        throw new Error(`running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`);
+      }
+    },
+  };
+}
