@@ -44,6 +44,24 @@ test("a request keeps its subject and names through signing", () => {
   assert.equal(cert.subjectAltName, "DNS:w1, IP Address:10.0.0.1");
 });
 
+test("e-mail addresses and URIs of a request are kept, also if it has no subject", () => {
+  const { csr } = createCsr({ commonName: "" }, [], { emails: ["ann@example.com"], uris: ["spiffe://example.com/ann"] });
+  const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
+  assert.equal(cert.subjectAltName, "email:ann@example.com, URI:spiffe://example.com/ann");
+  assert.ok(!cert.subject);
+  assert.ok(cert.raw.includes("0603551d110101ff", "hex"), "the extension with the names is critical");
+});
+
+test("the usual parts of a request's subject are kept, and others are dropped", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const subject = "/CN=jane/OU=web/O=dev/DC=example/L=Ulm/C=DE/serialNumber=7";
+  const args = ["req", "-new", "-nodes", "-subj", subject, "-keyout", join(dir, "key"), "-newkey", "ed25519"];
+  const csr = execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
+  const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
+  assert.deepEqual(cert.subject.split("\n"), ["C=DE", "L=Ulm", "O=dev", "OU=web", "CN=jane", "serialNumber=7"]);
+});
+
 test("a request whose content was changed after signing is refused", () => {
   const { csr } = createCsr({ commonName: "system:node:w1" });
   const der = Buffer.from(csr.replace(/-----[^-]+-----/g, ""), "base64");

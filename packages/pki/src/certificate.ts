@@ -1,8 +1,8 @@
 import { createHash, type KeyObject, X509Certificate } from "node:crypto";
 import type { Random } from "@flotilla/base";
-import { bits, boolean, context, decode, integer, octets, oid, sequence, time } from "./der.ts";
+import { bits, boolean, context, type DerNode, decode, integer, octets, oid, sequence, time } from "./der.ts";
 import { generateKey, loadPrivateKey, pem, pemBody, privateKeyPem, publicKeyDer, signatureOid, signDer } from "./keys.ts";
-import { encodeAltNames, encodeName, extension, type Subject } from "./name.ts";
+import { encodeAltNames, encodeName, extension, type OtherAltNames, type Subject } from "./name.ts";
 
 /** A certificate with its private key, both PEM. */
 export interface KeyPair {
@@ -11,12 +11,17 @@ export interface KeyPair {
 }
 
 export type Usage = "server" | "client";
+export type KeyUsage = "digital signature" | "key encipherment";
 
-export interface IssueOptions {
+export interface IssueOptions extends OtherAltNames {
   subject: Subject;
+  /** The name in the request that the certificate answers, from which further parts of the subject are taken. */
+  requestedName?: DerNode;
   /** DNS names and IP addresses that the certificate is valid for. */
   altNames?: readonly string[];
   usages: readonly Usage[];
+  /** What the key may do. By default it may do both. An empty list sets no restriction. */
+  keyUsages?: readonly KeyUsage[];
   validity_ms?: number;
 }
 
@@ -33,6 +38,7 @@ const LEAF_VALIDITY_MS = 365 * DAY_MS;
 const BACKDATE_MS = 5 * 60_000;
 
 const EXTENDED_USAGE: Record<Usage, string> = { server: "1.3.6.1.5.5.7.3.1", client: "1.3.6.1.5.5.7.3.2" };
+const KEY_USAGE_BIT: Record<KeyUsage, number> = { "digital signature": 0b10000000, "key encipherment": 0b00100000 };
 const OID = {
   subjectKeyId: "2.5.29.14",
   keyUsage: "2.5.29.15",
@@ -74,21 +80,32 @@ export function issue(authority: KeyPair, options: IssueOptions, env: IssueEnv):
 export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
   const ca = new X509Certificate(authority.cert);
   const caSpki = ca.publicKey.export({ type: "spki", format: "der" }) as Buffer;
+  const subject = encodeName(options.subject, options.requestedName);
+  const altNames = encodeAltNames(options.altNames ?? [], options);
   return signCertificate({
     issuer: subjectDer(authority.cert),
-    subject: encodeName(options.subject),
+    subject,
     spki,
     signingKey: loadPrivateKey(authority.key),
     validity_ms: Math.min(options.validity_ms ?? LEAF_VALIDITY_MS, new Date(ca.validTo).getTime() - env.now_ms),
     env,
     extensions: [
-      extension(OID.keyUsage, bits(Buffer.from([0b10100000]), 5), true),
+      ...keyUsageExtensions(options.keyUsages ?? ["digital signature", "key encipherment"]),
       extension(OID.extendedKeyUsage, sequence(...options.usages.map((usage) => oid(EXTENDED_USAGE[usage])))),
       extension(OID.basicConstraints, sequence(), true),
       extension(OID.authorityKeyId, sequence(context(0, keyId(caSpki), false))),
-      ...(options.altNames?.length ? [extension(OID.altNames, encodeAltNames(options.altNames))] : []),
+      // If the subject is empty, this extension must be critical (RFC 5280, section 4.2.1.6).
+      ...(altNames ? [extension(OID.altNames, altNames, subject.equals(sequence()))] : []),
     ],
   });
+}
+
+/** The extension must have at least one bit set, so it is left out if there is none (RFC 5280, section 4.2.1.3). */
+function keyUsageExtensions(usages: readonly KeyUsage[]): Uint8Array[] {
+  if (usages.length === 0) return [];
+  const byte = usages.reduce((all, usage) => all | KEY_USAGE_BIT[usage], 0);
+  // DER counts the zeros after the last set bit as unused.
+  return [extension(OID.keyUsage, bits(Buffer.from([byte]), 31 - Math.clz32(byte & -byte)), true)];
 }
 
 interface Unsigned {

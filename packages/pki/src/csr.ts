@@ -1,8 +1,8 @@
 import { createPublicKey, type KeyObject, verify } from "node:crypto";
-import { certify, type IssueEnv, type KeyPair, type Usage } from "./certificate.ts";
+import { certify, type IssueEnv, type IssueOptions, type KeyPair } from "./certificate.ts";
 import { bits, context, DerError, type DerNode, decode, decodeOid, integer, oid, sequence, set } from "./der.ts";
 import { generateKey, pem, pemBody, privateKeyPem, publicKeyDer, signatureOid, signDer } from "./keys.ts";
-import { decodeAltNames, decodeName, encodeAltNames, encodeName, extension, type Subject } from "./name.ts";
+import { decodeAltNames, decodeName, encodeAltNames, encodeName, extension, type OtherAltNames, type Subject } from "./name.ts";
 
 const LABEL = "CERTIFICATE REQUEST";
 const OID_EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
@@ -22,18 +22,22 @@ export interface ParsedCsr {
   subject: Required<Subject>;
   /** DNS names and IP addresses that the certificate is to be valid for. */
   altNames: string[];
+  emails: string[];
+  uris: string[];
+  /** The whole subject, as the request has it. */
+  requestedName: DerNode;
   /** The public key as Subject Public Key Info in DER. */
   spki: Buffer;
 }
 
 /** Creates a key and a certificate request for it (PKCS #10, RFC 2986). */
-export function createCsr(subject: Subject, altNames: readonly string[] = []): { csr: string; key: string } {
+export function createCsr(subject: Subject, altNames: readonly string[] = [], others: OtherAltNames = {}): { csr: string; key: string } {
   const key = generateKey();
-  return { csr: csrFor(key, subject, altNames), key: privateKeyPem(key) };
+  return { csr: csrFor(key, subject, encodeAltNames(altNames, others)), key: privateKeyPem(key) };
 }
 
-function csrFor(key: KeyObject, subject: Subject, altNames: readonly string[]): string {
-  const requested = altNames.length ? [sequence(extension(OID_ALT_NAMES, encodeAltNames(altNames)))] : [];
+function csrFor(key: KeyObject, subject: Subject, altNames: Buffer | undefined): string {
+  const requested = altNames ? [sequence(extension(OID_ALT_NAMES, altNames))] : [];
   const attributes = requested.length ? sequence(oid(OID_EXTENSION_REQUEST), set(...requested)) : Buffer.alloc(0);
   const body = sequence(integer(Buffer.from([0])), encodeName(subject), publicKeyDer(key), context(0, attributes));
   return pem(LABEL, sequence(body, sequence(oid(signatureOid(key))), bits(signDer(key, body))));
@@ -51,27 +55,28 @@ export function parseCsr(csrPem: string): ParsedCsr {
   if (hash === undefined) throw new DerError(`the signature algorithm ${signedWith} is not supported`);
   if (!verify(hash, body.raw, publicKey, signature.content.subarray(1))) throw new DerError("bad signature");
   const { commonName, organizations = [] } = decodeName(name!);
-  return { subject: { commonName, organizations }, altNames: requestedAltNames(attributes!), spki: Buffer.from(spki!.raw) };
+  const names = decodeAltNames(requestedAltNames(attributes!));
+  return { subject: { commonName, organizations }, ...names, requestedName: name!, spki: Buffer.from(spki!.raw) };
 }
 
-function requestedAltNames(attributes: DerNode): string[] {
+function requestedAltNames(attributes: DerNode): DerNode | undefined {
   for (const attribute of attributes.children) {
     const [type, values] = attribute.children;
     if (!type || decodeOid(type.content) !== OID_EXTENSION_REQUEST) continue;
     for (const ext of values?.children[0]?.children ?? []) {
-      if (decodeOid(ext.children[0]!.content) === OID_ALT_NAMES) return decodeAltNames(decode(ext.children.at(-1)!.content));
+      if (decodeOid(ext.children[0]!.content) === OID_ALT_NAMES) return decode(ext.children.at(-1)!.content);
     }
   }
-  return [];
+  return undefined;
 }
 
 /** Issues the certificate that a request asks for. The caller must have decided that the requester may have it. */
 export function signCsr(
   authority: KeyPair,
   csrPem: string,
-  options: { usages: readonly Usage[]; validity_ms?: number },
+  options: Pick<IssueOptions, "usages" | "keyUsages" | "validity_ms">,
   env: IssueEnv,
 ): string {
-  const { subject, altNames, spki } = parseCsr(csrPem);
-  return certify(authority, spki, { ...options, subject, altNames }, env);
+  const { spki, ...names } = parseCsr(csrPem);
+  return certify(authority, spki, { ...options, ...names }, env);
 }

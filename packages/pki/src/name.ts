@@ -7,14 +7,33 @@ export interface Subject {
   organizations?: string[];
 }
 
+/** Alternative names that aren't those of a host, such as a SPIFFE identity. */
+export interface OtherAltNames {
+  emails?: readonly string[];
+  uris?: readonly string[];
+}
+
 const OID_COMMON_NAME = "2.5.4.3";
 const OID_ORGANIZATION = "2.5.4.10";
+/** Country, province, locality, street and postal code. */
+const OIDS_OF_ADDRESS = ["2.5.4.6", "2.5.4.8", "2.5.4.7", "2.5.4.9", "2.5.4.17"];
+const OID_UNIT = "2.5.4.11";
+const OID_SERIAL_NUMBER = "2.5.4.5";
 
-export function encodeName(subject: Subject): Buffer {
-  const attribute = (type: string, value: string) => set(sequence(oid(type), utf8(value)));
+/**
+ * @param requested the name in a certificate request, whose address, units and serial number are kept. As in upstream, its other
+ * attributes are dropped, since they may mean something that nobody has checked, such as a user's uid.
+ */
+export function encodeName(subject: Subject, requested?: DerNode): Buffer {
+  const attribute = (type: string, value: Uint8Array) => set(sequence(oid(type), value));
+  const asked = (requested?.children ?? []).flatMap(({ children }) => children).map(({ children }) => children);
+  const kept = (type: string) => asked.filter(([id]) => id!.raw.equals(oid(type))).map(([, value]) => attribute(type, value!.raw));
   return sequence(
-    ...(subject.organizations ?? []).map((organization) => attribute(OID_ORGANIZATION, organization)),
-    attribute(OID_COMMON_NAME, subject.commonName),
+    ...OIDS_OF_ADDRESS.flatMap(kept),
+    ...(subject.organizations ?? []).map((organization) => attribute(OID_ORGANIZATION, utf8(organization))),
+    ...kept(OID_UNIT),
+    ...(subject.commonName === "" ? [] : [attribute(OID_COMMON_NAME, utf8(subject.commonName))]),
+    ...kept(OID_SERIAL_NUMBER),
   );
 }
 
@@ -33,20 +52,29 @@ export function decodeName(name: DerNode): Subject {
   return { commonName, organizations };
 }
 
-/** Encodes subject alternative names. Names that are IP addresses are encoded as such, all others as DNS names. */
-export function encodeAltNames(names: readonly string[]): Buffer {
-  return sequence(
-    ...names.map((name) => (isIP(name) ? context(7, addressBytes(name), false) : context(2, Buffer.from(name, "ascii"), false))),
-  );
+/**
+ * Encodes subject alternative names, or returns undefined if there are none. Those of `names` that are IP addresses are encoded as
+ * such, all others as DNS names.
+ */
+export function encodeAltNames(names: readonly string[], { emails = [], uris = [] }: OtherAltNames): Buffer | undefined {
+  const text = (tag: number, name: string) => context(tag, Buffer.from(name, "ascii"), false);
+  const all = [
+    ...names.map((name) => (isIP(name) ? context(7, addressBytes(name), false) : text(2, name))),
+    ...emails.map((email) => text(1, email)),
+    ...uris.map((uri) => text(6, uri)),
+  ];
+  return all.length > 0 ? sequence(...all) : undefined;
 }
 
-export function decodeAltNames(node: DerNode): string[] {
-  const names: string[] = [];
-  for (const child of node.children) {
-    if (child.tag === 0x82) names.push(child.content.toString("ascii"));
-    if (child.tag === 0x87) names.push(addressText(child.content));
+export function decodeAltNames(node: DerNode | undefined): { altNames: string[]; emails: string[]; uris: string[] } {
+  const [altNames, emails, uris]: [string[], string[], string[]] = [[], [], []];
+  for (const { tag, content } of node?.children ?? []) {
+    if (tag === 0x81) emails.push(content.toString("ascii"));
+    if (tag === 0x82) altNames.push(content.toString("ascii"));
+    if (tag === 0x86) uris.push(content.toString("ascii"));
+    if (tag === 0x87) altNames.push(addressText(content));
   }
-  return names;
+  return { altNames, emails, uris };
 }
 
 function addressBytes(address: string): Buffer {

@@ -22,6 +22,7 @@ interface Case {
   who: object;
   subject?: { commonName: string; organizations: string[] };
   altNames?: string[];
+  others?: { emails?: string[]; uris?: string[] };
   /** Whether an administrator has approved the request. */
   approved?: boolean;
 }
@@ -40,7 +41,7 @@ function start(one: Case, bindings: readonly string[]) {
     return { ...body, status: { allowed: groups.some((group) => bindings.includes(`${group} ${resourceAttributes!.subresource}`)) } };
   });
   c.api.seed(Nodes, { metadata: { name: "w1" }, status: { addresses: [{ type: "InternalIP", address: "10.0.0.7" }] } } as Node);
-  const request = Buffer.from(createCsr(one.subject ?? subject, one.altNames).csr).toString("base64");
+  const request = Buffer.from(createCsr(one.subject ?? subject, one.altNames, one.others).csr).toString("base64");
   const spec = { request, signerName: one.signerName, usages: one.usages, ...one.who };
   const time = "2025-01-01T00:00:00Z";
   const condition = { type: "Approved", status: "True", reason: "KubectlApprove", lastUpdateTime: time, lastTransitionTime: time };
@@ -76,6 +77,7 @@ test("requests are approved and signed only for permitted names and usages", asy
       { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING, subject: { ...subject, organizations: ["system:masters"] } },
       "",
     ],
+    ["a further identity", { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING, others: { uris: ["spiffe://a/b"] } }, ""],
     ["a server's usage", { signerName: CLIENT_SIGNER, usages: SERVING, who: JOINING }, ""],
     ["a node's serving certificate", { signerName: SERVING_SIGNER, usages: SERVING, who: NODE, altNames: ["w1", "10.0.0.7"] }, ""],
     ["the same after an approval", { signerName: SERVING_SIGNER, usages: SERVING, who: NODE, altNames: ["w1"], approved: true }, SIGNED],
@@ -122,9 +124,32 @@ test("approval isn't enough: each signer only signs what it is for", async () =>
       "usages did not match [digital signature key encipherment server auth]",
     ],
     [{ signerName: CLIENT_SIGNER, usages: CLIENT, altNames: ["10.0.0.7"] }, "IP subjectAltNames are not allowed"],
+    [{ signerName: CLIENT_SIGNER, usages: CLIENT, others: { emails: ["a@b.c"] } }, "Email subjectAltNames are not allowed"],
+    [{ signerName: SERVING_SIGNER, usages: SERVING, altNames: ["a"], others: { uris: ["a://b"] } }, "URI subjectAltNames are not allowed"],
+    [{ signerName: user, usages: ["client auth"], subject: ann, others: { emails: ["a@b.c"], uris: ["a://b"] } }, "O=dev CN=ann"],
   ];
   for (const [one, expected] of cases) {
     const found = await outcome({ ...one, who: { username: "admin", groups: ["system:masters"] }, approved: true });
     assert.equal(found, expected.startsWith("O=") ? expected : `Approved,${expected}`);
+  }
+});
+
+test("a certificate has only the key usages that its request asks for", async () => {
+  const cases: [string[], string | undefined][] = [
+    [["digital signature"], "0780"],
+    [["key encipherment"], "0520"],
+    [["key encipherment", "digital signature"], "05a0"],
+    [[], undefined],
+  ];
+  for (const [asked, expected] of cases) {
+    const c = start(
+      { signerName: "kubernetes.io/kube-apiserver-client", usages: [...asked, "client auth"], who: NODE, approved: true },
+      [],
+    );
+    await c.run(3_000);
+    c.stop.abort();
+    const hex = new X509Certificate(Buffer.from(c.status()!.certificate!, "base64")).raw.toString("hex");
+    // Node doesn't show this extension. Its last two bytes are the number of unused bits, and the bits.
+    assert.equal(/0603551d0f0101ff04040302(.{4})/.exec(hex)?.[1], expected, asked.join());
   }
 });

@@ -11,15 +11,17 @@ type Rule = (csr: ParsedCsr, usages: readonly string[]) => string | undefined;
 
 /** Returns why a signer can't sign a request, or undefined if it can. */
 export const SIGNER_RULES: Readonly<Record<string, Rule>> = {
-  [CLIENT_SIGNER]: ({ subject, altNames: [first] }, usages) => {
+  [CLIENT_SIGNER]: ({ subject, altNames, emails, uris }, usages) => {
     if (!isNodes(subject)) return NOT_NODES;
-    if (first !== undefined) return `${parseIp(first) ? "IP" : "DNS"} subjectAltNames are not allowed`;
-    return nameProblem(subject) ?? usageProblem(usages, "client auth");
+    const hosts = altNames.filter((name) => !parseIp(name));
+    const addresses = altNames.filter((name) => parseIp(name));
+    const unwanted = altNameProblem({ DNS: hosts, Email: emails, IP: addresses, URI: uris });
+    return unwanted ?? nameProblem(subject) ?? usageProblem(usages, "client auth");
   },
-  [SERVING_SIGNER]: ({ subject, altNames }, usages) => {
+  [SERVING_SIGNER]: ({ subject, altNames, emails, uris }, usages) => {
     if (!isNodes(subject)) return NOT_NODES;
     if (altNames.length === 0) return "DNS or IP subjectAltName is required";
-    return usageProblem(usages, "server auth") ?? nameProblem(subject);
+    return altNameProblem({ Email: emails, URI: uris }) ?? usageProblem(usages, "server auth") ?? nameProblem(subject);
   },
   "kubernetes.io/kube-apiserver-client": (_csr, usages) => {
     const wrong = usages.find((usage) => !["digital signature", "key encipherment", "client auth"].includes(usage));
@@ -35,6 +37,12 @@ const isNodes = ({ organizations }: ParsedCsr["subject"]): boolean => organizati
 
 const nameProblem = ({ commonName }: ParsedCsr["subject"]): string | undefined =>
   commonName.startsWith(NODE_USER) ? undefined : `subject common name does not begin with ${NODE_USER}`;
+
+/** @param forbidden the request's alternative names of each sort that it must not have */
+function altNameProblem(forbidden: Record<string, readonly string[]>): string | undefined {
+  const [sort] = Object.entries(forbidden).find(([, names]) => names.length > 0) ?? [];
+  return sort && `${sort} subjectAltNames are not allowed`;
+}
 
 /** Key encipherment is optional, since it is only used with RSA keys. */
 function usageProblem(usages: readonly string[], needed: string): string | undefined {

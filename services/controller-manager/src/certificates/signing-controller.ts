@@ -1,7 +1,7 @@
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { ownKey } from "@flotilla/controller";
-import { type ParsedCsr, signCsr, type Usage } from "@flotilla/pki";
+import { type KeyUsage, type ParsedCsr, signCsr, type Usage } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
 import { hasCondition } from "./approve.ts";
 import { decodeRequest, requestPem } from "./approving-controller.ts";
@@ -9,6 +9,7 @@ import { SIGNER_RULES } from "./signer-rules.ts";
 
 /** The signers accept no other purposes. Only "legacy-unknown" would, but the API refuses requests for it. */
 const USAGE_NAMES: Record<string, Usage> = { "client auth": "client", "server auth": "server" };
+const KEY_USAGES: readonly KeyUsage[] = ["digital signature", "key encipherment"];
 const SYSTEM_MASTERS = "system:masters";
 /** The shortest duration that the API accepts. */
 const SHORTEST_MS = 600_000;
@@ -39,7 +40,7 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
   function sign(request: CertificateSigningRequest): string {
     const asked = (request.spec!.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
     const validity_ms = Math.max(SHORTEST_MS, Math.min(asked, signing!.duration_ms));
-    const pem = signCsr(authority, requestPem(request), { usages: usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
+    const pem = signCsr(authority, requestPem(request), { ...usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
     return Buffer.from(pem).toString("base64");
   }
 
@@ -50,8 +51,9 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
 const groupProblem = ({ subject }: ParsedCsr): string | undefined =>
   subject.organizations.includes(SYSTEM_MASTERS) ? `organization ${SYSTEM_MASTERS} is not permitted` : undefined;
 
-function usagesOf(request: CertificateSigningRequest): Usage[] {
-  return (request.spec?.usages ?? []).flatMap((name) => USAGE_NAMES[name] ?? []);
+function usagesOf(request: CertificateSigningRequest): { usages: Usage[]; keyUsages: KeyUsage[] } {
+  const asked = request.spec?.usages ?? [];
+  return { usages: asked.flatMap((name) => USAGE_NAMES[name] ?? []), keyUsages: KEY_USAGES.filter((name) => asked.includes(name)) };
 }
 
 function failed(request: CertificateSigningRequest, message: string, now_ms: number): CertificateSigningRequest["status"] {
