@@ -173,3 +173,22 @@ test("devices that a pod asks for as an extended resource are counted once, and 
   );
   assert.deepEqual([quotaUsage(PODS, pod, 0, devices)[`requests.${GPU}`], ...used], ["2", undefined, "2"]);
 });
+
+test("a pod that is being resized uses the most of what it wants, was given and still has", () => {
+  const cpu = (request: string, limit: string) => ({ requests: { cpu: request }, limits: { cpu: limit } });
+  const told = [{ name: "c", allocatedResources: { cpu: "3" }, resources: cpu("2", "4") }];
+  const main = (resources: object) => ({ containers: [{ name: "c", resources }] });
+  const init = (more: object) => ({ containers: [], initContainers: [{ name: "c", resources: cpu("1", "1"), ...more }] });
+  const used = (spec: object, status: object) => {
+    const usage = quotaUsage(PODS, { metadata: {}, spec, status }, 0, NO_DEVICES);
+    return [usage["requests.cpu"], usage["limits.cpu"]];
+  };
+  assert.deepEqual(used(main(cpu("1", "1")), { containerStatuses: told }), ["3", "4"]);
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: told }), ["5", "6"]);
+  const conditions = [{ type: "PodResizePending", status: "True", reason: "Infeasible" }];
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: told, conditions }), ["3", "4"]);
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: [{ name: "c" }], conditions }), ["5", "6"]);
+  assert.deepEqual(used(init({ restartPolicy: "Always" }), { initContainerStatuses: told }), ["3", "4"]);
+  assert.deepEqual(used(init({}), { initContainerStatuses: told }), ["1", "1"]);
+  assert.deepEqual(used({ ...main({}), resources: cpu("1", "1") }, { resources: cpu("2", "4") }), ["1", "1"]);
+});

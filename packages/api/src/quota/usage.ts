@@ -2,6 +2,7 @@
  * Computes how much one object uses of a ResourceQuota (upstream: pkg/quota/v1/evaluator/core). Admission charges the quota
  * by it, and the controller counts all objects again by it.
  */
+import { withHeldContainerResources } from "../kinds/core/pod/held-requests.ts";
 import { isPodTerminal } from "../kinds/core/pod/state.ts";
 import { podLimits, podRequests } from "../kinds/core/pod-spec/resources.ts";
 import type { PersistentVolumeClaim, Pod, PodSpec, Service } from "../kinds/core/types.ts";
@@ -84,7 +85,8 @@ function podUsage(pod: Pod, now_ms: number): ResourceList {
     deletionGracePeriodSeconds !== undefined &&
     now_ms > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;
   if (isPodTerminal(pod) || overdue || !pod.spec) return {};
-  return { pods: "1", ...computeUsage(pod.spec) };
+  // A pod that is to shrink is charged for its former size until its containers have really shrunk.
+  return { pods: "1", ...computeUsage(withHeldContainerResources(pod)) };
 }
 
 export const computeUsage = (spec: PodSpec): ResourceList => resourcesUsage(podRequests(spec), podLimits(spec));

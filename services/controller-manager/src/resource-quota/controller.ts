@@ -37,7 +37,8 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const quota = quotas.lister.get(name, namespace);
-      if (!quota || quota.metadata.deletionTimestamp) {
+      // A quota that a finalizer keeps is still charged by admission, so it must still be counted.
+      if (!quota) {
         charges.forget(key);
         return;
       }
@@ -97,4 +98,6 @@ function podReleases(pod: Pod, old: Pod): boolean {
   return (isPodTerminal(pod) && !isPodTerminal(old)) || isTerminating(pod) !== isTerminating(old) || given(pod) !== given(old);
 }
 
-const claimed = (claim: PersistentVolumeClaim): string => JSON.stringify([claim.spec?.resources, attributesClassesOf(claim)]);
+/** If an expansion is taken back, the claim uses less only when its status follows. */
+const claimed = (claim: PersistentVolumeClaim): string =>
+  JSON.stringify([claim.spec?.resources, claim.status?.allocatedResources, attributesClassesOf(claim)]);

@@ -6,6 +6,8 @@ import {
   ConfigMaps,
   CustomResourceDefinitions,
   type KubeObject,
+  type PersistentVolumeClaim,
+  PersistentVolumeClaims,
   type Pod,
   Pods,
   type ResourceQuota,
@@ -66,6 +68,46 @@ test("usage decreases when objects end or are deleted, and a changed spec is fol
   await api.update(ResourceQuotas, { ...stored, spec: { hard: { pods: "7", secrets: "2" } } });
   await run();
   assert.deepEqual(api.all(ResourceQuotas)[0]!.status, { hard: { pods: "7", secrets: "2" }, used: { pods: "1", secrets: "0" } });
+  stop.abort();
+});
+
+test("a pod that shrinks gives quota back only when its container has shrunk", async () => {
+  const shrinking = (cpu: string) =>
+    ({ ...pod("a", { cpu: "1" }), status: { containerStatuses: [{ name: "c", resources: { requests: { cpu } } }] } }) as unknown as Pod;
+  const { api, run, used, stop } = await started([ResourceQuotas, quota({ cpu: "5" })], [Pods, shrinking("3")]);
+  assert.deepEqual(used(), { cpu: "3" });
+  await api.updateStatus(Pods, shrinking("1"));
+  await run();
+  assert.deepEqual(used(), { cpu: "1" });
+  stop.abort();
+});
+
+test("a quota that a finalizer keeps is still counted", async () => {
+  const held = { ...quota({ pods: "5" }), metadata: { name: "q", namespace: "n", finalizers: ["example.com/hold"] } };
+  const { api, run, used, stop } = await started([ResourceQuotas, held], [Pods, pod("a")]);
+  await api.delete(ResourceQuotas, "q", { namespace: "n" });
+  await run();
+  await api.delete(Pods, "a", { namespace: "n" });
+  await run();
+  assert.deepEqual(used(), { pods: "0" });
+  stop.abort();
+});
+
+test("storage is given back when a claim's failed expansion has been undone", async () => {
+  const { api, run, used, stop } = await started();
+  const claim = (storage: string): PersistentVolumeClaim => ({
+    metadata: { name: "c", namespace: "n" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } },
+    status: { allocatedResources: { storage } },
+  });
+  api.seed(PersistentVolumeClaims, claim("9Gi"));
+  await run();
+  api.seed(ResourceQuotas, quota({ "requests.storage": "10Gi" }));
+  await run();
+  assert.deepEqual(used(), { "requests.storage": "9Gi" });
+  await api.updateStatus(PersistentVolumeClaims, claim("2Gi"));
+  await run();
+  assert.deepEqual(used(), { "requests.storage": "2Gi" });
   stop.abort();
 });
 
