@@ -1,11 +1,11 @@
 import type { EndpointSlice, Node, Service } from "@flotilla/api";
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
-import type { Rule } from "@flotilla/forwarding";
+import { type ProxyHealth, proxyHealth } from "./health.ts";
 import { type HealthCheckServers, planHealthChecks } from "./health-checks.ts";
 import type { ProxyMetrics } from "./metrics.ts";
 import type { Forwarder } from "./mode.ts";
-import { planRules } from "./rules.ts";
+import { planRules, type ServiceRule } from "./rules.ts";
 
 export interface ProxyPorts {
   clock: Clock;
@@ -23,7 +23,7 @@ export interface ProxyPorts {
   /** See NodeFacts.ownAddresses. */
   ownAddresses: () => string[];
   /** Called with the rules after they have changed. */
-  onRules?: (rules: ReadonlyMap<string, Rule>) => void;
+  onRules?: (rules: ReadonlyMap<string, ServiceRule>) => void;
 }
 
 export interface ProxyConfig {
@@ -42,8 +42,7 @@ export interface Proxy {
   /** Resolves after the first sync. */
   start(): Promise<void>;
   stop(): void;
-  /** Returns the time of the last sync in milliseconds since the epoch, or 0 before the first. */
-  lastSync_ms(): number;
+  health(): ProxyHealth;
   listening(): string[];
 }
 
@@ -100,7 +99,7 @@ export function createProxy(ports: ProxyPorts, config: ProxyConfig): Proxy {
       forwarder.closeAll();
       ports.healthChecks.sync(new Map(), []);
     },
-    lastSync_ms: () => last_ms,
+    health: () => proxyHealth(last_ms, forwarder.progress?.(), config.syncPeriod_ms),
     listening: () => forwarder.listening(),
   };
 }

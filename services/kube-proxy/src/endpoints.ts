@@ -35,7 +35,7 @@ export function endpointsOf(slices: readonly EndpointSlice[], portName: string, 
           port: port.port,
           local: endpoint.nodeName === nodeName,
           ready: ready ?? true, // a missing condition counts as ready
-          servingTerminating: (serving ?? ready ?? true) && (terminating ?? false),
+          servingTerminating: (serving ?? true) && (terminating ?? false),
           forNodes: (endpoint.hints?.forNodes ?? []).map(({ name }) => name),
           forZones: (endpoint.hints?.forZones ?? []).map(({ name }) => name),
         };

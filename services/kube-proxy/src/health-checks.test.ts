@@ -74,3 +74,20 @@ test("the port reports the number of endpoints until the service is deleted", as
   await new Promise(setImmediate);
   assert.equal(open.size, 0);
 });
+
+test("the port of a service that belongs to another proxy is left to that proxy", () => {
+  const foreign = service("web", 32001);
+  foreign.metadata.labels = { "service.kubernetes.io/service-proxy-name": "other" };
+  assert.equal(planHealthChecks([foreign], [], "w1").size, 0);
+});
+
+test("endpoints that get no connections aren't counted", () => {
+  const headless = slice("web", "10.1.0.1@w1");
+  headless.metadata.labels = { ...headless.metadata.labels, "service.kubernetes.io/headless": "" };
+  assert.equal(planHealthChecks([service("web", 32001)], [headless], "w1").get(32001)!.localEndpoints, 0);
+});
+
+test("a pod with addresses of both families is counted once", () => {
+  const slices = [slice("web", "10.1.0.1@w1"), { ...slice("web", "fd00::1@w1"), addressType: "IPv6" }];
+  assert.equal(planHealthChecks([service("web", 32001)], slices, "w1").get(32001)!.localEndpoints, 1);
+});

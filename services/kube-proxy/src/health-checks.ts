@@ -1,8 +1,8 @@
 import { type EndpointSlice, needsHealthCheck, type Service } from "@flotilla/api";
-import { joinHostPort, type Logger } from "@flotilla/base";
+import { familyOf, joinHostPort, type Logger } from "@flotilla/base";
 import type { Page } from "@flotilla/process";
 import { endpointsOf } from "./endpoints.ts";
-import { groupByService } from "./rules.ts";
+import { groupByService, isOurs } from "./rules.ts";
 
 /** Tells an external load balancer whether this node has endpoints of a service. */
 export interface HealthCheck {
@@ -22,14 +22,17 @@ export function planHealthChecks(
   slices: readonly EndpointSlice[],
   nodeName: string,
 ): Map<number, HealthCheck> {
-  const asking = services.filter((service) => service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
+  const asking = services.filter((service) => isOurs(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
   const slicesOf = asking.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
   return new Map(
     asking.map(({ metadata, spec }) => {
       const [namespace, name, port] = [metadata.namespace!, metadata.name!, spec!.healthCheckNodePort!];
       const own = slicesOf.get(`${namespace}/${name}`) ?? [];
       const endpoints = (spec!.ports ?? []).flatMap((p) => endpointsOf(own, p.name ?? "", p.protocol ?? "TCP", nodeName));
-      const localEndpoints = new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip)).size;
+      const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
+      // A pod with addresses of both families must not get twice the weight.
+      const ipv6 = ips.filter((ip) => familyOf(ip) === "IPv6").length;
+      const localEndpoints = Math.max(ipv6, ips.length - ipv6);
       return [port, { port, namespace, name, localEndpoints }];
     }),
   );

@@ -1,12 +1,26 @@
 import type { Node } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { type IpFamily, rfc3339 } from "@flotilla/base";
 import { HealthMetrics, type Page, servePages, type ZPages } from "@flotilla/process";
+import type { Progress } from "./mode.ts";
 
-export interface HealthFacts {
+export interface ProxyHealth {
   healthy: boolean;
   lastUpdated_ms: number;
+}
+
+export interface HealthFacts extends ProxyHealth {
   now_ms: number;
   nodeEligible: boolean;
+  families: readonly IpFamily[];
+}
+
+/**
+ * The proxy is healthy from its first sync on, unless rules have been waiting for two sync periods, which is upstream's limit.
+ * @param lastSync_ms 0 before the first sync
+ */
+export function proxyHealth(lastSync_ms: number, progress: Progress | undefined, syncPeriod_ms: number): ProxyHealth {
+  const { lastUpdated_ms, waiting_ms } = progress ?? { lastUpdated_ms: lastSync_ms, waiting_ms: 0 };
+  return { healthy: lastSync_ms > 0 && waiting_ms < 2 * syncPeriod_ms, lastUpdated_ms };
 }
 
 /** Whether load balancers may send new connections to this node. One that is about to be removed gets none (KEP-3836). */
@@ -21,10 +35,13 @@ type Responder = (path: string, accept: string | undefined) => Promise<Page | un
 export function healthResponder(facts: () => HealthFacts): Responder {
   return async (path) => {
     if (path !== "/healthz" && path !== "/livez") return undefined;
-    const { healthy, lastUpdated_ms, now_ms, nodeEligible } = facts();
+    const { healthy, lastUpdated_ms, now_ms, nodeEligible, families } = facts();
     const ok = healthy && (path === "/livez" || nodeEligible);
-    const times = { lastUpdated: rfc3339(lastUpdated_ms), currentTime: rfc3339(now_ms) };
-    const body = JSON.stringify(path === "/healthz" ? { ...times, nodeEligible } : times);
+    // As upstream, a good answer calls the rules up to date, however long ago they last changed.
+    const times = { lastUpdated: rfc3339(ok ? now_ms : lastUpdated_ms), currentTime: rfc3339(now_ms) };
+    // The rules of all families are written in one step, so they share their fate.
+    const status = Object.fromEntries(families.map((family) => [family, { lastUpdated: rfc3339(lastUpdated_ms), healthy }]));
+    const body = JSON.stringify({ ...times, ...(path === "/healthz" ? { nodeEligible } : {}), healthy, status });
     return { code: ok ? 200 : 503, type: "application/json", body };
   };
 }

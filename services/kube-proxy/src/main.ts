@@ -12,7 +12,7 @@ import { kernelMode } from "./kernel-mode/index.ts";
 import { LocalRanges } from "./local-ranges.ts";
 import { createMetrics } from "./metrics.ts";
 import { createEnforcer } from "./network-policy/index.ts";
-import { nodePortAddresses, ownAddresses } from "./node-addresses.ts";
+import { machineFamilies, nodePortAddresses, ownAddresses } from "./node-addresses.ts";
 import { SERVICE_LINK } from "./service-network/namespace.ts";
 import { userspaceMode } from "./userspace-mode.ts";
 
@@ -82,7 +82,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, ports) => {
     serviceCIDRs,
   );
   if (serviceCIDRs.length > 0) await ranges.start();
-  const healthChecks = new HealthCheckServers({ ...ports, serve, healthy: () => proxy.lastSync_ms() > 0 });
+  const healthChecks = new HealthCheckServers({ ...ports, serve, healthy: () => proxy.health().healthy });
   const node = informers.informer(Nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const proxy = createProxy(
     {
@@ -104,9 +104,10 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, ports) => {
     },
     { nodeName, minSyncPeriod_ms: flags["min-sync-period"], syncPeriod_ms: flags["sync-period"], sharesPorts: mode.sharesPorts, podRanges },
   );
+  const families = machineFamilies();
   const facts = () => ({
-    healthy: proxy.lastSync_ms() > 0,
-    lastUpdated_ms: proxy.lastSync_ms(),
+    ...proxy.health(),
+    families,
     now_ms: ports.clock.now(),
     nodeEligible: isEligible(node.lister.get(nodeName)),
   });

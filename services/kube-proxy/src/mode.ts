@@ -1,13 +1,24 @@
 import type os from "node:os";
 import type { Node } from "@flotilla/api";
-import type { Counts, Rule } from "@flotilla/forwarding";
+import type { Counts } from "@flotilla/forwarding";
 import type { BasePorts } from "@flotilla/process";
 import type { Enforcer } from "./network-policy/enforcer.ts";
+import type { ServiceRule } from "./rules.ts";
+
+/** How far a forwarder is behind the rules that it was given. */
+export interface Progress {
+  /** When it last carried out rules, in milliseconds since the epoch. */
+  lastUpdated_ms: number;
+  /** How long newer rules have been waiting, or 0 if there are none. */
+  waiting_ms: number;
+}
 
 /** Carries out the rules that the proxy plans. */
 export interface Forwarder {
   /** Replaces all rules. */
-  sync(rules: ReadonlyMap<string, Rule>): void;
+  sync(rules: ReadonlyMap<string, ServiceRule>): void;
+  /** A forwarder that carries out rules at once doesn't need this. */
+  progress?(): Progress;
   /** Returns the keys of the rules that work now. */
   listening(): string[];
   /** Called when kube-proxy ends. */
@@ -25,7 +36,7 @@ export interface Mode {
   /** Called before the first rules. */
   prepare(): void;
   /** Called after the rules have changed. */
-  applied(rules: ReadonlyMap<string, Rule>, node: Node | undefined): void;
+  applied(rules: ReadonlyMap<string, ServiceRule>, node: Node | undefined): void;
 }
 
 export interface ModePorts extends BasePorts {

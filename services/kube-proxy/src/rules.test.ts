@@ -197,3 +197,43 @@ test("external addresses are served, except those behind which a load balancer m
     [undefined, undefined, ["10.0.0.0/8"]],
   );
 });
+
+test("the label of headless services only counts on slices, and that of other proxies only on services", () => {
+  const own = slice("a", { port: 80 }, "10.1.0.1@w1 ready");
+  own.metadata.labels = { ...own.metadata.labels, "service.kubernetes.io/service-proxy-name": "other" };
+  check([service("a", {}, { "service.kubernetes.io/headless": "" })], [own], { "TCP 10.96.0.5:80": ["10.1.0.1:80"] });
+});
+
+test("a terminating endpoint serves unless it says otherwise", () => {
+  const own = slice("a", { port: 80 }, "10.1.0.1@w1 terminating");
+  own.endpoints![0]!.conditions = { ready: false, terminating: true };
+  check([service("a", {})], [own], { "TCP 10.96.0.5:80": ["10.1.0.1:80"] });
+});
+
+test("a load balancer without node ports is served at its own address", () => {
+  const balanced = service("a", { type: "LoadBalancer", allocateLoadBalancerNodePorts: false });
+  balanced.status = { loadBalancer: { ingress: [{ ip: "8.8.8.8" }] } };
+  check([balanced], [slice("a", { port: 1 }, "10.1.0.1@w2 ready")], {
+    "TCP 10.96.0.5:80": ["10.1.0.1:1"],
+    "TCP 8.8.8.8:80": ["10.1.0.1:1"],
+  });
+});
+
+test("node ports and external addresses only get rules in the families of the service", () => {
+  const keys = (...clusterIPs: string[]) => {
+    const ports = [{ port: 80, nodePort: 30001 }];
+    const made = service("a", { type: "LoadBalancer", clusterIP: clusterIPs[0]!, clusterIPs, ports, externalIPs: ["9.9.9.9", "fd09::9"] });
+    made.status = { loadBalancer: { ingress: [{ ip: "8.8.8.8" }, { ip: "fd08::8" }] } };
+    return [...planRules([made], [], { ...facts, nodePortAddresses: ["172.30.0.21", "fd00::21"] }).keys()].sort();
+  };
+  const ipv4 = ["TCP 10.96.0.5:80", "TCP 172.30.0.21:30001", "TCP 8.8.8.8:80", "TCP 9.9.9.9:80"];
+  const ipv6 = ["TCP [fd00::21]:30001", "TCP [fd08::8]:80", "TCP [fd09::9]:80", "TCP [fd96::5]:80"];
+  assert.deepEqual([keys("10.96.0.5"), keys("fd96::5"), keys("10.96.0.5", "fd96::5")], [ipv4, ipv6, [...ipv4, ...ipv6]]);
+});
+
+test("the rule of a UDP port names all endpoints that serve, wherever they are", () => {
+  const dns = service("a", { ports: [{ port: 53, protocol: "UDP" }], internalTrafficPolicy: "Local" });
+  const endpoints = ["10.1.0.1@w1 ready", "10.1.0.2@w1 terminating", "10.1.0.3@w1 notready", "10.1.0.4@w2 ready"];
+  const [rule] = planRules([dns], [slice("a", { port: 53, protocol: "UDP" }, ...endpoints)], facts).values();
+  assert.deepEqual([rule!.backends, rule!.serving], [["10.1.0.1:53"], ["10.1.0.1:53", "10.1.0.2:53", "10.1.0.4:53"]]);
+});

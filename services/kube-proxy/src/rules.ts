@@ -14,6 +14,11 @@ export interface NodeFacts extends Place {
   podRanges: readonly string[];
 }
 
+export interface ServiceRule extends Rule {
+  /** All endpoints of a UDP port that still answer. They keep their clients, even if they get no new ones. */
+  serving?: readonly string[];
+}
+
 /** Clients in the cluster, as far as this node can know them: the pods, and this machine itself. */
 const insiders = ({ podRanges, ownAddresses }: NodeFacts): string[] => [
   ...podRanges,
@@ -29,9 +34,9 @@ const HEADLESS_LABEL = "service.kubernetes.io/headless";
 /**
  * Computes the rules for all services, by key. If several rules have the same key, the first one counts. This function is pure.
  */
-export function planRules(services: readonly Service[], slices: readonly EndpointSlice[], facts: NodeFacts): Map<string, Rule> {
-  const slicesOf = groupByService(slices.filter(({ metadata }) => isOurs(metadata.labels)));
-  const rules = new Map<string, Rule>();
+export function planRules(services: readonly Service[], slices: readonly EndpointSlice[], facts: NodeFacts): Map<string, ServiceRule> {
+  const slicesOf = groupByService(slices);
+  const rules = new Map<string, ServiceRule>();
   const inside = insiders(facts);
   for (const service of sortByAge(services)) {
     if (!proxied(service)) continue;
@@ -41,28 +46,31 @@ export function planRules(services: readonly Service[], slices: readonly Endpoin
   return rules;
 }
 
-/** Whether the proxy serves objects with these labels: Services, and EndpointSlices without regard to their Service. */
-const isOurs = (labels: Record<string, string> = {}): boolean => !(PROXY_NAME_LABEL in labels || HEADLESS_LABEL in labels);
+/** Whether the service is left to this proxy, and names no other. */
+export const isOurs = ({ metadata }: Service): boolean => metadata.labels?.[PROXY_NAME_LABEL] === undefined;
 
 function proxied(service: Service): boolean {
-  if (!isOurs(service.metadata.labels)) return false;
+  if (!isOurs(service)) return false;
   const ip = service.spec?.clusterIP;
   return service.spec?.type !== "ExternalName" && ip !== undefined && ip !== "" && ip !== "None";
 }
 
-function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: NodeFacts, inside: readonly string[]): Generator<Rule> {
+function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: NodeFacts, inside: readonly string[]): Generator<ServiceRule> {
   const spec = service.spec!;
   const affinity =
     spec.sessionAffinity === "ClientIP"
       ? { affinity_ms: (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) * 1000 }
       : {};
+  // Addresses of a family that the service lacks are left alone, so that something else may answer there.
+  const families = clusterIPs(service).map(familyOf);
+  const usable = (addresses: readonly string[]) => addresses.filter((ip) => families.includes(familyOf(ip)));
   for (const port of spec.ports ?? []) {
     const protocol = port.protocol ?? "TCP";
     if (protocol !== "TCP" && protocol !== "UDP") continue;
     const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? port.port}`;
     const endpoints = endpointsOf(slices, port.name ?? "", protocol, facts.nodeName);
     const shared = (address: string) => facts.sharesPorts || facts.nodePortAddresses.includes(address);
-    const rule = (address: string, number: number, local: boolean, visible: readonly string[]): Rule => ({
+    const rule = (address: string, number: number, local: boolean, visible: readonly string[]): ServiceRule => ({
       key: `${protocol} ${joinHostPort(address, number)}`,
       protocol,
       address,
@@ -70,11 +78,12 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: Nod
       service: name,
       backends: shared(address) && wantedHere(endpoints, number, facts) ? [] : backendsFor(endpoints, address, local, facts),
       ...affinity,
+      ...(protocol === "UDP" ? { serving: servingFor(endpoints, address) } : {}),
       ...(visible.length > 0 ? { visible } : {}),
     });
     for (const ip of clusterIPs(service)) yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", facts.podRanges);
     const externalLocal = spec.externalTrafficPolicy === "Local";
-    const external = (ip: string, number: number): Rule => {
+    const external = (ip: string, number: number): ServiceRule => {
       if (!externalLocal) return rule(ip, number, false, []);
       // Endpoints on other nodes would answer to a client outside of the cluster directly.
       const local = rule(ip, number, true, EVERYBODY);
@@ -82,10 +91,10 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: Nod
       const { backends } = rule(ip, number, false, []);
       return backends.join() === local.backends.join() ? local : { ...local, inside: { clients: inside, backends } };
     };
-    for (const ip of spec.externalIPs ?? []) yield external(ip, port.port);
+    for (const ip of usable(spec.externalIPs ?? [])) yield external(ip, port.port);
     const sources = spec.loadBalancerSourceRanges?.length ? { sources: spec.loadBalancerSourceRanges } : {};
-    for (const ip of balancerIPs(service)) yield { ...external(ip, port.port), ...sources };
-    if (port.nodePort) for (const ip of facts.nodePortAddresses) yield external(ip, port.nodePort);
+    for (const ip of usable(balancerIPs(service))) yield { ...external(ip, port.port), ...sources };
+    if (port.nodePort) for (const ip of usable(facts.nodePortAddresses)) yield external(ip, port.nodePort);
   }
 }
 
@@ -107,6 +116,11 @@ function backendsFor(endpoints: readonly PortEndpoint[], address: string, local:
   );
 }
 
+function servingFor(endpoints: readonly PortEndpoint[], address: string): string[] {
+  const family = familyOf(address);
+  return endpoints.filter((e) => (e.ready || e.servingTerminating) && familyOf(e.ip) === family).map((e) => joinHostPort(e.ip, e.port));
+}
+
 function clusterIPs(service: Service): string[] {
   const all = service.spec?.clusterIPs;
   return all && all.length > 0 ? all : [service.spec!.clusterIP!];
@@ -125,7 +139,7 @@ export function groupByService(slices: readonly EndpointSlice[]): Map<string, En
   const groups = new Map<string, EndpointSlice[]>();
   for (const slice of slices) {
     const name = slice.metadata.labels?.["kubernetes.io/service-name"];
-    if (!name || slice.addressType === "FQDN") continue;
+    if (!name || slice.addressType === "FQDN" || slice.metadata.labels?.[HEADLESS_LABEL] !== undefined) continue;
     const key = `${slice.metadata.namespace}/${name}`;
     const group = groups.get(key);
     if (group) group.push(slice);

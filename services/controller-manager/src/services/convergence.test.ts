@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { EndpointSlices, EndpointsResource, isPodReady, type Pod, Pods, Services } from "@flotilla/api";
+import { EndpointSlices, EndpointsResource, isPodReady, Nodes, type Pod, Pods, Services } from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
@@ -23,13 +23,18 @@ function world(random: Random) {
     ports: [{ port: 80, targetPort, protocol: "TCP" }],
   });
   c.api.seed(Services, { metadata: { name: "web", ...here }, spec: spec("http") } as any);
+  c.api.seed(Nodes, { metadata: { name: "n1" } });
   let count = 0;
   const create = () => {
     const ip = `10.0.${count >> 8}.${count & 255}`;
     // Simulates two versions of a program that have different port numbers with the same name.
     const containers = [{ name: "c", ports: [{ name: "http", containerPort: pick(8080, 9090) }] }];
     const status = { phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: pick("True", "False") }] };
-    c.api.seed(Pods, { metadata: { name: `p-${count++}`, ...here, labels: { app: "web" } }, spec: { containers }, status } as any);
+    c.api.seed(Pods, {
+      metadata: { name: `p-${count++}`, ...here, labels: { app: "web" } },
+      spec: { nodeName: "n1", containers },
+      status,
+    } as any);
   };
   const some = (share: number) => c.api.all(Pods).filter(() => randomInt(random, 100) < share);
   const steps = [

@@ -26,7 +26,8 @@ export function planEndpoints(service: Service, pods: Pod[], present: Endpoints 
   if (count > ADDRESSES_MAX) annotations[OVER_CAPACITY] = "truncated";
   else delete annotations[OVER_CAPACITY];
   const subsets = cut(all, ADDRESSES_MAX);
-  if (present && semanticEqual(present.subsets, subsets) && sameStrings(present.metadata.labels, labels)) return undefined;
+  const sameMarks = present && sameStrings(present.metadata.labels, labels) && sameStrings(present.metadata.annotations, annotations);
+  if (sameMarks && semanticEqual(present.subsets, subsets)) return undefined;
   return { metadata: { ...present?.metadata, name, namespace, labels, annotations }, subsets };
 }
 

@@ -2,6 +2,7 @@ import { type EndpointSlice, EndpointSlices, type Endpoints, EndpointsResource, 
 import { splitKey } from "@flotilla/client";
 import { controllerRef, Expectations, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
+import { limitSubsets, MIRRORED_PER_SUBSET } from "./mirroring-limit.ts";
 import { allowedFor, sliceOwner, writeSlices } from "./slice-controller.ts";
 import { groupsOfEndpoints, MANAGED_BY, MIRROR_MANAGER, SERVICE_NAME } from "./slice-groups.ts";
 import { planSlices } from "./slice-plan.ts";
@@ -14,12 +15,18 @@ const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 /**
  * Copies the Endpoints that users write for services without a selector into EndpointSlices, because kube-proxy only reads those.
  */
-export function startMirroringController(context: Needs<"client" | "informers">): void {
+export function startMirroringController(context: Needs<"client" | "informers" | "recorder">): void {
   const { client, clock, informers } = context;
   const services = informers.informer(Services);
   const endpoints = informers.informer(EndpointsResource);
   const slices = informers.informer(EndpointSlices, { indexers: { service: sliceOwner } });
   const expectations = new Expectations(clock);
+  const recorder = context.recorder("endpoint-slice-mirroring-controller");
+  const groupsWithinLimit = (object: Endpoints) => {
+    const { subsets, skipped } = limitSubsets(object.subsets ?? []);
+    if (skipped > 0) recorder.event(object, "Warning", "TooManyAddressesToMirror", skippedMessage(skipped));
+    return groupsOfEndpoints({ ...object, subsets });
+  };
 
   const controller = startReconciler(context, [services, endpoints, slices], {
     name: "endpoint_slice_mirroring",
@@ -29,7 +36,7 @@ export function startMirroringController(context: Needs<"client" | "informers">)
       const object = endpoints.lister.get(name, namespace);
       const mirrored = object && isMirrored(object, services.lister.get(name, namespace));
       const present = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER);
-      const groups = mirrored ? groupsOfEndpoints(object) : [];
+      const groups = mirrored ? groupsWithinLimit(object) : [];
       const labels = { ...object?.metadata.labels, [SERVICE_NAME]: name, [MANAGED_BY]: MIRROR_MANAGER };
       const ownerReferences = object ? [controllerRef(EndpointsResource, object)] : [];
       const { [LAST_CHANGE]: _changed, [LAST_APPLIED]: _applied, ...annotations } = object?.metadata.annotations ?? {};
@@ -48,6 +55,9 @@ export function startMirroringController(context: Needs<"client" | "informers">)
   controller.watch(endpoints, ownKey);
   controller.watch(slices, mirrored);
 }
+
+const skippedMessage = (skipped: number): string =>
+  `A max of ${MIRRORED_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skipped} addresses were skipped`;
 
 function isMirrored(endpoints: Endpoints, service: Service | undefined): boolean {
   if (!service || Object.keys(service.spec?.selector ?? {}).length > 0) return false;

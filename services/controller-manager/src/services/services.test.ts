@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type EndpointSlice, EndpointSlices, EndpointsResource, Nodes, type Pod, Pods, type Service, Services } from "@flotilla/api";
+import {
+  type EndpointSlice,
+  EndpointSlices,
+  EndpointsResource,
+  Events,
+  Nodes,
+  type Pod,
+  Pods,
+  type Service,
+  Services,
+} from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
 import { planEndpoints } from "./endpoints-plan.ts";
@@ -28,6 +38,7 @@ const service = (spec: object = {}): Service =>
 
 function setup() {
   const c = startControllers([startEndpointsController, startEndpointSliceController, startMirroringController]);
+  c.api.seed(Nodes, { metadata: { name: "n1", labels: { "topology.kubernetes.io/zone": "z1" } } }, { metadata: { name: "n2" } });
   const endpoints = () =>
     c.api
       .all(EndpointsResource)
@@ -105,7 +116,6 @@ test("headless services give pods their host names, and publishNotReadyAddresses
 
 test("a traffic distribution adds hints to ready endpoints, and its removal removes them", async () => {
   const c = setup();
-  c.api.seed(Nodes, { metadata: { name: "n1", labels: { "topology.kubernetes.io/zone": "z1" } } });
   const [made] = c.api.seed(Services, service({ trafficDistribution: "PreferSameNode" }));
   c.api.seed(Pods, pod("a", "10.0.0.1", true), pod("b", "10.0.0.2", false), pod("c", "10.0.0.3", true, { nodeName: "n2" }));
   const hints = async (trafficDistribution?: string) => {
@@ -237,4 +247,70 @@ test("Endpoints with too many addresses keep the ready ones, and no empty subset
     (s) => `${s.addresses?.length ?? 0}+${s.notReadyAddresses?.length ?? 0}`,
   );
   assert.deepEqual(sizes, ["0+999", "1+0"]);
+});
+
+test("a pod whose node is missing stays out of the slices until the node appears", async () => {
+  const c = setup();
+  c.api.seed(Pods, pod("a", "10.0.0.1", true), pod("b", "10.0.0.2", true, { nodeName: "n3" }));
+  await c.run();
+  c.api.seed(Services, service());
+  await c.run();
+  assert.deepEqual([c.slices(), c.endpoints()], [["10.0.0.1"], ['[[["10.0.0.1","10.0.0.2"],null,[8080]]]']]);
+  assert.deepEqual(
+    c.api.all(Events).map(({ reason, message }) => `${reason}: ${message}`),
+    [
+      "FailedToUpdateEndpointSlices: Error updating Endpoint Slices for Service default/web: skipping Pod b for Service default/web: Node n3 Not Found",
+    ],
+  );
+  c.api.seed(Nodes, { metadata: { name: "n3" } });
+  await c.run();
+  assert.deepEqual(c.slices(), ["10.0.0.1 10.0.0.2"]);
+  c.stop.abort();
+});
+
+test("publishNotReadyAddresses includes pods whose node is missing", async () => {
+  const c = setup();
+  c.api.seed(Services, service({ publishNotReadyAddresses: true }));
+  c.api.seed(Pods, pod("a", "10.0.0.1", true, { nodeName: "n3" }));
+  await c.run();
+  assert.deepEqual([c.slices(), c.api.all(Events)], [["10.0.0.1"], []]);
+  c.stop.abort();
+});
+
+test("the slices of a service with an address don't inherit the label of headless services", async () => {
+  const c = setup();
+  c.api.seed(Services, { ...service(), metadata: { ...service().metadata, labels: { "service.kubernetes.io/headless": "" } } });
+  await c.run();
+  assert.equal(c.api.all(EndpointSlices)[0]!.metadata.labels!["service.kubernetes.io/headless"], undefined);
+  c.stop.abort();
+});
+
+test("Endpoints say whether they were cut, even if their addresses stay the same", () => {
+  const pods = Array.from({ length: 1_000 }, (_, i) => pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, true));
+  const full = planEndpoints(service(), pods, undefined);
+  const cut = planEndpoints(service(), [...pods, pod("last", "10.9.0.1", true)], full);
+  assert.deepEqual(cut?.metadata.annotations, { "endpoints.kubernetes.io/over-capacity": "truncated" });
+  assert.deepEqual(planEndpoints(service(), pods, cut)?.metadata.annotations, {});
+});
+
+test("at most a thousand addresses with the same ports are mirrored, the ready ones first", async () => {
+  const c = setup();
+  const addresses = (net: number, length: number) => Array.from({ length }, (_, i) => ({ ip: `10.${net}.${i >> 8}.${i & 255}` }));
+  const subsets = [
+    { addresses: addresses(1, 500), notReadyAddresses: addresses(2, 5), ports: [{ port: 9 }] },
+    { addresses: addresses(3, 498), ports: [{ port: 9 }] },
+    { addresses: addresses(4, 7), ports: [{ port: 10 }] },
+  ];
+  c.api.seed(Services, service({ selector: undefined }));
+  c.api.seed(EndpointsResource, { metadata: { name: "web", namespace: "default" }, subsets });
+  await c.run();
+  const mirrored = c.slices().flatMap((slice) => slice.split(" "));
+  assert.deepEqual([mirrored.length, mirrored.filter((ip) => ip.endsWith("!"))], [1_007, ["10.2.0.0!", "10.2.0.1!"]]);
+  assert.deepEqual(
+    c.api.all(Events).map(({ involvedObject, reason, message }) => `${involvedObject.kind} ${reason}: ${message}`),
+    [
+      "Endpoints TooManyAddressesToMirror: A max of 1000 addresses can be mirrored to EndpointSlices per Endpoints subset. 3 addresses were skipped",
+    ],
+  );
+  c.stop.abort();
 });

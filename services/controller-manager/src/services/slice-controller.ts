@@ -1,15 +1,15 @@
-import { EndpointSlices, isNotFound, Nodes, Pods, Services } from "@flotilla/api";
+import { EndpointSlices, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { Expectations } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, watchServices } from "./service-triggers.ts";
-import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata } from "./slice-groups.ts";
+import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata, strandedPods } from "./slice-groups.ts";
 import { planSlices, type SliceWrite } from "./slice-plan.ts";
 import { TriggerTimes, withLastChange } from "./trigger-times.ts";
 
 /** Updates the EndpointSlices of each service with a selector. */
-export function startEndpointSliceController(context: Needs<"client" | "informers", "concurrentSyncs">): void {
+export function startEndpointSliceController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
   const { client, clock, informers } = context;
   const services = informers.informer(Services);
   const pods = informers.informer(Pods);
@@ -17,6 +17,10 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
   const slices = informers.informer(EndpointSlices, { indexers: { service: sliceOwner } });
   const expectations = new Expectations(clock);
   const triggers = new TriggerTimes();
+  const recorder = context.recorder("endpoint-slice-controller");
+  const nodeOf = (name: string) => nodes.lister.get(name);
+  /** Services with a pod whose node is missing. It may only be late in the cache, or register again. */
+  const awaitingNodes = new Set<string>();
 
   const controller = startReconciler(context, [services, pods, nodes, slices], {
     name: "endpoint_slice",
@@ -25,6 +29,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
       const { name, namespace } = splitKey(key);
       const service = services.lister.get(name, namespace);
       if (!service) {
+        awaitingNodes.delete(key);
         triggers.forget(key);
         return expectations.forget(key); // the garbage collector deletes its slices
       }
@@ -33,7 +38,13 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
       if (!isSelecting(service) || !expectations.satisfied(key)) return;
       const selected = selectedPods(service, pods);
       const changedAt = triggers.since(key, service, selected);
-      const groups = groupsOfService(service, selected, (node) => nodes.lister.get(node));
+      const stranded = strandedPods(service, selected, nodeOf);
+      if (stranded.length > 0) {
+        awaitingNodes.add(key);
+        recorder.event(service, "Warning", "FailedToUpdateEndpointSlices", strandedMessage(key, stranded));
+      } else awaitingNodes.delete(key);
+      const placed = selected.filter((pod) => !stranded.includes(pod));
+      const groups = groupsOfService(service, placed, nodeOf);
       const present = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === SLICE_MANAGER);
       const writes = planSlices(groups, present, sliceMetadata(service)).map(({ kind, slice }) => {
         const annotations = withLastChange(slice.metadata.annotations, changedAt);
@@ -51,6 +62,15 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
     },
   });
   controller.watch(slices, sliceOwner);
+  // As upstream, the deletion of a node alone changes no slice. Its pods may still answer, and its kubelet may register it again.
+  controller.watch(nodes, () => awaitingNodes, { on: ["add"] });
+}
+
+function strandedMessage(service: string, pods: Pod[]): string {
+  const all = pods.map(
+    ({ metadata, spec }) => `skipping Pod ${metadata.name} for Service ${service}: Node ${spec?.nodeName ?? ""} Not Found`,
+  );
+  return `Error updating Endpoint Slices for Service ${service}: ${all.length > 1 ? `[${all.join(", ")}]` : all[0]}`;
 }
 
 export function sliceOwner(slice: { metadata: { labels?: Record<string, string>; namespace?: string } }): string[] {

@@ -10,6 +10,12 @@ export const SLICE_MANAGER = "endpointslice-controller.k8s.io";
 export const MIRROR_MANAGER = "endpointslicemirroring-controller.k8s.io";
 const ZONE = "topology.kubernetes.io/zone";
 
+/** Returns the pods that slices leave out because their node doesn't exist, so that they most likely don't run any more. */
+export function strandedPods(service: Service, pods: Pod[], nodeOf: (name: string) => Node | undefined): Pod[] {
+  if (service.spec?.publishNotReadyAddresses) return [];
+  return pods.filter((pod) => hasAddress(pod, true) && !nodeOf(pod.spec?.nodeName ?? ""));
+}
+
 /** Groups the service's pods by IP family and ports. Without pods, each family has one empty group. */
 export function groupsOfService(service: Service, pods: Pod[], nodeOf: (name: string) => Node | undefined): EndpointGroup[] {
   return familiesOf(service).flatMap((addressType) => {
@@ -64,6 +70,7 @@ export function sliceMetadata(service: Service): EndpointSlice["metadata"] {
     [MANAGED_BY]: SLICE_MANAGER,
   };
   if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";
+  else delete labels["service.kubernetes.io/headless"];
   const { namespace, name } = service.metadata;
   return { generateName: `${name}-`, namespace, labels, ownerReferences: [controllerRef(Services, service)] };
 }

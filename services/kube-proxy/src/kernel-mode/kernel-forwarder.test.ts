@@ -1,32 +1,34 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@flotilla/base";
+import { silentLogger, sleep } from "@flotilla/base";
 import type { Rule } from "@flotilla/forwarding";
 import { FakeClock } from "@flotilla/testing";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
 /** Records the scripts for nft, of which those fail for which `kernel.fails` is set. */
-function setUp() {
+function setUp(protocol: Rule["protocol"] = "TCP") {
   const clock = new FakeClock();
   const scripts: string[] = [];
-  const kernel = { fails: false };
+  const forgotten: string[] = [];
+  const kernel = { fails: false, takes_ms: 0 };
   const forwarder = new KernelForwarder({
     clock,
     log: silentLogger,
     nft: async (script) => {
       scripts.push(script);
+      if (kernel.takes_ms > 0) await sleep(clock, kernel.takes_ms);
       if (kernel.fails) throw new Error("no such table");
     },
-    forgetFlows: async () => {},
+    forgetFlows: async (_, endpoints) => void forgotten.push(...endpoints),
     families: () => ["IPv4"],
     surroundings: () => ({ podRanges: [], serviceRanges: [], unseen: [] }),
   });
   const sync = async (...backends: string[]) => {
-    const rule: Rule = { key: "a", protocol: "TCP", address: "10.96.0.5", port: 80, service: "d/a:80", backends, affinity_ms: 60_000 };
+    const rule: Rule = { key: "a", protocol, address: "10.96.0.5", port: 80, service: "d/a:80", backends, affinity_ms: 60_000 };
     forwarder.sync(new Map([["a", rule]]));
     await clock.advanceAsync(0);
   };
-  return { clock, scripts, kernel, sync };
+  return { clock, scripts, forgotten, kernel, forwarder, sync };
 }
 
 test("clients keep their session affinity, because the table is never replaced without need", async () => {
@@ -52,4 +54,55 @@ test("after a failure everything is written anew, with the newest rules only", a
   assert.equal(scripts.length, 3);
   assert.match(scripts[2]!, /^delete table ip kube-proxy$/m);
   assert.match(scripts[2]!, /10\.244\.1\.4/);
+});
+
+test("UDP clients leave an endpoint that is gone, even if the first attempt to remove it failed", async () => {
+  const { clock, forgotten, kernel, sync } = setUp("UDP");
+  await sync("10.244.1.2:80");
+  kernel.fails = true;
+  await sync("10.244.1.3:80");
+  kernel.fails = false;
+  await clock.advanceAsync(10_000);
+  assert.deepEqual(forgotten, ["10.244.1.2:80"]);
+});
+
+test("UDP clients stay with an endpoint that gets no new ones, as long as it serves", async () => {
+  const { clock, forgotten, forwarder } = setUp("UDP");
+  const [old, next] = ["10.244.1.2:53", "10.244.1.3:53"];
+  const sync = async (backends: string[], serving: string[]) => {
+    forwarder.sync(new Map([["a", { key: "a", protocol: "UDP", address: "10.96.0.5", port: 53, service: "d/a:53", backends, serving }]]));
+    await clock.advanceAsync(0);
+  };
+  await sync([old], [old]);
+  await sync([next], [old, next]);
+  assert.deepEqual([...forgotten], []);
+  await sync([next], [next]);
+  assert.deepEqual(forgotten, [old]);
+});
+
+test("rules count as waiting from the first attempt that fails until one succeeds", async () => {
+  const { clock, kernel, forwarder, sync } = setUp();
+  await sync("10.244.1.2:80");
+  const lastUpdated_ms = clock.now();
+  await clock.advanceAsync(100_000);
+  assert.deepEqual(forwarder.progress(), { lastUpdated_ms, waiting_ms: 0 });
+  kernel.fails = true;
+  for (const backend of ["10.244.1.3:80", "10.244.1.4:80"]) {
+    await sync(backend);
+    await clock.advanceAsync(30_000);
+  }
+  assert.deepEqual(forwarder.progress(), { lastUpdated_ms, waiting_ms: 60_000 });
+  kernel.fails = false;
+  await clock.advanceAsync(2_000);
+  assert.equal(forwarder.progress().waiting_ms, 0);
+});
+
+test("slow writes that succeed don't add up, even if newer rules are always waiting", async () => {
+  const { clock, kernel, forwarder, sync } = setUp();
+  kernel.takes_ms = 25_000;
+  for (let i = 2; i < 20; i++) {
+    await sync(`10.244.1.${i}:80`);
+    await clock.advanceAsync(10_000);
+    assert.ok(forwarder.progress().waiting_ms <= kernel.takes_ms);
+  }
 });

@@ -1,7 +1,9 @@
 import type { Clock, IpFamily, Logger, Timer } from "@flotilla/base";
 import { allBackends, type Rule } from "@flotilla/forwarding";
+import type { Progress } from "../mode.ts";
 import type { Ruleset } from "../nft/ruleset.ts";
 import { change } from "../nft/script.ts";
+import type { ServiceRule } from "../rules.ts";
 import { EndpointNumbers } from "./endpoint-numbers.ts";
 import { endpointId, render, type Surroundings } from "./render.ts";
 
@@ -28,22 +30,34 @@ const RETRY_MS = 1_000;
 export class KernelForwarder {
   private readonly ports: KernelForwarderPorts;
   private readonly numbers = new EndpointNumbers();
-  private wanted: ReadonlyMap<string, Rule> | undefined;
+  private wanted: ReadonlyMap<string, ServiceRule> | undefined;
   /** What the kernel has; undefined if that is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
+  /** The last rules that were written. The kernel's UDP flows still follow them after a later change has failed. */
+  private written: ReadonlyMap<string, ServiceRule> | undefined;
+  private lastUpdated_ms: number;
+  /** Since when rules have been waiting without any write that succeeded, by the monotonic clock. */
+  private waitingSince_ms: number | undefined;
   private running: Promise<void> | undefined;
   private retry: Timer | undefined;
 
   constructor(ports: KernelForwarderPorts) {
     this.ports = ports;
+    this.lastUpdated_ms = ports.clock.now();
   }
 
   listening(): string[] {
     return [...(this.applied?.rules ?? [])].flatMap(([key, rule]) => (allBackends(rule).length > 0 ? [key] : []));
   }
 
-  sync(rules: ReadonlyMap<string, Rule>): void {
+  progress(): Progress {
+    const now_ms = this.ports.clock.monotonic();
+    return { lastUpdated_ms: this.lastUpdated_ms, waiting_ms: now_ms - (this.waitingSince_ms ?? now_ms) };
+  }
+
+  sync(rules: ReadonlyMap<string, ServiceRule>): void {
     this.wanted = rules;
+    this.waitingSince_ms ??= this.ports.clock.monotonic();
     this.retry?.cancel();
     this.running ??= this.write().finally(() => {
       this.running = undefined;
@@ -61,10 +75,14 @@ export class KernelForwarder {
       this.wanted = undefined;
       const ruleset = render(rules.values(), this.numbers, { families: families(), ...surroundings() });
       const script = change(this.applied?.ruleset, ruleset);
-      const before = this.applied?.rules;
+      const before = this.written;
       try {
         if (script) await nft(script);
         this.applied = { rules, ruleset };
+        this.written = rules;
+        this.lastUpdated_ms = clock.now();
+        // Each success counts, since a busy machine may always have newer rules waiting.
+        this.waitingSince_ms = this.wanted ? clock.monotonic() : undefined;
         this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
         for (const [key, rule] of before ?? []) await this.forget(rule, rules.get(key));
       } catch (error) {
@@ -78,10 +96,12 @@ export class KernelForwarder {
   }
 
   /** The kernel remembers the endpoint of each UDP client as long as it goes on sending. */
-  private async forget(rule: Rule, next: Rule | undefined): Promise<void> {
+  private async forget(rule: ServiceRule, next: ServiceRule | undefined): Promise<void> {
     if (rule.protocol !== "UDP" || rule === next) return;
-    const present = next ? allBackends(next) : [];
-    const gone = allBackends(rule).filter((backend) => !present.includes(backend));
+    const present = next ? mayHaveClients(next) : [];
+    const gone = mayHaveClients(rule).filter((backend) => !present.includes(backend));
     if (gone.length > 0) await this.ports.forgetFlows(rule, gone);
   }
 }
+
+const mayHaveClients = (rule: ServiceRule): string[] => [...new Set([...allBackends(rule), ...(rule.serving ?? [])])];

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { rfc3339 } from "@flotilla/base";
+import { healthResponder, proxyHealth } from "./health.ts";
+
+test("the proxy is unhealthy before its first sync, and when rules have waited for two sync periods", () => {
+  const after = (waiting_ms: number) => proxyHealth(9_000, { lastUpdated_ms: 5_000, waiting_ms }, 30_000);
+  assert.equal(proxyHealth(0, undefined, 30_000).healthy, false);
+  assert.deepEqual(proxyHealth(9_000, undefined, 30_000), { healthy: true, lastUpdated_ms: 9_000 });
+  assert.deepEqual(after(59_999), { healthy: true, lastUpdated_ms: 5_000 });
+  assert.deepEqual(after(60_000), { healthy: false, lastUpdated_ms: 5_000 });
+});
+
+test("/healthz and /livez tell the health of each family, and only /healthz minds the node", async () => {
+  const ask = async (path: string, healthy: boolean, nodeEligible: boolean) => {
+    const respond = healthResponder(() => ({ healthy, nodeEligible, lastUpdated_ms: 5_000, now_ms: 70_000, families: ["IPv4"] }));
+    const { code, body } = (await respond(path, undefined))!;
+    return [code, JSON.parse(String(body))];
+  };
+  const [then, now] = [rfc3339(5_000), rfc3339(70_000)];
+  const body = (lastUpdated: string, healthy: boolean) => ({
+    lastUpdated,
+    currentTime: now,
+    healthy,
+    status: { IPv4: { lastUpdated: then, healthy } },
+  });
+  assert.deepEqual(await ask("/livez", true, false), [200, body(now, true)]);
+  assert.deepEqual(await ask("/livez", false, true), [503, body(then, false)]);
+  assert.deepEqual(await ask("/healthz", true, false), [503, { ...body(then, true), nodeEligible: false }]);
+  assert.deepEqual(await ask("/healthz", false, true), [503, { ...body(then, false), nodeEligible: true }]);
+});
