@@ -2,6 +2,9 @@ import type { Secret } from "@flotilla/api";
 
 export const TOKEN_TYPE = "bootstrap.kubernetes.io/token";
 export const TOKEN_NAMESPACE = "kube-system";
+const TOKEN_ID = /^[a-z0-9]{6}$/;
+/** Date.parse also takes other forms than RFC 3339, and reads some of them in the machine's own time zone. */
+const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
 
 const field = (secret: Secret, name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
 
@@ -9,7 +12,7 @@ const field = (secret: Secret, name: string): string => Buffer.from(secret.data?
 export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined {
   const text = field(secret, "expiration");
   if (secret.type !== TOKEN_TYPE || text === "") return undefined;
-  const at_ms = Date.parse(text);
+  const at_ms = TIME.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(at_ms) ? 0 : at_ms - now_ms;
 }
 
@@ -17,7 +20,7 @@ export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined
 export function signingToken(secret: Secret, now_ms: number): { id: string; secret: string } | undefined {
   const token = { id: field(secret, "token-id"), secret: field(secret, "token-secret") };
   const named = secret.metadata.name === `bootstrap-token-${token.id}`;
-  if (secret.type !== TOKEN_TYPE || !named || token.id === "" || token.secret === "") return undefined;
+  if (secret.type !== TOKEN_TYPE || !named || !TOKEN_ID.test(token.id) || token.secret === "") return undefined;
   const left_ms = expiresIn_ms(secret, now_ms);
   const expired = left_ms !== undefined && left_ms <= 0;
   return !expired && field(secret, "usage-bootstrap-signing") === "true" ? token : undefined;

@@ -22,8 +22,8 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
       const now_ms = clock.now();
       const period_ms = config.legacyTokenCleanUpPeriod_ms;
       const plan = planLegacyTokens(secrets.lister.list(), { now_ms, period_ms, trackedSince, accountOf, isMounted });
-      for (const secret of plan.invalidate) await invalidate(secret, dayOf(now_ms));
-      for (const secret of plan.remove) await remove(secret);
+      for (const secret of plan.invalidate) await invalidate(secret, dayOf(now_ms)).catch(skip(secret));
+      for (const secret of plan.remove) await remove(secret).catch(skip(secret));
       return { requeueAfter_ms: PERIOD_MS };
     },
   });
@@ -57,6 +57,12 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
     const { name = "", namespace = "", resourceVersion } = metadata;
     log.info("deleting a service account token that nobody uses", { secret: `${namespace}/${name}` });
     await unlessChanged(client.delete(Secrets, name, { namespace, preconditions: { resourceVersion } }));
+  }
+
+  /** A token whose change is refused must not hold up the others. It is tried again on the next day. */
+  function skip({ metadata }: Secret) {
+    return (error: Error) =>
+      log.warn("can't clean up a service account token", { secret: `${metadata.namespace}/${metadata.name}`, error: error.message });
   }
 
   cleaner.queue.add(KEY);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  apiError,
   ConfigMaps,
   INVALID_SINCE,
   LAST_USED,
@@ -70,4 +71,31 @@ test("a token stays if it may still be needed", async () => {
   assert.equal(await fateOf(none, { generated: false }), "kept");
   assert.equal(await fateOf(none, { created: "now" }), "kept");
   assert.equal(await fateOf(none, { pod: { volumes: [{ name: "v", secret: { secretName: "bot-token" } }] } }), "kept");
+});
+
+test("a token that can't be changed doesn't keep the others from being cleaned up", async () => {
+  const c = startControllers([]);
+  c.api.seed(ConfigMaps, {
+    metadata: { name: "kube-apiserver-legacy-service-account-token-tracking", namespace: "kube-system" },
+    data: { since: "2020-01-01" },
+  });
+  c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns" }, secrets: [{ name: "guarded" }, { name: "invalid" }] });
+  const annotations = { "kubernetes.io/service-account.name": "bot" };
+  const token = (name: string, labels: Record<string, string>): Secret => ({
+    metadata: { name, namespace: "ns", uid: name, annotations, labels, creationTimestamp: CREATED },
+    type: "kubernetes.io/service-account-token",
+  });
+  c.api.seed(Secrets, token("guarded", {}), token("invalid", { [INVALID_SINCE]: "2021-01-01" }));
+  c.api.react("patch", "secrets", () => {
+    throw apiError("Forbidden", "a webhook denied the request");
+  });
+  // The cleaner looks only once a day, so both tokens must be there when it starts.
+  const cleaner = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriod_ms: 10 * DAY_MS }, c);
+  await c.run();
+  assert.deepEqual(
+    c.api.all(Secrets).map((s) => s.metadata.name),
+    ["guarded"],
+  );
+  cleaner.stop.abort();
+  c.stop.abort();
 });

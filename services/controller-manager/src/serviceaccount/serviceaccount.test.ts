@@ -71,6 +71,19 @@ test("token secrets are filled, and deleted together with their account", async 
   c.stop.abort();
 });
 
+test("an account no longer lists a token secret that was deleted, but other deleted secrets stay in its list", async () => {
+  const c = startControllers([startServiceAccountTokenController], { serviceAccountKeyPem });
+  c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns" }, secrets: [{ name: "token" }, { name: "other" }] });
+  const annotations = { "kubernetes.io/service-account.name": "bot" };
+  const secret = (name: string, type: string): Secret => ({ metadata: { name, namespace: "ns", annotations }, type });
+  c.api.seed(Secrets, secret("token", "kubernetes.io/service-account-token"), secret("other", "Opaque"));
+  await c.run();
+  for (const name of ["token", "other"]) await c.api.delete(Secrets, name, { namespace: "ns" });
+  await c.run();
+  assert.deepEqual(c.api.all(ServiceAccounts)[0]!.secrets, [{ name: "other" }]);
+  c.stop.abort();
+});
+
 test("a token secret stays if its account was created again and the controller still knows the earlier one", async () => {
   const c = startControllers([startServiceAccountTokenController], { serviceAccountKeyPem });
   const account: ServiceAccount = { metadata: { name: "bot", namespace: "ns" } };
@@ -118,6 +131,21 @@ test("a bootstrap token whose expiration can't be read is deleted", async () => 
   c.api.seed<Secret>(Secrets, { metadata, type: "bootstrap.kubernetes.io/token", data: { expiration: btoa("soon") } });
   await c.run();
   assert.deepEqual(c.api.all(Secrets), []);
+  c.stop.abort();
+});
+
+test("the expiration of a bootstrap token needs a time of day and a zone", async () => {
+  const c = startControllers([startTokenCleaner]);
+  const expirations = { day: "2999-01-01", local: "2999-01-01T00:00:00", whole: "2999-01-01T00:00:00.5+02:00" };
+  for (const [name, text] of Object.entries(expirations)) {
+    const metadata = { name, namespace: "kube-system" };
+    c.api.seed<Secret>(Secrets, { metadata, type: "bootstrap.kubernetes.io/token", data: { expiration: btoa(text) } });
+  }
+  await c.run();
+  assert.deepEqual(
+    c.api.all(Secrets).map((s) => s.metadata.name),
+    ["whole"],
+  );
   c.stop.abort();
 });
 

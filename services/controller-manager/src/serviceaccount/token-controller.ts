@@ -1,5 +1,5 @@
 import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, undefinedIfGone } from "@flotilla/api";
-import { splitKey } from "@flotilla/client";
+import { objectKey, splitKey } from "@flotilla/client";
 import { keysAround, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
@@ -9,19 +9,26 @@ const TYPE = "kubernetes.io/service-account-token";
 const NAME = "kubernetes.io/service-account.name";
 const UID = "kubernetes.io/service-account.uid";
 
-/** Fills token Secrets that users have created, and deletes those whose service account is gone. */
+/**
+ * Fills token Secrets that users have created, and deletes those whose service account is gone. A deleted one is removed from the
+ * secrets that its account lists.
+ */
 export function startServiceAccountTokenController(context: Needs<"client" | "informers", "serviceAccountKeyPem" | "rootCaPem">): void {
   const { client, informers } = context;
   const { serviceAccountKeyPem: keyPem, rootCaPem } = context.config;
   if (!keyPem) return;
   const secrets = informers.informer(Secrets);
   const accounts = informers.informer(ServiceAccounts);
+  /** Deleted tokens that their accounts may still list. */
+  const deleted = new Map<string, Secret>();
 
   const controller = startReconciler(context, [secrets, accounts], {
     name: "serviceaccount_token",
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const secret = secrets.lister.get(name, namespace);
+      if (!secret && deleted.has(key)) await unlist(deleted.get(key)!);
+      deleted.delete(key);
       if (!secret || secret.type !== TYPE || secret.metadata.deletionTimestamp) return;
       const account = await accountOf(secret);
       const uid = secret.metadata.annotations?.[UID];
@@ -44,6 +51,19 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     return client.get(ServiceAccounts, name, { namespace }).catch(undefinedIfGone);
   }
 
+  async function unlist({ metadata: { name, namespace, annotations = {} } }: Secret): Promise<void> {
+    const known = accounts.lister.get(annotations[NAME] ?? "", namespace);
+    if (!known || (annotations[UID] && annotations[UID] !== known.metadata.uid)) return;
+    const listed = known.secrets ?? [];
+    const rest = listed.filter((one) => one.name !== name);
+    if (rest.length < listed.length) await tolerateGone(client.update(ServiceAccounts, { ...known, secrets: rest }));
+  }
+
+  secrets.subscribe({
+    delete: (secret) => {
+      if (secret.type === TYPE) deleted.set(objectKey(secret.metadata), secret);
+    },
+  });
   controller.watch(secrets, (secret) => (secret.type === TYPE ? ownKey(secret) : undefined));
   const tokensOf = keysAround(
     secrets.lister,
