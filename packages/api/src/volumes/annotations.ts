@@ -11,3 +11,5 @@ export const STORAGE_PROVISIONER = ["volume.kubernetes.io/storage-provisioner", 
 export const BETA_STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
 /** The provisioner of classes whose volumes are made by hand. */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
+/** The finalizer that keeps a deleted claim as long as pods use it. */
+export const CLAIM_FINALIZER = "kubernetes.io/pvc-protection";

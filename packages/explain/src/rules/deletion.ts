@@ -1,4 +1,4 @@
-import { type KubeObject, type Pod, Pods } from "@flotilla/api";
+import { CLAIM_FINALIZER, type KubeObject, type Pod, Pods } from "@flotilla/api";
 import { fieldOf, names } from "../evidence.ts";
 import { ownerOfField } from "../managed-fields.ts";
 import type { Finding, Rule } from "../rule.ts";
@@ -11,7 +11,7 @@ const usersOf = (claim: KubeObject, snapshot: ClusterSnapshot): readonly Pod[] =
 
 function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapshot): Finding {
   const evidence = [fieldOf(object, "metadata.finalizers", object.metadata.finalizers)];
-  const users = finalizer === "kubernetes.io/pvc-protection" ? usersOf(object, snapshot) : [];
+  const users = finalizer === CLAIM_FINALIZER ? usersOf(object, snapshot) : [];
   if (users.length > 0) {
     const list = names(users.map(({ metadata }) => metadata.name!));
     return {

@@ -1,4 +1,5 @@
 import {
+  CLAIM_FINALIZER,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
@@ -9,15 +10,7 @@ import {
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
-import {
-  ATTRIBUTES_FINALIZER,
-  attributesOf,
-  CLAIM_FINALIZER,
-  claimsOf,
-  planFinalizers,
-  usesClaim,
-  VOLUME_FINALIZER,
-} from "./protection.ts";
+import { ATTRIBUTES_FINALIZER, attributesOf, claimsOf, planFinalizers, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
 
 /** Removes the finalizer of deleted claims, which admission has set, as soon as no pod uses them. */
 export function startClaimProtection(context: Needs<"client" | "informers">): void {

@@ -1,6 +1,5 @@
 import { attributesClassesOf, type ObjectMeta, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "@flotilla/api";
 
-export const CLAIM_FINALIZER = "kubernetes.io/pvc-protection";
 export const VOLUME_FINALIZER = "kubernetes.io/pv-protection";
 export const ATTRIBUTES_FINALIZER = "kubernetes.io/vac-protection";
 

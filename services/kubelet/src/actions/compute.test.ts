@@ -113,3 +113,13 @@ test("the event about a failed probe only promises a restart if the pod's policy
   assert.equal(messageFor("Always"), "Container a failed liveness probe, will be restarted");
   assert.equal(messageFor("Never"), "Container a failed liveness probe");
 });
+
+test("init containers only wait for the first start of a sidecar", () => {
+  const withSidecar = pod([a], [container("s", { restartPolicy: "Always" }), container("i"), container("j")]);
+  const after = (script: string) => show(computePodActions(withSidecar, observed(script), none));
+  assert.equal(after("s=exited:1"), "init s");
+  assert.equal(after("s1/i=exited s=exited:1"), "init s");
+  assert.equal(after("i=running s=exited:1"), "init s");
+  assert.equal(after("i=exited s=exited:1"), "init s,j");
+  assert.equal(after("j=exited i=exited s=exited:1"), "init s; start a");
+});

@@ -129,19 +129,22 @@ function planInit(
 ): boolean {
   // Initialization is over as soon as a main container was created in this sandbox. After that only sidecars are restarted.
   const over = mainContainers(pod).some((c) => latest(inSandbox, c.name) !== undefined);
-  for (const container of initContainers(pod)) {
+  const newest = initContainers(pod).findLastIndex((c) => latest(inSandbox, c.name) !== undefined);
+  for (const [i, container] of initContainers(pod).entries()) {
     const current = latest(inSandbox, container.name);
     if (isSidecar(container)) {
+      // Later containers only wait for a sidecar's first start, which is over if one of them exists.
+      const awaited = !over && i >= newest;
       if (current?.state === "running") {
         const ending = endingOf(pod, container, current, probes);
         if (ending) actions.kills.push(ending.kill);
         if (!ending && (!container.startupProbe || probes.startup(current.id) === true)) continue;
         if (ending) actions.init.push(container);
-        if (!over) return false;
+        if (awaited) return false;
         continue;
       }
       actions.init.push(container);
-      if (!over) return false;
+      if (awaited) return false;
       continue;
     }
     if (over) continue;

@@ -12,6 +12,8 @@ export interface SandboxSetting {
   cgroupRoot: string;
   /** The pod's own users, if it has some. */
   users: cri.UserNamespace | undefined;
+  /** The groups that the pod gets from its PersistentVolumes. */
+  volumeGroups?: readonly number[];
 }
 
 export function podLogDirectory(logRoot: string, pod: Pod): string {
@@ -38,7 +40,7 @@ export function sandboxConfig(pod: Pod, attempt: number, setting: SandboxSetting
         privileged: allContainers(pod).some((c) => c.securityContext?.privileged),
         ...(security.runAsUser !== undefined ? { runAsUser: { value: security.runAsUser } } : {}),
         ...(security.runAsGroup !== undefined ? { runAsGroup: { value: security.runAsGroup } } : {}),
-        supplementalGroups: supplementalGroups(pod),
+        supplementalGroups: supplementalGroups(pod, setting.volumeGroups),
       },
     },
   });
@@ -57,9 +59,10 @@ export function namespaceOptions(pod: Pod, users: cri.UserNamespace | undefined,
   };
 }
 
-export function supplementalGroups(pod: Pod): number[] {
+export function supplementalGroups(pod: Pod, volumeGroups: readonly number[] = []): number[] {
   const { fsGroup, supplementalGroups: groups = [] } = pod.spec?.securityContext ?? {};
-  return fsGroup === undefined ? [...groups] : [...groups, fsGroup];
+  const own = fsGroup === undefined ? groups : [...groups, fsGroup];
+  return [...own, ...new Set(volumeGroups.filter((group) => !own.includes(group)))];
 }
 
 function portMappings(pod: Pod): cri.PortMapping[] {

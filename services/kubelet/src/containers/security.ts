@@ -30,13 +30,15 @@ export interface SecuritySetting {
   seccompRoot: string;
   /** The pod's own users, if it has some. */
   users: cri.UserNamespace | undefined;
+  /** The groups that the pod gets from its PersistentVolumes. */
+  volumeGroups?: readonly number[];
 }
 
 /** Returns the security settings of a container. @throws StartError if runAsNonRoot forbids the user of the pod or image */
 export function containerSecurity(
   pod: Pod,
   container: Container,
-  { image, targetId, seccompRoot, users }: SecuritySetting,
+  { image, targetId, seccompRoot, users, volumeGroups }: SecuritySetting,
 ): cri.LinuxContainerSecurityContext {
   const forPod = pod.spec?.securityContext ?? {};
   const own = container.securityContext ?? {};
@@ -54,7 +56,7 @@ export function containerSecurity(
     noNewPrivs: own.allowPrivilegeEscalation === false && !privileged,
     capabilities: { addCapabilities: own.capabilities?.add ?? [], dropCapabilities: own.capabilities?.drop ?? [] },
     namespaceOptions: namespaceOptions(pod, users, targetId),
-    supplementalGroups: supplementalGroups(pod),
+    supplementalGroups: supplementalGroups(pod, volumeGroups),
     supplementalGroupsPolicy: cri.SupplementalGroupsPolicy[(forPod.supplementalGroupsPolicy ?? "Merge") as "Merge" | "Strict"],
     ...(user !== undefined ? { runAsUser: { value: user } } : { runAsUsername: image?.username ?? "" }),
     ...(gid !== undefined ? { runAsGroup: { value: gid } } : {}),

@@ -39,6 +39,8 @@ export interface ObservedContainer {
   logPath: string;
   /** The user of the first process, if the runtime reports it. */
   user: cri.LinuxContainerUser | undefined;
+  /** The paths in the container where the mounts below a read-only volume are read-only, too. */
+  recursivelyReadOnly?: readonly string[];
   annotations: Record<string, string>;
 }
 
@@ -85,6 +87,7 @@ export function observedContainer(listed: cri.Container, detail: cri.ContainerSt
     hash: annotations[ANNOTATION.hash] ?? "",
     logPath: detail.logPath,
     user: detail.user?.linux,
+    recursivelyReadOnly: detail.mounts.filter((mount) => mount.recursiveReadOnly).map((mount) => mount.containerPath),
     annotations,
   };
 }

@@ -76,6 +76,18 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.deepEqual(k.api.all(Nodes)[0]!.status?.volumesInUse ?? [], []);
   });
 
+  test("a Node object that replaces a deleted one gets the volumes in use", async (t) => {
+    const k = await world(t, false);
+    const driver = await startCsiDriver(k.kubeletRoot, NAME);
+    t.after(() => driver.stop());
+    await eventually("the driver", () => driver.statuses[0]?.pluginRegistered);
+    await k.api.create(Pods, k.usesIt("a"));
+    await k.running("a");
+    await k.api.delete(Nodes, NODE);
+    await k.api.create(Nodes, { metadata: { name: NODE } });
+    await eventually("the volume", () => k.node()?.status?.volumesInUse?.includes(`kubernetes.io/csi/${NAME}^disk-1`));
+  });
+
   test("a volume that certainly wasn't staged is not unstaged, but one that may have been is", async (t) => {
     const k = await world(t, false);
     let code: Code = Code.INVALID_ARGUMENT;

@@ -249,6 +249,15 @@ export class CsiVolumes {
     return held;
   }
 
+  /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` repeats it. */
+  tellAgain(): Promise<void> {
+    // A report that is on its way may still go to the old Node object, so it is forgotten only after its end.
+    this.telling = this.telling.then(() => {
+      this.told = undefined;
+    });
+    return this.tellInUse().catch(() => {});
+  }
+
   /** Reports take turns, because an older list that arrived last would stay in the node's status. */
   private tellInUse(): Promise<void> {
     const turn = this.telling.then(() => this.report());

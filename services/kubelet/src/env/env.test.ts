@@ -118,12 +118,14 @@ test("a limit of 0 is replaced like a missing one, but a missing limit for huge 
   assert.equal(resourceValue(container, { resource: "limits.hugepages-2Mi" }, node), "0");
 });
 
-test("links in the volume can't lead to files outside of it", async () => {
+test("links in the volume can't lead to files outside of it, and a missing file is an error", async () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-env-"));
   writeFileSync(join(dir, "f"), "A='1'");
   symlinkSync("f", join(dir, "inside"));
   symlinkSync("/etc/hostname", join(dir, "outside"));
   const read = (path: string) => variableInFile(dir, path, "A");
-  assert.deepEqual([await read("f"), await read("inside"), await read("outside"), await read("none")], ["1", "1", undefined, undefined]);
+  assert.deepEqual([await read("f"), await read("inside"), await variableInFile(dir, "f", "B")], ["1", "1", undefined]);
+  await assert.rejects(read("outside"), /outside of its volume|ENOENT/);
+  await assert.rejects(read("none"), /ENOENT/);
   rmSync(dir, { recursive: true });
 });

@@ -17,8 +17,7 @@ export function createNodeFacts(config: KubeletConfig, from: { own: OwnNode; net
     memory_bytes: from.own.memory_bytes,
     oomScoreAdjMin: lowestOomScoreAdj(),
     runtimeName: () => from.runtimeWatch.state.name,
-    hasUserNamespaces: (handler) =>
-      from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.userNamespaces ?? false,
+    hasFeature: (handler, feature) => from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.[feature] ?? false,
     networkProblem: () => from.network.problem() ?? from.runtimeWatch.state.problems.find((p) => p.includes("NetworkReady")),
     clusterDomain: config.clusterDomain,
     podDns: (pod, omitted) => podDns(pod, cluster, parseResolvConf(read(config.resolvConf)), omitted),

@@ -1,5 +1,6 @@
 import type { Node } from "@flotilla/api";
 import type { Notices } from "../notices.ts";
+import type { NodePlugins } from "../plugins/node-plugins.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 import type { PodNetwork } from "./network.ts";
 import type { OwnNode } from "./own-node.ts";
@@ -11,11 +12,14 @@ export interface FollowPorts {
   runtimeWatch: RuntimeWatch;
   workers: PodWorkers;
   notices: Notices;
+  plugins: NodePlugins | undefined;
 }
 
 /** Takes over a new version of this node's object. If it has another pod CIDR, the pod network is changed. */
-export function followNode({ own, network, runtimeWatch, workers, notices }: FollowPorts, node: Node): void {
+export function followNode({ own, network, runtimeWatch, workers, notices, plugins }: FollowPorts, node: Node): void {
   const first = own.object === undefined;
+  // A node that was deleted and registered again lists no volumes in use, so they could be detached while they are mounted.
+  if (own.object && own.object.metadata.uid !== node.metadata.uid) void plugins?.volumes.tellAgain();
   own.object = node;
   // Mirror pods need the node as their owner, so they can only be created now.
   if (first) workers.wakeAll();

@@ -65,3 +65,6 @@ export function gracePeriodOf(pod: Pod): number {
   const asked = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_S;
   return Math.max(Number(asked), 1);
 }
+
+/** Returns the path in the container at which a volume is mounted. The API also accepts a `mountPath` without the first slash. */
+export const absoluteMountPath = (mountPath: string): string => (mountPath.startsWith("/") ? mountPath : `/${mountPath}`);

@@ -7,6 +7,7 @@ import type { HttpAnswer } from "./handler.ts";
 import type { HttpTarget } from "./targets.ts";
 
 const BODY_BYTES_MAX = 10 * 1024;
+export const NOT_HTTPS = "http: server gave HTTP response to HTTPS client";
 
 /**
  * Opens a new connection for each probe, as upstream does. On a control plane, TLS handshakes for probes are more than half of what an
@@ -44,13 +45,8 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpAnswer> {
   const url = `${target.scheme}://${joinHostPort(target.host, target.port)}${target.path}`;
   return new Promise((resolve, reject) => {
     const agent = target.scheme === "https" ? secure : (false as const);
-    const options = { headers: target.headers, agent, rejectUnauthorized: false, signal };
-    const fail = (error: Error) =>
-      reject(
-        error.name === "AbortError" || error.name === "TimeoutError"
-          ? new Error(`Get "${url}": context deadline exceeded (Client.Timeout exceeded while awaiting headers)`)
-          : new Error(`Get "${url}": dial tcp ${joinHostPort(target.host, target.port)}: ${reason(error)}`),
-      );
+    const options = { headers: allHeaders(target), agent, rejectUnauthorized: false, signal };
+    const fail = (error: Error) => reject(new Error(`Get "${url}": ${whyNoAnswer(target, error)}`));
     const request = (target.scheme === "https" ? https : http).get(url, options, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
@@ -73,6 +69,23 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpAnswer> {
     });
     request.on("error", fail);
   });
+}
+
+function allHeaders({ headers, repeated = [] }: HttpTarget): Record<string, string | string[]> {
+  const entries = Object.entries(headers).map(([name, first]) => {
+    const more = repeated.filter((header) => header.name.toLowerCase() === name.toLowerCase()).map(({ value }) => value);
+    return [name, more.length > 0 ? [first, ...more] : first];
+  });
+  return Object.fromEntries(entries);
+}
+
+function whyNoAnswer({ host, port }: HttpTarget, error: Error): string {
+  if (error.name === "AbortError" || error.name === "TimeoutError") {
+    return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
+  }
+  // OpenSSL says one of these, depending on its version, if it gets plain text instead of a handshake.
+  if (/wrong version number|packet length too long/.test(error.message)) return NOT_HTTPS;
+  return `dial tcp ${joinHostPort(host, port)}: ${reason(error)}`;
 }
 
 /** Resolves if a TCP connection can be made. @throws Error with upstream's message */

@@ -21,6 +21,8 @@ export interface HttpTarget {
   port: number;
   path: string;
   headers: Record<string, string>;
+  /** Further values of these headers. Each is sent in a line of its own. */
+  repeated?: readonly { name: string; value: string }[];
 }
 
 type HttpGet = NonNullable<NonNullable<Container["livenessProbe"]>["httpGet"]>;
@@ -38,15 +40,18 @@ export function httpTarget(action: HttpGet, container: Container, podIP: string,
     host: action.host || podIP,
     port,
     path: path.startsWith("/") ? path : `/${path}`,
-    headers: headersOf(action, sender),
+    ...headersOf(action, sender),
   };
 }
 
 /** The action's headers replace the usual ones, however they are spelled. An empty Accept or User-Agent means that none is sent. */
-function headersOf({ httpHeaders = [] }: HttpGet, sender: Sender): HttpTarget["headers"] {
+function headersOf({ httpHeaders = [] }: HttpGet, sender: Sender): Pick<HttpTarget, "headers" | "repeated"> {
   const usual = { "User-Agent": `kube-${sender}/${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`, Accept: "*/*", Connection: "close" };
   const given = new Set(httpHeaders.map(({ name }) => name.toLowerCase()));
   const kept = Object.entries(usual).filter(([name]) => !given.has(name.toLowerCase()));
   const own = httpHeaders.filter(({ name, value }) => value || !/^(accept|user-agent)$/i.test(name));
-  return Object.fromEntries([...kept, ...own.map(({ name, value }) => [name, value])]);
+  const firsts = own.filter((header) => own.find(({ name }) => name.toLowerCase() === header.name.toLowerCase()) === header);
+  // A request can only have one Host and one User-Agent.
+  const repeated = own.filter((header) => !firsts.includes(header) && !/^(host|user-agent)$/i.test(header.name));
+  return { headers: Object.fromEntries([...kept, ...firsts.map(({ name, value }) => [name, value])]), repeated };
 }

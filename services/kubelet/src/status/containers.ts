@@ -1,7 +1,7 @@
 import type { Container, ContainerStatus, Pod } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
-import { ephemeralContainers, initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
+import { absoluteMountPath, ephemeralContainers, initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
 import { UNKNOWN_END } from "./ended.ts";
 
@@ -83,7 +83,7 @@ function statusOf(
     image: container.image ?? "",
     imageID: "",
     started: false,
-    ...mountsOf(container),
+    ...mountsOf(container, current),
   };
   if (!current) {
     if (facts.startsOver && list !== "ephemeral") return removedToStartOver(status, before);
@@ -117,13 +117,14 @@ function statusOf(
   return status;
 }
 
-/** Tells how the container's volumes are mounted. Mounts below a read-only volume can never be made read-only here (KEP-3857). */
-function mountsOf({ volumeMounts = [] }: Container): Partial<ContainerStatus> {
+/** Tells how the container's volumes are mounted, and whether the mounts below a read-only one are read-only, too (KEP-3857). */
+function mountsOf({ volumeMounts = [] }: Container, current: ObservedContainer | undefined): Partial<ContainerStatus> {
   if (volumeMounts.length === 0) return {};
+  const modeAt = (path: string) => (current?.recursivelyReadOnly?.includes(absoluteMountPath(path)) ? "Enabled" : "Disabled");
   const told = volumeMounts.map(({ name, mountPath, readOnly }) => ({
     name,
     mountPath,
-    ...(readOnly ? { readOnly, recursiveReadOnly: "Disabled" } : {}),
+    ...(readOnly ? { readOnly, recursiveReadOnly: modeAt(mountPath) } : {}),
   }));
   return { volumeMounts: told };
 }

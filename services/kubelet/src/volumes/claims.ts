@@ -1,4 +1,4 @@
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@flotilla/api";
+import { CLAIM_FINALIZER, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "@flotilla/api";
 import type { Volume } from "../pods/pod.ts";
 
 /** Reads claims and the volumes that they are bound to. The calls resolve to undefined if the object doesn't exist. */
@@ -33,7 +33,7 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
     throw failed("not the ephemeral PVC for the pod");
   }
   // A deleted claim stays until its pods have ended, so they can still use it. Without the finalizer, it may go at any moment.
-  const isProtected = claim.metadata.finalizers?.includes("kubernetes.io/pvc-protection");
+  const isProtected = claim.metadata.finalizers?.includes(CLAIM_FINALIZER);
   if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running") throw failed("PVC is being deleted");
   if (claim.status?.phase !== "Bound") throw failed("PVC is not bound");
   const persistent = await source.volume(claim.spec?.volumeName ?? "");
@@ -42,6 +42,12 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
   const block = persistent!.spec?.volumeMode === "Block";
   const behind = { name, ...sourceOf(persistent!) } as Volume;
   return { volume: behind, persistent, block, readOnly: persistentVolumeClaim?.readOnly === true || isReadOnly(behind) };
+}
+
+/** Returns the group that pods need to use a volume's files, if its annotation names one. A value that isn't a number is ignored. */
+export function groupOf(volume: PersistentVolume | undefined): number | undefined {
+  const text = volume?.metadata.annotations?.["pv.beta.kubernetes.io/gid"] ?? "";
+  return /^\+?\d+$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
 
 function checkMode(pod: Pod, volume: string, { spec }: PersistentVolume): void {

@@ -10,12 +10,12 @@ import { messageOf, PodRejection, SyncError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 import type { Volume } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
-import { type ClaimSource, type ResolvedVolume, resolveVolume } from "./claims.ts";
+import { type ClaimSource, groupOf, type ResolvedVolume, resolveVolume } from "./claims.ts";
 import { type FileSources, volumeFiles } from "./files.ts";
 import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
 import { mountLocal } from "./local.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
-import { mountPoints } from "./mount-table.ts";
+import { isMountPoint, mountPoints } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
 import { nestedMountPaths, planVolume, podDirectory, usedVolumes, type VolumePlan } from "./plan.ts";
@@ -29,7 +29,12 @@ export interface MountedVolume {
   block?: true;
   /** The image, if the volume is one. The runtime mounts it itself. */
   image?: ImageSpec;
+  /** The group that the PersistentVolume gives to all containers of the pod. */
+  group?: number;
 }
+
+export const volumeGroups = (volumes: ReadonlyMap<string, MountedVolume>): number[] =>
+  [...volumes.values()].flatMap(({ group }) => group ?? []);
 
 /** A claim whose volume is mounted by a pod on this machine. */
 export interface MountedClaim {
@@ -87,8 +92,9 @@ export class VolumeManager {
     );
     const mounted = new Map<string, MountedVolume>(
       volumes.map((volume, i) => {
-        const { readOnly, block } = resolved[i]!;
-        return [volume.name, { path: paths[i]!, readOnly, ...(block ? { block } : {}) }];
+        const { readOnly, block, persistent } = resolved[i]!;
+        const group = groupOf(persistent);
+        return [volume.name, { path: paths[i]!, readOnly, ...(block ? { block } : {}), ...(group === undefined ? {} : { group }) }];
       }),
     );
     this.mounted.set(pod.metadata.uid!, mounted);
@@ -144,6 +150,8 @@ export class VolumeManager {
       case "emptyDir":
         // "memory" or "HugePages" would otherwise be a folder on the disk, and nobody would notice.
         if (volume.emptyDir?.medium && !plan.memory) throw new Error(`unknown storage medium ${JSON.stringify(volume.emptyDir.medium)}`);
+        // A tmpfs can only be missing after a restart. If this machine allows none, it isn't tried again at each sync.
+        if (plan.memory && this.mounted.get(pod.metadata.uid!)?.has(volume.name) && existsSync(plan.path)) return plan.path;
         await this.emptyDir(plan, fsGroup, plan.memory ? memoryDir_bytes(pod, plan.sizeLimit, sources.allocatable) : 0);
         return plan.path;
       case "hostPath": {
@@ -201,12 +209,15 @@ export class VolumeManager {
   }
 
   private async emptyDir(plan: Extract<VolumePlan, { kind: "emptyDir" }>, fsGroup: number | undefined, size_bytes: number): Promise<void> {
-    if (await lstat(plan.path).catch(() => undefined)) return;
+    const exists = await lstat(plan.path).catch(() => undefined);
+    // After a reboot, only the folder is left on which the tmpfs was mounted.
+    if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
     await mkdir(plan.path, { recursive: true });
     if (plan.memory) {
       const size = size_bytes > 0 ? [`-osize=${size_bytes}`] : [];
       // A user namespace may not allow tmpfs. The volume is an ordinary folder then.
-      await this.ports.exec("mount", ["-t", "tmpfs", ...size, "tmpfs", plan.path]).catch(() => "");
+      const output = await this.ports.exec("mount", ["-t", "tmpfs", ...size, "tmpfs", plan.path]).catch(() => undefined);
+      if (exists && output === undefined) return;
     }
     // A tmpfs begins with the sticky bit, as /tmp has it: users can't delete each other's files. Upstream leaves it there.
     await chmod(plan.path, 0o777 + (plan.memory ? 0o1000 : 0) + (fsGroup === undefined ? 0 : 0o2000));

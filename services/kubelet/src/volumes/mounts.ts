@@ -4,6 +4,7 @@ import type { Container, Pod } from "@flotilla/api";
 import { type Random, randomInt } from "@flotilla/base";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { StartError } from "../errors.ts";
+import { absoluteMountPath } from "../pods/pod.ts";
 import type { MountedVolume } from "./manager.ts";
 import { podDirectory } from "./plan.ts";
 import { notPrepared, openSubPath, prepareSubPath, subPathOf } from "./sub-path.ts";
@@ -24,6 +25,8 @@ export interface MountInput {
   hostsFile: string;
   /** Mounts subPaths for runtimes that don't check them again. Undefined if this runtime does. */
   bindMount?: BindMount | undefined;
+  /** Whether the runtime can make the mounts below a read-only volume read-only, too. */
+  hasRecursiveReadOnly?: boolean;
 }
 
 export interface ContainerMounts {
@@ -41,12 +44,9 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
     if (!volume) {
       throw new StartError("CreateContainerConfigError", `cannot find volume "${mount.name}" to mount into container "${container.name}"`);
     }
-    if (mount.recursiveReadOnly === "Enabled") {
-      const why = `volume "${mount.name}" requested recursive read-only mode, but it is not supported by the runtime`;
-      throw new StartError("CreateContainerConfigError", why);
-    }
+    const recursiveReadOnly = isRecursivelyReadOnly(mount, input.hasRecursiveReadOnly ?? false);
     const subPath = subPathOf(mount, input.env);
-    const containerPath = mount.mountPath.startsWith("/") ? mount.mountPath : `/${mount.mountPath}`;
+    const containerPath = absoluteMountPath(mount.mountPath);
     if (volume.image) {
       mounts.push({ ...plainMount(containerPath, ""), readonly: true, image: volume.image, imageSubPath: subPath ?? "" });
       continue;
@@ -60,6 +60,7 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
     mounts.push({
       ...plainMount(containerPath, path),
       readonly: mount.readOnly === true || volume.readOnly,
+      recursiveReadOnly,
       propagation: PROPAGATION[mount.mountPropagation ?? "None"] ?? cri.MountPropagation.PROPAGATION_PRIVATE,
     });
   }
@@ -69,6 +70,15 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
     mounts.push(plainMount("/etc/hosts", path));
   }
   return { mounts, checkedPaths };
+}
+
+/** Whether the mounts below a volume become read-only, too (KEP-3857). @throws StartError if they must, but the runtime can't do it */
+function isRecursivelyReadOnly({ name, recursiveReadOnly = "Disabled" }: VolumeMount, supported: boolean): boolean {
+  if (recursiveReadOnly === "Enabled" && !supported) {
+    const why = `volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`;
+    throw new StartError("CreateContainerConfigError", `failed to resolve recursive read-only mode: ${why}`);
+  }
+  return supported && recursiveReadOnly !== "Disabled";
 }
 
 /** Mounts a subPath in the pod's own folder, and returns where. It is unmounted with the pod's volumes. */

@@ -19,7 +19,8 @@ import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from "@f
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
-import { containerDevices } from "./mounts.ts";
+import { isMountPoint } from "./mount-table.ts";
+import { containerDevices, containerMounts } from "./mounts.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
 import { openSubPath, prepareSubPath, subPathOf } from "./sub-path.ts";
@@ -171,6 +172,45 @@ test("an emptyDir in a medium that this node doesn't have is refused, such as th
   const pod = usesClaim();
   pod.spec!.volumes = [{ name: "d", emptyDir: { medium: "memory" } }];
   await assert.rejects(mounting(undefined, {}).mount(pod), /unknown storage medium "memory"/);
+});
+
+test("an emptyDir in memory is mounted again after a reboot, but not at each sync", async () => {
+  const pod = usesClaim();
+  pod.spec!.volumes = [{ name: "d", emptyDir: { medium: "Memory" } }];
+  // Nothing is really mounted here, so the second kubelet finds a plain folder.
+  for (const { mount, commands } of [mounting(undefined, {}), mounting(undefined, {})]) {
+    const { path } = (await mount(pod))!;
+    await mount(pod);
+    assert.deepEqual(commands, [`mount -t tmpfs tmpfs ${path}`]);
+    assert.equal(await isMountPoint(path), false);
+  }
+  assert.equal(await isMountPoint("/proc"), true);
+});
+
+test("the mounts below a volume become read-only if the pod asks for it and the runtime can do it", async () => {
+  const recursiveWith = async (recursiveReadOnly: string, hasRecursiveReadOnly: boolean) => {
+    const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/etc/hosts", readOnly: true, recursiveReadOnly }] };
+    const input = { root: dir, volumes: new Map([["d", { path: dir, readOnly: false }]]), env: new Map(), hostsFile: "" };
+    const { mounts } = await containerMounts(usesClaim(), container as Container, { ...input, hasRecursiveReadOnly });
+    return mounts[0]!.recursiveReadOnly;
+  };
+  assert.equal(await recursiveWith("Enabled", true), true);
+  assert.equal(await recursiveWith("IfPossible", true), true);
+  assert.equal(await recursiveWith("IfPossible", false), false);
+  assert.equal(await recursiveWith("Disabled", true), false);
+});
+
+test("a mount that must be recursively read-only is refused if the runtime can't do it", async () => {
+  const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", readOnly: true, recursiveReadOnly: "Enabled" }] };
+  const input = { root: dir, volumes: new Map([["d", { path: dir, readOnly: false }]]), env: new Map(), hostsFile: "" };
+  const message = /^failed to resolve recursive read-only mode: volume "d" requested .* not supported by the runtime$/;
+  await assert.rejects(containerMounts(usesClaim(), container as Container, input), { message });
+});
+
+test("an annotation for the group of a volume is ignored if it isn't a number", async () => {
+  const groupFor = async (text: string) =>
+    (await mounting(claim(), { hostPath: { path: dir } }, { "pv.beta.kubernetes.io/gid": text }).mount(usesClaim()))!.group;
+  assert.deepEqual([await groupFor("0"), await groupFor(""), await groupFor("1e3")], [0, undefined, undefined]);
 });
 
 test("the error for a share names a missing NFS client of the kernel only if this is the cause", async () => {

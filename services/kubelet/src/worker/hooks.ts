@@ -1,18 +1,18 @@
-import type { Container } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
-import { httpGet, tcpConnect } from "../probes/network.ts";
-import { httpTarget, resolvePort } from "../probes/targets.ts";
+import type { Container, Pod } from "@flotilla/api";
+import { joinHostPort, sleep } from "@flotilla/base";
+import { messageOf } from "../errors.ts";
+import type { ProbeTarget } from "../probes/handler.ts";
+import { httpGet, NOT_HTTPS } from "../probes/network.ts";
+import { type HttpTarget, httpTarget } from "../probes/targets.ts";
 import type { Kit } from "./kit.ts";
 
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
 /** Runs a lifecycle hook and waits for its end. @throws Error if it fails */
 export async function runHook(
-  kit: Pick<Kit, "clock" | "runtime">,
+  kit: Pick<Kit, "clock" | "events" | "runtime">,
   hook: Hook,
-  container: Container,
-  containerId: string,
-  podIP: string,
+  { pod, container, containerId, podIP }: ProbeTarget & { pod: Pod },
   limit_ms: number,
 ): Promise<void> {
   if (hook.exec) {
@@ -25,13 +25,24 @@ export async function runHook(
   if (hook.httpGet) {
     const target = httpTarget(hook.httpGet, container, podIP, "lifecycle");
     if (!target) throw new Error("couldn't find port for hook");
-    await httpGet(target, limit_ms);
+    await request(kit, pod, target, limit_ms);
     return;
   }
-  if (hook.tcpSocket) {
-    const port = resolvePort(hook.tcpSocket.port, container);
-    if (port !== undefined) await tcpConnect(hook.tcpSocket.host || podIP, port, limit_ms);
-    return;
-  }
+  // The API only accepts this field for the sake of old manifests. Upstream has never carried it out.
+  if (hook.tcpSocket) throw new Error("Cannot run handler: invalid handler: tcpSocket");
   if (hook.sleep) await sleep(kit.clock, Math.min(Number(hook.sleep.seconds) * 1000, limit_ms));
+}
+
+/** Old kubelets ignored the scheme of hooks, so manifests may name HTTPS for a server that only has HTTP. It is asked again then. */
+async function request(kit: Pick<Kit, "events">, pod: Pod, target: HttpTarget, limit_ms: number): Promise<void> {
+  try {
+    await httpGet(target, limit_ms);
+  } catch (error) {
+    if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
+    // Credentials must not travel without encryption.
+    const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
+    await httpGet({ ...target, scheme: "http", headers }, limit_ms).catch(() => Promise.reject(error));
+    const message = `request to HTTPS lifecycle hook ${joinHostPort(target.host, target.port)} got HTTP response, retry with HTTP succeeded`;
+    kit.events.emit(pod, "Warning", "LifecycleHTTPFallback", message);
+  }
 }

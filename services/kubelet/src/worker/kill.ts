@@ -44,7 +44,8 @@ async function within(clock: Clock, work: Promise<unknown>, limit_ms: number): P
 
 async function preStop(kit: StopKit, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
   const podIP = kit.podCache.peek(pod.metadata.uid!)?.sandboxes[0]?.ips[0] ?? kit.node.hostIPs()[0]!;
-  const hook = runHook(kit, container.lifecycle!.preStop!, container, observed.id, podIP, grace_s * 1000).catch((error) => {
+  const target = { pod, container, containerId: observed.id, podIP };
+  const hook = runHook(kit, container.lifecycle!.preStop!, target, grace_s * 1000).catch((error) => {
     kit.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
     kit.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: messageOf(error) });
   });

@@ -27,8 +27,8 @@ export interface NodeFacts {
   /** The lowest oom_score_adj that containers can get on this machine. */
   oomScoreAdjMin: number;
   runtimeName(): string;
-  /** Whether pods with this runtime handler can have their own users. "" is the default handler. */
-  hasUserNamespaces(handler: string): boolean;
+  /** Whether the runtime can do this for pods with this runtime handler. "" is the default handler. */
+  hasFeature(handler: string, feature: "userNamespaces" | "recursiveReadOnlyMounts"): boolean;
   /** Returns why pods can't get a network yet, or undefined if they can. */
   networkProblem(): string | undefined;
   clusterDomain: string;

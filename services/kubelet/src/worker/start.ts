@@ -10,7 +10,7 @@ import { resolveEnv } from "../env/resolve.ts";
 import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
 import { allStatuses, isCritical, usesHostNetwork } from "../pods/pod.ts";
 import type { PodStarts } from "../starts/pod-starts.ts";
-import type { MountedVolume } from "../volumes/manager.ts";
+import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
 import { containerDevices, containerMounts, plainMount, terminationLog } from "../volumes/mounts.ts";
 import { checkBackoff, endedAt_ms } from "./crash-back-off.ts";
 import { runHook } from "./hooks.ts";
@@ -129,8 +129,14 @@ async function buildConfig(
   });
   const { hostname, domain } = hostnameOf(pod, kit.node.name, kit.node.clusterDomain);
   const hosts = hostsFile(pod, context.podIPs, hostname, domain, kit.node.hostsFile());
-  const input = { root: kit.rootDirectory, volumes: context.volumes, env, hostsFile: hosts, bindMount: kit.bindMount };
-  const { mounts, checkedPaths } = await containerMounts(pod, container, input);
+  const { mounts, checkedPaths } = await containerMounts(pod, container, {
+    root: kit.rootDirectory,
+    volumes: context.volumes,
+    env,
+    hostsFile: hosts,
+    bindMount: kit.bindMount,
+    hasRecursiveReadOnly: kit.node.hasFeature(context.runtimeHandler, "recursiveReadOnlyMounts"),
+  });
   const log = await terminationLog(kit.rootDirectory, pod, container, kit.random);
   const last = latest(observed, container.name);
   const before = allStatuses(kit.status.current(pod)).find((s) => s.name === container.name);
@@ -154,6 +160,7 @@ async function buildConfig(
     targetId: targetOf(container, observed),
     seccompRoot: join(kit.rootDirectory, "seccomp"),
     users: context.sandbox.linux?.securityContext?.namespaceOptions?.usernsOptions,
+    volumeGroups: volumeGroups(context.volumes),
     node: kit.node,
   });
   Object.assign(config.annotations, ...devices.map((d) => d.annotations), { [ANNOTATION.terminationLog]: log.hostPath });
@@ -175,7 +182,8 @@ function targetOf(container: EphemeralContainer, observed: ObservedPod): string 
 async function postStart(kit: StopKit, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
   const podIP = context.podIPs[0] ?? kit.node.hostIPs()[0]!;
   try {
-    await unlessAborted(runHook(kit, container.lifecycle!.postStart!, container, id, podIP, POST_START_LIMIT_MS), context.signal);
+    const hook = runHook(kit, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, POST_START_LIMIT_MS);
+    await unlessAborted(hook, context.signal);
   } catch (error) {
     if (context.signal.aborted) throw error;
     emit("Warning", "FailedPostStartHook", "PostStartHook failed");

@@ -10,6 +10,7 @@ import type { PullReason } from "../images/failures.ts";
 import { describePod, gracePeriodOf, initContainers, isCritical, isStaticPod, mainContainers, usesHostNetwork } from "../pods/pod.ts";
 import { userNamespaceOf } from "../pods/user-ids.ts";
 import { isFinished } from "../status/phase.ts";
+import { volumeGroups } from "../volumes/manager.ts";
 import { backoffKey, endedAt_ms } from "./crash-back-off.ts";
 import { killContainer, killPod } from "./kill.ts";
 import type { Kit } from "./kit.ts";
@@ -108,13 +109,14 @@ async function act(
   const attempt = actions.kind === "recreate" ? actions.attempt : (observed.sandboxes[0]?.attempt ?? 0);
   const hostname = sandboxHostname(kit, pod);
   const runtimeHandler = await runtimeHandlerOf(kit, pod);
-  if (pod.spec?.hostUsers === false && !kit.node.hasUserNamespaces(runtimeHandler)) throw noUserNamespaces(kit, runtimeHandler);
+  if (pod.spec?.hostUsers === false && !kit.node.hasFeature(runtimeHandler, "userNamespaces")) throw noUserNamespaces(kit, runtimeHandler);
   const sandbox = sandboxConfig(pod, attempt, {
     logRoot: kit.logDirectory,
     hostname,
     dns: kit.node.podDns(pod, (message) => kit.events.emit(pod, "Warning", "DNSConfigForming", message)),
     cgroupRoot: kit.cgroupRoot,
     users: userNamespaceOf(pod, join(kit.rootDirectory, "pods")),
+    volumeGroups: volumeGroups(prepared.volumes),
   });
   if (actions.kind === "recreate") {
     if (actions.kill) {

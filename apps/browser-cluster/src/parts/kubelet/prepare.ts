@@ -37,7 +37,8 @@ export async function prepare(ports: PreparePorts, pod: Pod, container: Containe
     volumes: new Map([...volumes.keys()].map((name) => [name, { path: name }])),
     async variableInFile(volume, path, key) {
       const file = new FileTree(volumes.get(volume)?.entry).find(path);
-      return file instanceof File ? parseEnvFile(file.text).get(key) : undefined;
+      if (!(file instanceof File)) throw new Error(`environment variable file ${path} doesn't exist`);
+      return parseEnvFile(file.text).get(key);
     },
   });
   const { hostname, domain } = hostnameOf(pod, node, DOMAIN);

@@ -1,8 +1,9 @@
+import { CLAIM_FINALIZER } from "@flotilla/api";
 import type { AdmissionPlugin } from "../plugin.ts";
 
 const FINALIZERS: Record<string, string> = {
   "/persistentvolumes": "kubernetes.io/pv-protection",
-  "/persistentvolumeclaims": "kubernetes.io/pvc-protection",
+  "/persistentvolumeclaims": CLAIM_FINALIZER,
   "storage.k8s.io/volumeattributesclasses": "kubernetes.io/vac-protection",
 };
 

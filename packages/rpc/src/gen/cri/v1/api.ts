@@ -466,10 +466,11 @@ export interface Mount {
   propagation: MountPropagation;
   uidMappings: IDMapping[];
   gidMappings: IDMapping[];
+  recursiveReadOnly: boolean;
   image: ImageSpec | undefined;
   imageSubPath: string;
 }
-export const Mount: MessageCodec<Mount> = /* @__PURE__ */ new MessageCodec("containerPath:1 string, hostPath:2 string, readonly:3 bool, selinuxRelabel:4 bool, propagation:5 int, uidMappings:6 [IDMapping], gidMappings:7 [IDMapping], image:9 ImageSpec, imageSubPath:10 string", () => ({ IDMapping, ImageSpec }));
+export const Mount: MessageCodec<Mount> = /* @__PURE__ */ new MessageCodec("containerPath:1 string, hostPath:2 string, readonly:3 bool, selinuxRelabel:4 bool, propagation:5 int, uidMappings:6 [IDMapping], gidMappings:7 [IDMapping], recursiveReadOnly:8 bool, image:9 ImageSpec, imageSubPath:10 string", () => ({ IDMapping, ImageSpec }));
 
 export interface Namespace {
   options: NamespaceOption | undefined;
