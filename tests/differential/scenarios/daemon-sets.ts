@@ -44,6 +44,8 @@ export const DAEMON_SETS: Scenario[] = [
         const onlyOnOne = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "n1" } } } } };
         await stage.patch(DS, "d", onlyOnOne);
         await settled(stage, DS, "d", all(1));
+        // The status is complete as soon as the new pod is ready. The next step must also wait until the old ones are gone.
+        await stage.untilCount("pods", 1);
         await stage.patch(DS, "d", newImage("unready"));
         await stage.untilCount("pods", 2);
       },
