@@ -40,7 +40,8 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (before !== undefined && after !== undefined && turns(shape, before, after)) return differInKind(shape, before, after);
   const whole = isWhole(shape, before ?? after) || isWhole(shape, after ?? before);
   // Empty lists and objects have no parts in which they could differ.
-  const hasParts = isObject(after) && (sentOff(after) !== undefined || (before === undefined && unsetNulls(shape).length > 0));
+  const only = before === undefined ? after : after === undefined ? before : undefined;
+  const hasParts = (isObject(after) && sentOff(after) !== undefined) || (isObject(only) && unsetNulls(shape).length > 0);
   if (whole || (isEmpty(before) && isEmpty(after) && !hasParts)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };
@@ -85,12 +86,13 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
     if (member) parts.add(`f:${name}`, differ(member, memberOf(shape, before, name), memberOf(shape, after, name)));
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
-  if (isObject(before)) for (const name of Object.keys(before)) if (!isObject(after) || after[name] === undefined) visit(name);
   const unused = isObject(after) ? sentOff(after) : undefined;
+  const isSent = (name: string) => isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
+  if (isObject(before)) for (const name of Object.keys(before)) if (!isSent(name)) visit(name);
   if (unused) {
     for (const [name, value] of Object.entries(unused)) {
       const member = memberShape(shape, name);
-      if (member) parts.add(`f:${name}`, differ(member, undefined, value));
+      if (member) parts.add(`f:${name}`, differ(member, isObject(before) ? before[name] : undefined, value));
     }
   }
   // If only one of the objects exists, the fields that are null in it differ, too.

@@ -7,6 +7,8 @@ import { isEmpty, isWhole, itemElement, itemShape, memberShape } from "./typed.t
 /** Changes neither argument, but the result shares parts with both. What the configuration doesn't contain stays as it is in the live object. */
 export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unknown {
   if (applied === undefined) return live;
+  // As in upstream, null doesn't remove the members of an object, even if the schema allows any value there.
+  if (applied === null && isObject(live) && !isEmpty(live) && !isWhole(shape, live)) return live;
   if (live === undefined || isWhole(shape, applied) || isWhole(shape, live) || (isEmpty(live) && isEmpty(applied))) return applied;
   if (Array.isArray(live) || Array.isArray(applied)) return mergeItems(shape, asList(live), asList(applied));
   const merged: Record<string, unknown> = isObject(live) ? { ...live } : {};

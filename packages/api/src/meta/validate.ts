@@ -126,9 +126,6 @@ const IMMUTABLE_FIELDS = ["name", "namespace", "uid", "creationTimestamp", "dele
 /** Errors about immutable metadata. Fields that the client left out have been filled in before, so a difference is a change. */
 export function validateMetaUpdate(obj: KubeObject, old: KubeObject, errors: FieldErrors): void {
   const { metadata } = obj;
-  for (const field of IMMUTABLE_FIELDS) {
-    if (!jsonEqual(metadata[field], old.metadata[field])) errors.invalid(`metadata.${field}`, metadata[field], IMMUTABLE);
-  }
   if (old.metadata.deletionTimestamp !== undefined) {
     const known = old.metadata.finalizers ?? [];
     const added = [...new Set(metadata.finalizers)].filter((finalizer) => !known.includes(finalizer)).sort();
@@ -139,5 +136,8 @@ export function validateMetaUpdate(obj: KubeObject, old: KubeObject, errors: Fie
         `no new finalizers can be added if the object is being deleted, found new finalizers []string{${list}}`,
       );
     }
+  }
+  for (const field of IMMUTABLE_FIELDS) {
+    if (!jsonEqual(metadata[field], old.metadata[field])) errors.invalid(`metadata.${field}`, metadata[field], IMMUTABLE);
   }
 }

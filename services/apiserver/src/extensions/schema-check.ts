@@ -106,7 +106,8 @@ class RuleChecks {
       const cost = found.cost * (occurrences ?? occurrencesMax(schema));
       this.charge(`${at}.rule`, "estimated rule cost", cost, unchanged);
     }
-    const message = this.compiled(rule, `${at}.messageExpression`, "messageExpression ", () => compileMessage(schema, rule, root));
+    // As in upstream, the message of a rule is only checked if the rule itself is right.
+    const message = found && this.compiled(rule, `${at}.messageExpression`, "messageExpression ", () => compileMessage(schema, rule, root));
     if (message) this.charge(`${at}.messageExpression`, "estimated messageExpression cost", message.cost, unchanged);
     if (!found || !speaksOfOld(found.program)) {
       if (rule.optionalOldSelf !== undefined)

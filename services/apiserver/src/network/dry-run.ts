@@ -3,7 +3,7 @@ import type { Companion } from "../storage/etcd-store.ts";
 import type { Reservations } from "./service-hook.ts";
 
 /** The first port that upstream shows for a dry run. It is no node port, so nobody takes it for the one that the Service will get. */
-const PORT_SHOWN = 32_768;
+const PORT_SHOWN = 32_769;
 
 /** What dry runs need to know about addresses and ports. */
 export interface Free {
@@ -17,7 +17,8 @@ export interface Free {
  * address is shown with the network address of the range, and wanted addresses are only checked for their range.
  */
 export function dryRunReservations({ families, addresses, ports }: Free): Reservations {
-  let next = PORT_SHOWN;
+  /** Ports that the Service leaves open are counted up from the highest one that it has so far, as in upstream. */
+  let highest: number | undefined;
   /** Stands for a record. A dry run writes none, but a Service can't have the same number twice. */
   const pretended = (number: string | number): Companion => ({ key: String(number), revision: 0, value: undefined });
   return {
@@ -32,10 +33,14 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
     ports: {
       range: ports.range,
       includes: (port) => ports.includes(port),
-      claim: async (port) => (ports.isFree(port) ? pretended(port) : "taken"),
+      async claim(port) {
+        if (!ports.isFree(port)) return "taken";
+        highest = Math.max(highest ?? 0, port);
+        return pretended(port);
+      },
       async claimAny() {
-        const chosen = next++;
-        return { chosen, claim: pretended(chosen) };
+        highest = highest === undefined ? PORT_SHOWN : highest + 1;
+        return { chosen: highest, claim: pretended(highest) };
       },
     },
   };

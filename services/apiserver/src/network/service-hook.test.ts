@@ -234,7 +234,9 @@ test("a dry run shows which fields a Service will have, and reserves nothing", a
   };
   assert.deepEqual(await shown({}), [["10.96.0.0"], ["IPv4"], []]);
   assert.deepEqual(await shown({ ipFamilyPolicy: "RequireDualStack" }), [["10.96.0.0", "fd00:10:96::"], ["IPv4", "IPv6"], []]);
-  assert.deepEqual(await shown({ type: "NodePort", ports: [{ port: 80 }, { port: 81 }] }), [["10.96.0.0"], ["IPv4"], [32_768, 32_769]]);
+  assert.deepEqual(await shown({ type: "NodePort", ports: [{ port: 80 }, { port: 81 }] }), [["10.96.0.0"], ["IPv4"], [32_769, 32_770]]);
+  const partly = { type: "NodePort", ports: [{ port: 80, nodePort: 30_500 }, { port: 81 }] } as Service["spec"];
+  assert.deepEqual(await shown(partly), [["10.96.0.0"], ["IPv4"], [30_500, 30_501]]);
   assert.match(String(await shown({ clusterIP: "9.9.9.9" })), /the provided network does not match the current range/);
   assert.match(String(await shown({ type: "NodePort", ports: [{ port: 80, nodePort: 30_123 }] })), /provided port is already allocated/);
   assert.deepEqual(owned(), before);

@@ -60,20 +60,17 @@ function checkOneTarget({ resourceAttributes, nonResourceAttributes }: AccessSpe
 }
 
 function checkSelectors({ resourceAttributes }: AccessSpec, errors: FieldErrors): void {
-  // Upstream checks the key of a field before its values, and that of a label after them.
+  // Upstream checks the key of a field before its operator, and that of a label after it.
   checkSelector(resourceAttributes?.fieldSelector, "spec.resourceAttributes.fieldSelector", errors, (requirement, at) => {
     if (!requirement.key) errors.required(`${at}.key`, "must be specified");
     checkOperator(requirement, at, errors);
   });
   const { labelSelector } = resourceAttributes ?? {};
   checkSelector(labelSelector, "spec.resourceAttributes.labelSelector", errors, (requirement, at) => {
-    const { key = "" } = requirement;
+    const { key = "", values = [] } = requirement;
     checkOperator(requirement, at, errors);
     errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
-  });
-  labelSelector?.requirements?.forEach(({ values = [] }, index) => {
-    const at = `spec.resourceAttributes.labelSelector.requirements[${index}].values`;
-    for (const [place, value] of values.entries()) errors.invalidEach(`${at}[${place}]`, value, labelValueErrors(value));
+    for (const [place, value] of values.entries()) errors.invalidEach(`${at}.values[${place}]`, value, labelValueErrors(value));
   });
 }
 

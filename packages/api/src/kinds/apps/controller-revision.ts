@@ -22,6 +22,6 @@ function controller(revision: ControllerRevision): string {
   const owner = controllerOf(revision);
   if (!owner) return NONE;
   const { apiVersion = "", kind = "", name } = owner;
-  const group = apiVersion.includes("/") ? `.${apiVersion.split("/")[0]}` : "";
-  return `${kind.toLowerCase()}${group}/${name}`;
+  const group = apiVersion.includes("/") ? apiVersion.split("/")[0] : "";
+  return `${kind.toLowerCase()}${group ? `.${group}` : ""}/${name}`;
 }

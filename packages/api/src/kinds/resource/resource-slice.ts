@@ -33,6 +33,7 @@ export const resourceSlices = defineResource(ResourceSlices, {
     prepareForCreate: (slice, { now_ms }) => stampTaints(slice, now_ms),
     prepareForUpdate: (slice, _old, { now_ms }) => stampTaints(slice, now_ms),
     validate,
+    warnings: ({ spec }) => upperCaseDriver(spec?.driver ?? ""),
     validateUpdate({ spec }, old, errors) {
       const found = new FieldErrors();
       immutable("spec.pool.name", spec?.pool?.name, old.spec?.pool?.name, found);
@@ -46,6 +47,11 @@ export const resourceSlices = defineResource(ResourceSlices, {
     "spec.driver": ({ spec }) => spec?.driver ?? "",
   },
 });
+
+const upperCaseDriver = (driver: string): string[] =>
+  driver === driver.toLowerCase()
+    ? []
+    : [`spec.driver: driver names should be lowercase; ${JSON.stringify(driver)} contains uppercase characters`];
 
 function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
   const { driver, pool, nodeName, nodeSelector, allNodes, perDeviceNodeSelection, devices, sharedCounters } = (spec ?? {}) as Partial<

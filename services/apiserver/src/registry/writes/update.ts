@@ -109,10 +109,10 @@ async function attemptUpdate(
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
   const { object, applied } = await transform(old);
   const { dryRun } = options;
+  dedupOwners(object, call.warnings, false);
   checkPreconditions(def, object, shownKey(def, stored.key, dryRun), old, call.info);
   const context = writeContext(kernel, namespace, call);
   const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
-  dedupOwners(object, call.warnings, false);
   applyDefaults(def, object);
   const write = { manager: options.manager, now_ms: context.now_ms, ...(subresource === "" ? {} : { subresource }) };
   // As in create, fields that admission and the strategy add belong to no field manager. But for subresources such as approval or
