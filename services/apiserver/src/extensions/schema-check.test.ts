@@ -129,6 +129,7 @@ test("rules must return a bool and message expressions a string", () => {
     [{ rule: "!oldSelf.hasValue() || self == oldSelf.value()", optionalOldSelf: true }],
   ] as [object, ...string[]][])
     assert.deepEqual(problems(spec(rule)), wanted, JSON.stringify(rule));
+  assert.equal(problems(spec({ rule: "self.a", messageExpression: "1" })).length, 1, "the message of a wrong rule isn't checked");
   for (const [rule, field, wanted] of [
     [{ rule: "self.a" }, "rule", "cel expression must evaluate to a bool"],
     [{ rule: "self.nope == 1" }, "rule", "compilation failed: ERROR: <input>:1:5: undefined field 'nope'"],

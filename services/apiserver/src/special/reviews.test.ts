@@ -78,6 +78,17 @@ test("malformed selectors and metadata are refused", async () => {
   assert.ok("allowed" in ((await ask("localsubjectaccessreviews", local, undefined, { namespace: "ns" })) as object));
 });
 
+test("the errors of a label selector come requirement by requirement", async () => {
+  const requirements = [
+    { key: "a", operator: "In", values: ["/"] },
+    { key: "b", operator: "In" },
+  ];
+  const spec = { resourceAttributes: { verb: "list", resource: "pods", labelSelector: { requirements } } };
+  const causes = (await ask("selfsubjectaccessreviews", spec)) as string[];
+  const fields = causes.map((cause) => /requirements[^:]*/.exec(cause)![0]);
+  assert.deepEqual(fields, ["requirements[0].values[0]", "requirements[1].values"]);
+});
+
 test("a list of rules tells if it isn't complete", async () => {
   const rules = (user: User) => ask("selfsubjectrulesreviews", { namespace: "ns" }, user);
   assert.deepEqual(await rules({ name: "jane", groups: ["dev"] }), {
