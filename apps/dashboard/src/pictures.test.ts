@@ -32,11 +32,6 @@ before(async () => {
   pages = new Pages(browser, settings, async (page) => {
     page.setDefaultTimeout(LIMIT_MS);
     await useOwnFonts(page);
-    await page.addInitScript((endless_ms) => {
-      const { setTimeout } = globalThis;
-      const shortOnly = (run: () => void, ms = 0, ...more: []) => (ms < endless_ms ? setTimeout(run, ms, ...more) : 0);
-      globalThis.setTimeout = shortOnly as typeof setTimeout;
-    }, ENDLESS_MS);
   });
 });
 after(() => browser?.close());
@@ -56,6 +51,7 @@ async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }:
     await page.emulateMedia({ colorScheme: "light" });
     await page.clock.setFixedTime(server.now());
     await page.goto(server.url);
+    await dropLongTimers(page);
     await page.locator(".machine").first().waitFor();
     await show?.(page, server);
     const look = async (rules?: string[]): Promise<string[]> => (process.env["UPDATE_TESTDATA"] ? [] : barriersIn(page, rules));
@@ -70,6 +66,15 @@ async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }:
   } finally {
     server.close();
   }
+}
+
+/** This must come after the page has loaded, because Playwright's clock replaces `setTimeout` while it loads. */
+function dropLongTimers(page: Page): Promise<void> {
+  return page.evaluate((endless_ms) => {
+    const { setTimeout } = globalThis;
+    const shortOnly = (run: () => void, ms = 0, ...more: []) => (ms < endless_ms ? setTimeout(run, ms, ...more) : 0);
+    globalThis.setTimeout = shortOnly as typeof setTimeout;
+  }, ENDLESS_MS);
 }
 
 async function checkMain(page: Page, check: (variant: string) => Promise<void>): Promise<void> {
