@@ -27,6 +27,12 @@ const cluster = new TestCluster("e2e-docker");
 const coins = cluster.within("coins");
 
 /**
+ * Kubernetes' own times for leases. With those of `failover: fast`, a leader ends itself after three seconds without an answer, which
+ * can happen again and again on a very busy machine.
+ */
+const LEASES = "{leader-elect-lease-duration: 15s, leader-elect-renew-deadline: 10s}";
+
+/**
  * Killed parts of the control plane are started again after a second, however often that happens. By default they would have to wait
  * for up to five minutes. Pods leave a dead node after 10 seconds instead of 30.
  */
@@ -35,7 +41,10 @@ kind: Cluster
 apiVersion: flotilla.dev/v1alpha1
 runtime: docker
 failover: fast
-flags: {apiServer: {default-not-ready-toleration-seconds: 10, default-unreachable-toleration-seconds: 10}}
+flags:
+  apiServer: {default-not-ready-toleration-seconds: 10, default-unreachable-toleration-seconds: 10}
+  controllerManager: ${LEASES}
+  scheduler: ${LEASES}
 nodes:
 ${"- {role: control-plane, kubeletFlags: {max-container-restart-period: 1s}}\n".repeat(3)}${"- {role: worker}\n".repeat(3)}`;
 
