@@ -64,3 +64,11 @@ export function rfc3339Micro(epoch_ms: number): string {
   const micros = String(Math.min(999, Math.round((epoch_ms - whole_ms) * 1000))).padStart(3, "0");
   return `${new Date(whole_ms).toISOString().slice(0, 23)}${micros}Z`;
 }
+
+const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
+
+/**
+ * Returns the milliseconds since the epoch, or NaN if the text isn't a time of RFC 3339. Date.parse alone also takes other forms, and
+ * reads some of them in the machine's own time zone.
+ */
+export const parseRfc3339 = (text: string): number => (RFC_3339.test(text) ? Date.parse(text) : Number.NaN);

@@ -39,9 +39,10 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (before === after) return undefined;
   if (before !== undefined && after !== undefined && turns(shape, before, after)) return differInKind(shape, before, after);
   const whole = isWhole(shape, before ?? after) || isWhole(shape, after ?? before);
-  // Empty lists and objects have no parts in which they could differ.
-  const only = before === undefined ? after : after === undefined ? before : undefined;
-  const hasParts = (isObject(after) && sentOff(after) !== undefined) || (isObject(only) && unsetNulls(shape).length > 0);
+  // Empty lists and objects have no parts in which they could differ. But an object that is added or removed has its fields that Go
+  // writes as null, and one that a client has sent has the fields whose feature is off.
+  const comesOrGoes = (before === undefined || after === undefined) && isObject(before ?? after);
+  const hasParts = (comesOrGoes && unsetNulls(shape).length > 0) || (isObject(after) && sentOff(after) !== undefined);
   if (whole || (isEmpty(before) && isEmpty(after) && !hasParts)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };

@@ -22,4 +22,6 @@ test("a bootstrap token is only accepted if all fields of its Secret are valid",
   assert.equal(await tokenOf({ "token-secret": "ä".repeat(16) }), undefined);
   assert.equal(await tokenOf({ expiration: "2024-12-31T00:00:00Z" }), undefined);
   assert.equal(await tokenOf({ expiration: "soon" }), undefined);
+  assert.equal(await tokenOf({ expiration: "2999-01-01" }), undefined, "a date without a time is no valid expiration");
+  assert.ok(await tokenOf({ expiration: "2999-01-01T00:00:00+01:00" }));
 });

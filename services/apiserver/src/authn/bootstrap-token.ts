@@ -1,5 +1,5 @@
 import { timingSafeEqual } from "node:crypto";
-import type { Clock } from "@flotilla/base";
+import { type Clock, parseRfc3339 } from "@flotilla/base";
 import type { User } from "../request/call.ts";
 import { cachedObject } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
@@ -21,7 +21,7 @@ export function bootstrapTokenAuthenticator(store: Pick<EtcdStore, "cache">, clo
     if (field("token-id") !== id || !sameText(field("token-secret"), secretPart)) return undefined;
     if (field("usage-bootstrap-authentication") !== "true") return undefined;
     const expiration = field("expiration");
-    if (expiration !== "" && !(Date.parse(expiration) > clock.now())) return undefined;
+    if (expiration !== "" && !(parseRfc3339(expiration) > clock.now())) return undefined;
     const extra = field("auth-extra-groups")
       .split(",")
       .filter((group) => group !== "");

@@ -17,7 +17,7 @@ export interface Free {
  * address is shown with the network address of the range, and wanted addresses are only checked for their range.
  */
 export function dryRunReservations({ families, addresses, ports }: Free): Reservations {
-  /** Ports that the Service leaves open are counted up from the highest one that it has so far, as in upstream. */
+  /** The Service's highest node port so far. As in upstream, a port that names no node port gets the number after it. */
   let highest: number | undefined;
   /** Stands for a record. A dry run writes none, but a Service can't have the same number twice. */
   const pretended = (number: string | number): Companion => ({ key: String(number), revision: 0, value: undefined });

@@ -1,10 +1,9 @@
 import type { Secret } from "@flotilla/api";
+import { parseRfc3339 } from "@flotilla/base";
 
 export const TOKEN_TYPE = "bootstrap.kubernetes.io/token";
 export const TOKEN_NAMESPACE = "kube-system";
 const TOKEN_ID = /^[a-z0-9]{6}$/;
-/** Date.parse also takes other forms than RFC 3339, and reads some of them in the machine's own time zone. */
-const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
 
 const field = (secret: Secret, name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
 
@@ -12,7 +11,7 @@ const field = (secret: Secret, name: string): string => Buffer.from(secret.data?
 export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined {
   const text = field(secret, "expiration");
   if (secret.type !== TOKEN_TYPE || text === "") return undefined;
-  const at_ms = TIME.test(text) ? Date.parse(text) : Number.NaN;
+  const at_ms = parseRfc3339(text);
   return Number.isNaN(at_ms) ? 0 : at_ms - now_ms;
 }
 

@@ -1,5 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import { controllerOf } from "../../meta/owners.ts";
+import { groupOf } from "../../resource-type.ts";
 import { isObject } from "../../schema/conform.ts";
 import { immutable, nonNegative } from "../../validation/common.ts";
 import { NONE } from "../cells.ts";
@@ -22,6 +23,6 @@ function controller(revision: ControllerRevision): string {
   const owner = controllerOf(revision);
   if (!owner) return NONE;
   const { apiVersion = "", kind = "", name } = owner;
-  const group = apiVersion.includes("/") ? apiVersion.split("/")[0] : "";
+  const group = groupOf(apiVersion);
   return `${kind.toLowerCase()}${group ? `.${group}` : ""}/${name}`;
 }
