@@ -30,6 +30,12 @@ const LEADER_ALIASES: Record<string, keyof Leaders> = {
   "kube-controller-manager": "kube-controller-manager",
 };
 
+/** Returns the component whose leader a text such as "store-leader" means, or undefined for any other text. */
+export function ledComponent(text: string): keyof Leaders | undefined {
+  const alias = /^(.+)-leader$/.exec(text)?.[1];
+  return alias !== undefined && Object.hasOwn(LEADER_ALIASES, alias) ? LEADER_ALIASES[alias] : undefined;
+}
+
 /** Short names that users may write for components. */
 const COMPONENT_ALIASES: Record<string, string> = {
   store: "etcd",
@@ -49,8 +55,8 @@ export function resolveTarget<C extends Component>(
   leaders: Leaders,
 ): Target<C> {
   if (machines.includes(text)) return { kind: "machine", name: text };
-  const leader = /^(.+)-leader$/.exec(text)?.[1];
-  if (leader && LEADER_ALIASES[leader]) return leaderTarget(LEADER_ALIASES[leader], components, leaders);
+  const led = ledComponent(text);
+  if (led) return leaderTarget(led, components, leaders);
   const at = text.indexOf("@");
   const exact = components.filter((c) => c.name === text);
   if (exact.length > 0) return { kind: "components", components: exact };

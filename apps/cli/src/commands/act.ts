@@ -12,7 +12,8 @@ const ACTIONS: [string, ActRequest_Action, string][] = [
 
 const TARGETS = `
 A target is a machine (worker1), a component on one (etcd@cp1, kubelet@worker2), or a
-leader (store-leader, scheduler-leader, controller-manager-leader).`;
+leader (store-leader, scheduler-leader, controller-manager-leader). If there is no
+leader right now, the command waits for one for up to 10 seconds.`;
 
 /** Adds the commands that act on machines: kill, pause, resume and restart. */
 export function actCommands(program: Command, context: CommandContext): void {

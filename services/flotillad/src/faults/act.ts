@@ -10,7 +10,7 @@ const RESTART_GRACE_MS = 5000;
 
 /** Kills, pauses, resumes or restarts a component or a whole machine. @param text names it, as `flotilla kill` takes it. @throws UsageError */
 export async function act(cluster: Cluster, clock: Clock, action: ActRequest_Action, text: string): Promise<ActReply> {
-  const target = await findTarget(cluster, text);
+  const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const atMs = clock.now();
   if (target.kind === "machine") {

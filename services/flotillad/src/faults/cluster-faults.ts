@@ -64,7 +64,7 @@ export function clusterFaults(
     clock,
     random,
     log,
-    settle: (fault) => settleTarget(fault, (text) => findTarget(cluster(), text)),
+    settle: (fault) => settleTarget(fault, (text) => findTarget(cluster(), clock, text)),
     prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, member, store, runtime }, id, fault),
     save: (faults) => replaceFile(file, JSON.stringify(faults)),
   };

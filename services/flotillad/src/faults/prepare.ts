@@ -84,7 +84,7 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
 }
 
 async function processFault(cluster: Cluster, clock: Clock, { target: text, state }: ProcessFault): Promise<Injected> {
-  const target = await findTarget(cluster, text);
+  const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "machine") return new MachineFault(cluster, cluster.machine(target.name)!, state);
   const hit = new Set(target.components.map(({ name }) => name));

@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { join } from "node:path";
+import type { Clock } from "@flotilla/base";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type {
   ClockFault,
@@ -140,13 +141,15 @@ async function resolve(texts: readonly string[], hostAddress: string): Promise<s
 
 /** Finds the running containers of an ordinary pod, or of components of the control plane. */
 async function containersOf(cluster: Cluster, ports: FaultPorts, { target, pod, containers }: StressFault | ClockFault) {
-  const found = pod ? await podContainers(ports.runtime(pod.machine), pod.uid, containers) : await componentsOf(cluster, target);
+  const found = pod
+    ? await podContainers(ports.runtime(pod.machine), pod.uid, containers)
+    : await componentsOf(cluster, ports.clock, target);
   if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.machine}` : `${target} doesn't run`);
   return found;
 }
 
-async function componentsOf(cluster: Cluster, text: string): Promise<PodContainer[]> {
-  const target = await findTarget(cluster, text);
+async function componentsOf(cluster: Cluster, clock: Clock, text: string): Promise<PodContainer[]> {
+  const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "machine") throw new UsageError(`${text} is a whole machine; name a component on it, such as kube-apiserver@${text}`);
   return target.components.flatMap(({ name, pid }) => {

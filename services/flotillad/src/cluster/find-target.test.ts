@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { FakeClock } from "@flotilla/testing";
+import type { ComponentStatus } from "../machines/index.ts";
+import { findTarget, type Searched } from "./find-target.ts";
+
+const MACHINES = ["cp1", "cp2"];
+const member = (machine: string): ComponentStatus => ({
+  name: `etcd-${machine}`,
+  component: "etcd",
+  machine,
+  pid: 7,
+  state: "running",
+  restarts: 0,
+});
+
+/** Looks for a target in a cluster whose store has no leader until `elected_ms`. Returns what was found, and when. */
+async function search(text: string, elected_ms: number): Promise<[string, number]> {
+  const clock = new FakeClock();
+  const cluster: Searched = {
+    all: () => MACHINES.map((name) => ({ name })),
+    components: async () => MACHINES.map(member),
+    leader: async (component) => (component === "etcd" && clock.monotonic() >= elected_ms ? "cp2_7" : undefined),
+  };
+  const found = findTarget(cluster, clock, text).then((target): [string, number] => [
+    target.kind === "components" ? target.components[0]!.name : target.kind === "machine" ? target.name : target.why,
+    clock.monotonic(),
+  ]);
+  for (let step = 0; step < 200; step++) await clock.advanceAsync(100);
+  return found;
+}
+
+test("the leader is found at once if there is one, and else as soon as it is elected", async () => {
+  assert.deepEqual(await search("store-leader", 0), ["etcd-cp2", 0]);
+  assert.deepEqual(await search("store-leader", 3000), ["etcd-cp2", 3000]);
+});
+
+test("a leader is waited for ten seconds at most", async () => {
+  assert.deepEqual(await search("store-leader", 60_000), ["etcd has no leader right now", 10_000]);
+});
+
+test("other targets don't wait for a leader, also if they don't exist", async () => {
+  assert.deepEqual(await search("cp1", 60_000), ["cp1", 0]);
+  assert.deepEqual(await search("etcd@cp1", 60_000), ["etcd-cp1", 0]);
+  assert.deepEqual(await search("band-leader", 60_000), [
+    'there is no machine or component "band-leader"; `flotilla status` lists them',
+    0,
+  ]);
+});
