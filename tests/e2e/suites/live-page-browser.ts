@@ -45,7 +45,9 @@ export function killingByClick(cluster: Visited): void {
   test("a click on the live page kills the store's leader, and the page says what followed", () =>
     visit(cluster, async (page) => {
       await shows(page, "h1", LEADS);
+      const answer = page.waitForResponse((response) => response.url().endsWith("/act"));
       await page.getByRole("button", { name: "Kill the leader" }).click();
+      assert.match(await (await answer).text(), /killed etcd-cp\d/);
       const told = /^The store on cp\d was killed\. cp\d led( again)? after /;
       await shows(page, ".told", told);
       // On a busy machine, the store may elect further leaders meanwhile. The page and the command agree in the end.

@@ -105,6 +105,15 @@ test("a machine that was switched off is one incident, and not one for each of i
   assert.deepEqual(told([...events.slice(0, 1), ...events.slice(4)]), ["cp2 was switched off. cp1 led after 900 ms."]);
 });
 
+test("an election follows from the kill of a member, also if nobody knew that it led and controllers ended meanwhile", () => {
+  const events: ClusterEvent[] = [
+    { at: 1000, type: "acted", action: "kill", targets: ["process/cp2/etcd"] },
+    { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
+    { at: 5000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
+  ];
+  assert.deepEqual(told(events), ["The store on cp2 was killed. cp3 led after 4.0 s.", "The controllers on cp1 ended."]);
+});
+
 test("the last story begins with what somebody did, although a process ended some seconds later", () => {
   const ended: ClusterEvent[] = [
     { at: 5000, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },

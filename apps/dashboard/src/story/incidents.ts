@@ -40,6 +40,7 @@ const covers = (target: Key, process: Key) =>
   target === process ||
   (target.startsWith("machine/") && machineOf(target) === machineOf(process)) ||
   (target.startsWith("member/") && process === `process/${machineOf(target)}/etcd`);
+const hitsStore = ({ targets }: Incident) => targets.some((target) => target.endsWith("/etcd"));
 
 /** Returns the incidents in these events, oldest first. */
 export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
@@ -92,7 +93,9 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         if (event.role !== "leader") break;
         const machine = machineOf(event.member);
         // Something else may have happened since the leader was hit. For example, controllers end if the election takes long.
-        const cause = incidents.findLast((one) => one.hitLeader && !one.election && event.at - one.at <= CONSEQUENCES_MS) ?? open;
+        const recent = incidents.filter((one) => !one.election && event.at - one.at <= CONSEQUENCES_MS);
+        // The events may not say who led before. Then it was probably the member that was hit last.
+        const cause = recent.findLast((one) => one.hitLeader) ?? recent.findLast(hitsStore) ?? open;
         if (cause) cause.election ??= { machine, after_ms: event.at - cause.at, same: machine === leader };
         leader = machine;
         break;
