@@ -89,8 +89,8 @@ export function readResults(path, files, passed) {
 }
 
 /**
- * Returns the files that use the processors most, the errors of the failed tests, how many tests were skipped for each reason, and how
- * many passed, failed and were skipped in total.
+ * Returns the files that use the processors most, the errors of the failed tests and where their clusters' logs are, how many tests were
+ * skipped for each reason, and how many passed, failed and were skipped in total.
  */
 export function summary(results) {
   const count = (outcome) => results.filter((result) => result.outcome === outcome).length;
@@ -98,7 +98,8 @@ export function summary(results) {
   for (const { outcome, reason } of results) if (outcome === "skipped") reasons.set(reason, (reasons.get(reason) ?? 0) + 1);
   const skipped = [...reasons].map(([reason, times]) => `skipped ${times}: ${reason}`);
   const total = `${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped`;
-  return [...busiest(results), ...failures(results), ...skipped, total].join("\n");
+  const kept = results.flatMap(({ logs }) => (logs ? [`the logs of a cluster whose tests have failed are in ${logs}`] : []));
+  return [...busiest(results), ...failures(results), ...kept, ...skipped, total].join("\n");
 }
 
 /**

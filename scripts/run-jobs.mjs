@@ -1,7 +1,7 @@
 // Runs test files in processes, side by side, so that no processor is ever idle while tests are left.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, cpus, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -43,7 +43,13 @@ function start({ files, limit_s, hasCluster = false, computes = false }, env, is
   const options = ["--results", path, "--limit", String(limit_s)];
   const command = [NODE, `--max-semi-space-size=${YOUNG_MB}`, "scripts/run-tests.mjs", ...options, "--", ...files];
   if (computes) command.unshift(...LAST);
-  const child = spawn(command[0], command.slice(1), { cwd: ROOT, env, stdio: ["ignore", "pipe", "pipe"], detached: computes });
+  const logs = join(folder, "clusters.log"); // see tests/support/logs.ts
+  const child = spawn(command[0], command.slice(1), {
+    cwd: ROOT,
+    env: { ...env, FLOTILLA_TEST_LOGS: logs },
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: computes,
+  });
   if (!hasCluster && !computes && child.pid) setPriority(child.pid, BEHIND_CLUSTERS);
   const output = [];
   // The output of several processes would be mixed, so it is printed when they end.
@@ -56,6 +62,7 @@ function start({ files, limit_s, hasCluster = false, computes = false }, env, is
     process.stdout.write(Buffer.concat(output));
     if (signal) console.log(`✖ ${signal} has ended the process with ${files.join(", ")}`);
     const results = readResults(path, files, child.exitCode === 0);
+    if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed")) return [...results, { logs }];
     rmSync(folder, { recursive: true });
     return results;
   };

@@ -7,6 +7,7 @@ import * as clients from "@flotilla/testing/clients.ts";
 import { DockerComposeEnvironment, Wait } from "testcontainers";
 import { parse, stringify } from "yaml";
 import type { Visited } from "../e2e/suites/live-page-browser.ts";
+import { keepLogs } from "../support/logs.ts";
 import { ok, ROOT, run } from "../support/run.ts";
 
 /** The name of the Compose project. Its volumes begin with it. */
@@ -63,6 +64,7 @@ export async function startCluster(): Promise<StartedFlotillaContainer> {
 
 /** Removes the cluster. Resolves to the containers and volumes that are left. */
 export async function removeCluster(): Promise<string> {
+  await keepLogs((program, args) => run("docker", ["exec", `${PROJECT}_flotilla_1`, program, ...args]));
   await run("docker-compose", ["down", "-v", "--timeout", "20"], { env });
   rmSync(folder, { recursive: true, force: true });
   const label = `label=com.docker.compose.project=${PROJECT}`;

@@ -7,6 +7,7 @@ import { Channel } from "@flotilla/rpc";
 import { ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { eventually } from "@flotilla/testing";
 import { kubectl, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { keepLogs } from "./logs.ts";
 import { quickKubectl } from "./quick-kubectl.ts";
 import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.ts";
 
@@ -204,6 +205,7 @@ export class TestCluster {
 
   /** Deletes the cluster, even if `flotilla down` fails, so that a failed test leaves nothing behind. */
   async destroy(): Promise<void> {
+    await keepLogs((program, args) => run(program, args, { env: this.environment }));
     await this.tryFlotilla(["down"]);
     if (this.hasOwnDisk) await ok("umount", ["--lazy", this.stateFolder]);
     rmSync(this.home, { recursive: true, force: true });

@@ -1,0 +1,23 @@
+// Keeps the logs of a test's cluster, which would otherwise be deleted with it. `npm test` deletes them if no test has failed.
+import { appendFileSync } from "node:fs";
+import type { Result } from "./run.ts";
+
+/** The file for the logs of this test process. It is set by scripts/run-jobs.mjs. */
+const FILE = process.env["FLOTILLA_TEST_LOGS"];
+const LINES_MAX = 5000;
+/** Prints the end of each log of flotillad, of the machines and of their pods, each below its path. */
+const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */machines/*/var/log -type f -exec tail -v -n ${LINES_MAX} {} +`;
+
+/**
+ * Adds the logs of a cluster to the file. It never rejects, because the cluster must be deleted in any case.
+ * @param runInCluster runs a program where FLOTILLA_HOME names the cluster's state folder
+ */
+export async function keepLogs(runInCluster: (program: string, args: string[]) => Promise<Result>): Promise<void> {
+  if (FILE === undefined) return;
+  try {
+    const { stdout } = await runInCluster("sh", ["-c", PRINT_LOGS]);
+    if (stdout !== "") appendFileSync(FILE, stdout);
+  } catch (error) {
+    console.error(`the cluster's logs could not be kept: ${error}`);
+  }
+}
