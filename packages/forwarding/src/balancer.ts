@@ -22,6 +22,7 @@ interface Affinity {
 export class Balancer {
   private backends: readonly string[] = [];
   private all: readonly string[] = [];
+  private serving: readonly string[] | undefined;
   private inside: { clients: BlockList; backends: readonly string[] } | undefined;
   private affinity_ms: number | undefined;
   private allowed: BlockList | undefined;
@@ -42,10 +43,11 @@ export class Balancer {
     this.addresses = ports.sourceAddresses;
   }
 
-  update(rule: Pick<Rule, "backends" | "inside" | "affinity_ms" | "sources" | "visible">): void {
+  update(rule: Pick<Rule, "backends" | "serving" | "inside" | "affinity_ms" | "sources" | "visible">): void {
     const { backends, inside, affinity_ms, sources, visible } = rule;
     this.backends = backends;
     this.all = allBackends(rule);
+    this.serving = rule.serving;
     this.inside = inside && { clients: rangesOf(inside.clients), backends: inside.backends };
     this.affinity_ms = affinity_ms;
     this.allowed = sources && rangesOf(sources);
@@ -62,6 +64,11 @@ export class Balancer {
 
   has(backend: string): boolean {
     return this.all.includes(backend);
+  }
+
+  /** Whether an endpoint keeps the clients that it has. One that is terminating does so for as long as it answers. */
+  keepsClients(backend: string): boolean {
+    return this.has(backend) || this.serving?.includes(backend) === true;
   }
 
   /**

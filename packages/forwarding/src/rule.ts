@@ -8,6 +8,8 @@ export interface Rule {
   /** The service's port as "namespace/name:port", for logs. */
   service: string;
   backends: readonly string[];
+  /** All endpoints of a UDP port that still answer. They keep their clients, even if they get no new ones. */
+  serving?: readonly string[];
   /** Clients that get other backends than all others. */
   inside?: Insiders;
   /** How long a client stays with its endpoint. Only set for the session affinity ClientIP. */

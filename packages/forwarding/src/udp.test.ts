@@ -1,38 +1,52 @@
 import assert from "node:assert/strict";
 import dgram from "node:dgram";
 import { once } from "node:events";
-import { test } from "node:test";
-import { FakeClock } from "@flotilla/testing";
+import { type TestContext, test } from "node:test";
+import { FakeClock, freePort } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
 import { newCounts } from "./counts.ts";
 import { listenUdp } from "./udp.ts";
 
 const HOST = "127.0.0.1";
 
+/** Opens a UDP socket on a free port, which is closed after the test. */
+async function bound(t: TestContext): Promise<dgram.Socket> {
+  const socket = dgram.createSocket("udp4");
+  await new Promise<void>((resolve) => socket.bind(0, HOST, resolve));
+  t.after(() => socket.close());
+  return socket;
+}
+
+/** Starts an endpoint that answers with its own address, and the port from which it got the datagram. Returns its address. */
+async function endpoint(t: TestContext): Promise<string> {
+  const server = await bound(t);
+  const address = `${HOST}:${server.address().port}`;
+  server.on("message", (_, from) => server.send(`${address} from ${from.port}`, from.port, from.address));
+  return address;
+}
+
+/** Starts a listener, and one client of it. `ask` sends a datagram and returns the answer. */
+async function listener(t: TestContext, clock: FakeClock, backend: string) {
+  const [client, port] = [await bound(t), await freePort()];
+  const balancer = new Balancer(clock, "UDP");
+  balancer.update({ backends: [backend] });
+  const listening = await listenUdp("udp4", { address: HOST, port }, balancer, clock, newCounts());
+  t.after(() => listening.close());
+  return {
+    update(rule: Parameters<Balancer["update"]>[0]): void {
+      balancer.update(rule);
+      listening.changed();
+    },
+    async ask(): Promise<string> {
+      client.send("hello", port, HOST);
+      return String((await once(client, "message"))[0]);
+    },
+  };
+}
+
 test("a single question is soon forgotten, but a conversation keeps its way to the endpoint through long pauses", async (t) => {
   const clock = new FakeClock();
-  const server = dgram.createSocket("udp4");
-  server.on("message", (data, from) => server.send(`${data} from ${from.port}`, from.port, from.address));
-  const client = dgram.createSocket("udp4");
-  const front = dgram.createSocket("udp4");
-  for (const socket of [server, client, front]) await new Promise<void>((resolve) => socket.bind(0, HOST, resolve));
-  const { port } = front.address();
-  await new Promise<void>((resolve) => front.close(resolve));
-  const balancer = new Balancer(clock, "UDP");
-  balancer.update({ backends: [`${HOST}:${server.address().port}`] });
-  const listening = await listenUdp("udp4", { address: HOST, port }, balancer, clock, newCounts());
-  t.after(() => {
-    listening.close();
-    server.close();
-    client.close();
-  });
-
-  /** Sends a datagram, and returns the port from which the endpoint has got it. */
-  const ask = async (): Promise<string> => {
-    client.send("hello", port, HOST);
-    const [answer] = (await once(client, "message")) as [Buffer];
-    return String(answer).split(" from ")[1]!;
-  };
+  const { ask } = await listener(t, clock, await endpoint(t));
   const pause = (seconds: number) => {
     for (let second = 0; second < seconds; second++) clock.advance(1000);
   };
@@ -45,4 +59,14 @@ test("a single question is soon forgotten, but a conversation keeps its way to t
   assert.equal(await ask(), second);
   pause(130);
   assert.notEqual(await ask(), second);
+});
+
+test("a terminating endpoint keeps its flows for as long as it answers", async (t) => {
+  const [old, next] = [await endpoint(t), await endpoint(t)];
+  const { ask, update } = await listener(t, new FakeClock(), old);
+  const first = await ask();
+  update({ backends: [next], serving: [old, next] });
+  assert.equal(await ask(), first);
+  update({ backends: [next], serving: [next] });
+  assert.equal((await ask()).split(" from ")[0], next);
 });

@@ -100,9 +100,9 @@ class UdpFlows {
     flow.count++;
   }
 
-  /** Ends the flows whose endpoint was removed. The client's next datagram then goes to another endpoint. */
+  /** Ends the flows whose endpoint was removed or no longer answers. The client's next datagram then goes to another endpoint. */
   dropGone(): void {
-    for (const [key, flow] of this.flows) if (!this.balancer.has(flow.backend)) this.end(key, flow);
+    for (const [key, flow] of this.flows) if (!this.balancer.keepsClients(flow.backend)) this.end(key, flow);
   }
 
   close(): void {

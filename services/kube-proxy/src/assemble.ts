@@ -1,11 +1,12 @@
 import type { EndpointSlice, Node, Service } from "@flotilla/api";
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
+import type { Rule } from "@flotilla/forwarding";
 import { type ProxyHealth, proxyHealth } from "./health.ts";
 import { type HealthCheckServers, planHealthChecks } from "./health-checks.ts";
 import type { ProxyMetrics } from "./metrics.ts";
 import type { Forwarder } from "./mode.ts";
-import { planRules, type ServiceRule } from "./rules.ts";
+import { planRules } from "./rules.ts";
 
 export interface ProxyPorts {
   clock: Clock;
@@ -23,7 +24,7 @@ export interface ProxyPorts {
   /** See NodeFacts.ownAddresses. */
   ownAddresses: () => string[];
   /** Called with the rules after they have changed. */
-  onRules?: (rules: ReadonlyMap<string, ServiceRule>) => void;
+  onRules?: (rules: ReadonlyMap<string, Rule>) => void;
 }
 
 export interface ProxyConfig {

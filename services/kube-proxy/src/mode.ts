@@ -1,9 +1,8 @@
 import type os from "node:os";
 import type { Node } from "@flotilla/api";
-import type { Counts } from "@flotilla/forwarding";
+import type { Counts, Rule } from "@flotilla/forwarding";
 import type { BasePorts } from "@flotilla/process";
 import type { Enforcer } from "./network-policy/enforcer.ts";
-import type { ServiceRule } from "./rules.ts";
 
 /** How far a forwarder is behind the rules that it was given. */
 export interface Progress {
@@ -16,7 +15,7 @@ export interface Progress {
 /** Carries out the rules that the proxy plans. */
 export interface Forwarder {
   /** Replaces all rules. */
-  sync(rules: ReadonlyMap<string, ServiceRule>): void;
+  sync(rules: ReadonlyMap<string, Rule>): void;
   /** A forwarder that carries out rules at once doesn't need this. */
   progress?(): Progress;
   /** Returns the keys of the rules that work now. */
@@ -36,7 +35,7 @@ export interface Mode {
   /** Called before the first rules. */
   prepare(): void;
   /** Called after the rules have changed. */
-  applied(rules: ReadonlyMap<string, ServiceRule>, node: Node | undefined): void;
+  applied(rules: ReadonlyMap<string, Rule>, node: Node | undefined): void;
 }
 
 export interface ModePorts extends BasePorts {

@@ -14,11 +14,6 @@ export interface NodeFacts extends Place {
   podRanges: readonly string[];
 }
 
-export interface ServiceRule extends Rule {
-  /** All endpoints of a UDP port that still answer. They keep their clients, even if they get no new ones. */
-  serving?: readonly string[];
-}
-
 /** Clients in the cluster, as far as this node can know them: the pods, and this machine itself. */
 const insiders = ({ podRanges, ownAddresses }: NodeFacts): string[] => [
   ...podRanges,
@@ -34,9 +29,9 @@ const HEADLESS_LABEL = "service.kubernetes.io/headless";
 /**
  * Computes the rules for all services, by key. If several rules have the same key, the first one counts. This function is pure.
  */
-export function planRules(services: readonly Service[], slices: readonly EndpointSlice[], facts: NodeFacts): Map<string, ServiceRule> {
+export function planRules(services: readonly Service[], slices: readonly EndpointSlice[], facts: NodeFacts): Map<string, Rule> {
   const slicesOf = groupByService(slices);
-  const rules = new Map<string, ServiceRule>();
+  const rules = new Map<string, Rule>();
   const inside = insiders(facts);
   for (const service of sortByAge(services)) {
     if (!proxied(service)) continue;
@@ -55,7 +50,7 @@ function proxied(service: Service): boolean {
   return service.spec?.type !== "ExternalName" && ip !== undefined && ip !== "" && ip !== "None";
 }
 
-function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: NodeFacts, inside: readonly string[]): Generator<ServiceRule> {
+function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: NodeFacts, inside: readonly string[]): Generator<Rule> {
   const spec = service.spec!;
   const affinity =
     spec.sessionAffinity === "ClientIP"
@@ -70,7 +65,7 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: Nod
     const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? port.port}`;
     const endpoints = endpointsOf(slices, port.name ?? "", protocol, facts.nodeName);
     const shared = (address: string) => facts.sharesPorts || facts.nodePortAddresses.includes(address);
-    const rule = (address: string, number: number, local: boolean, visible: readonly string[]): ServiceRule => ({
+    const rule = (address: string, number: number, local: boolean, visible: readonly string[]): Rule => ({
       key: `${protocol} ${joinHostPort(address, number)}`,
       protocol,
       address,
@@ -83,7 +78,7 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: Nod
     });
     for (const ip of clusterIPs(service)) yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", facts.podRanges);
     const externalLocal = spec.externalTrafficPolicy === "Local";
-    const external = (ip: string, number: number): ServiceRule => {
+    const external = (ip: string, number: number): Rule => {
       if (!externalLocal) return rule(ip, number, false, []);
       // Endpoints on other nodes would answer to a client outside of the cluster directly.
       const local = rule(ip, number, true, EVERYBODY);

@@ -3,7 +3,6 @@ import { allBackends, type Rule } from "@flotilla/forwarding";
 import type { Progress } from "../mode.ts";
 import type { Ruleset } from "../nft/ruleset.ts";
 import { change } from "../nft/script.ts";
-import type { ServiceRule } from "../rules.ts";
 import { EndpointNumbers } from "./endpoint-numbers.ts";
 import { endpointId, render, type Surroundings } from "./render.ts";
 
@@ -30,11 +29,11 @@ const RETRY_MS = 1_000;
 export class KernelForwarder {
   private readonly ports: KernelForwarderPorts;
   private readonly numbers = new EndpointNumbers();
-  private wanted: ReadonlyMap<string, ServiceRule> | undefined;
+  private wanted: ReadonlyMap<string, Rule> | undefined;
   /** What the kernel has; undefined if that is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
   /** The last rules that were written. The kernel's UDP flows still follow them after a later change has failed. */
-  private written: ReadonlyMap<string, ServiceRule> | undefined;
+  private written: ReadonlyMap<string, Rule> | undefined;
   private lastUpdated_ms: number;
   /** Since when rules have been waiting without any write that succeeded, by the monotonic clock. */
   private waitingSince_ms: number | undefined;
@@ -55,7 +54,7 @@ export class KernelForwarder {
     return { lastUpdated_ms: this.lastUpdated_ms, waiting_ms: now_ms - (this.waitingSince_ms ?? now_ms) };
   }
 
-  sync(rules: ReadonlyMap<string, ServiceRule>): void {
+  sync(rules: ReadonlyMap<string, Rule>): void {
     this.wanted = rules;
     this.waitingSince_ms ??= this.ports.clock.monotonic();
     this.retry?.cancel();
@@ -96,7 +95,7 @@ export class KernelForwarder {
   }
 
   /** The kernel remembers the endpoint of each UDP client as long as it goes on sending. */
-  private async forget(rule: ServiceRule, next: ServiceRule | undefined): Promise<void> {
+  private async forget(rule: Rule, next: Rule | undefined): Promise<void> {
     if (rule.protocol !== "UDP" || rule === next) return;
     const present = next ? mayHaveClients(next) : [];
     const gone = mayHaveClients(rule).filter((backend) => !present.includes(backend));
@@ -104,4 +103,4 @@ export class KernelForwarder {
   }
 }
 
-const mayHaveClients = (rule: ServiceRule): string[] => [...new Set([...allBackends(rule), ...(rule.serving ?? [])])];
+const mayHaveClients = (rule: Rule): string[] => [...new Set([...allBackends(rule), ...(rule.serving ?? [])])];
