@@ -61,6 +61,11 @@ export default async function referee(args: string[]): Promise<number> {
   }
   const objects = objectsOf(values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS);
   const servers = new Servers();
+  const interrupted = () => {
+    servers.stop();
+    process.exit(130);
+  };
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, interrupted);
   const end = performance.now() + Number(values.minutes) * 60_000;
   const goesOn = (asked: number) => asked < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) && performance.now() < end;
   const allowances = values.strict ? ALLOWED.filter(({ name }) => name === DESCRIPTIONS) : ALLOWED;
