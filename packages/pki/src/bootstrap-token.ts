@@ -14,6 +14,8 @@ export function createBootstrapToken(random: Random): BootstrapToken {
   return { id: text(6), secret: text(16) };
 }
 
+export const isBootstrapTokenId = (text: string): boolean => /^[a-z0-9]{6}$/.test(text);
+
 export function parseBootstrapToken(text: string): BootstrapToken | undefined {
   const match = /^([a-z0-9]{6})\.([a-z0-9]{16})$/.exec(text);
   return match ? { id: match[1]!, secret: match[2]! } : undefined;

@@ -1,10 +1,10 @@
 import { timingSafeEqual } from "node:crypto";
 import { type Clock, parseRfc3339 } from "@flotilla/base";
+import { parseBootstrapToken } from "@flotilla/pki";
 import type { User } from "../request/call.ts";
 import { cachedObject } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 
-const FORM = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 const GROUP = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
 
 /**
@@ -13,7 +13,7 @@ const GROUP = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
  */
 export function bootstrapTokenAuthenticator(store: Pick<EtcdStore, "cache">, clock: Clock): (token: string) => Promise<User | undefined> {
   return async (token) => {
-    const [, id, secretPart] = FORM.exec(token) ?? [];
+    const { id, secret: secretPart } = parseBootstrapToken(token) ?? {};
     if (!id || !secretPart) return undefined;
     const secret = cachedObject(store, "secrets", "kube-system", `bootstrap-token-${id}`);
     if (secret?.type !== "bootstrap.kubernetes.io/token" || secret.metadata.deletionTimestamp) return undefined;

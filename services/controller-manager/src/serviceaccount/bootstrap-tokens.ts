@@ -1,9 +1,9 @@
 import type { Secret } from "@flotilla/api";
 import { parseRfc3339 } from "@flotilla/base";
+import { isBootstrapTokenId } from "@flotilla/pki";
 
 export const TOKEN_TYPE = "bootstrap.kubernetes.io/token";
 export const TOKEN_NAMESPACE = "kube-system";
-const TOKEN_ID = /^[a-z0-9]{6}$/;
 
 const field = (secret: Secret, name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
 
@@ -19,7 +19,7 @@ export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined
 export function signingToken(secret: Secret, now_ms: number): { id: string; secret: string } | undefined {
   const token = { id: field(secret, "token-id"), secret: field(secret, "token-secret") };
   const named = secret.metadata.name === `bootstrap-token-${token.id}`;
-  if (secret.type !== TOKEN_TYPE || !named || !TOKEN_ID.test(token.id) || token.secret === "") return undefined;
+  if (secret.type !== TOKEN_TYPE || !named || !isBootstrapTokenId(token.id) || token.secret === "") return undefined;
   const left_ms = expiresIn_ms(secret, now_ms);
   const expired = left_ms !== undefined && left_ms <= 0;
   return !expired && field(secret, "usage-bootstrap-signing") === "true" ? token : undefined;

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { isAlreadyExists, Secrets } from "@flotilla/api";
 import { table } from "@flotilla/base";
 import { type ApiClient, type ClientConfig, loadKubeconfig } from "@flotilla/client";
-import { type BootstrapToken, createBootstrapToken, parseBootstrapToken } from "@flotilla/pki";
+import { type BootstrapToken, createBootstrapToken, isBootstrapTokenId, parseBootstrapToken } from "@flotilla/pki";
 import { joinLine } from "./join-command.ts";
 import { because } from "./output.ts";
 import type { HostPorts } from "./ports.ts";
@@ -47,7 +47,7 @@ export const printTokens = (ports: HostPorts, kubeconfig: string): Promise<void>
 export const deleteTokens = (ports: HostPorts, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
   withApi(ports, kubeconfig, async (client) => {
     for (const text of tokens) {
-      const id = /^[a-z0-9]{6}$/.test(text) ? text : parseBootstrapToken(text)?.id;
+      const id = isBootstrapTokenId(text) ? text : parseBootstrapToken(text)?.id;
       if (!id) throw new Error(`given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`);
       await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
         throw because(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
