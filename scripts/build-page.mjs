@@ -24,6 +24,22 @@ const OPTIONS = {
   write: false,
 };
 
+/**
+ * Puts texts in the place of words in capital letters. All are replaced in one pass, because an inserted text may contain such a word by
+ * chance: a megabyte of base64 contains "LABS" in one of thirteen builds.
+ * @param texts by the word that stands for each. Only its first place is filled.
+ */
+export function fill(template, texts) {
+  const left = new Map(Object.entries(texts));
+  const filled = template.replace(/\b[A-Z][A-Z-]+\b/g, (word) => {
+    const text = left.get(word) ?? word;
+    left.delete(word);
+    return text;
+  });
+  if (left.size > 0) throw new Error(`the page has no place for ${[...left.keys()].join(", ")}`);
+  return filled;
+}
+
 /** Writes the page into a folder. */
 export async function buildPage(folder = join(root, "dist/dashboard")) {
   replaceFiles(folder, await pageFiles("apps/dashboard/src/main.ts", "apps/dashboard/src/index.html"));
@@ -46,16 +62,12 @@ export async function pageFiles(script, page, others = {}, quality = constants.B
   });
   const files = new Map(result.outputFiles.map(({ path, contents }) => [`assets/${basename(path)}`, Buffer.from(contents)]));
   const named = (name, end) => basename([...files.keys()].find((path) => path.startsWith(`assets/${name}-`) && path.endsWith(end)));
-  let html = readFileSync(join(root, page), "utf8")
-    .replace("SCRIPT", named("main", ".js"))
-    .replace("STYLE", named("style", ".css"))
-    .replace("ICON", named("icon", ".svg"));
+  const names = { SCRIPT: named("main", ".js"), STYLE: named("style", ".css"), ICON: named("icon", ".svg") };
   for (const [word, contents] of Object.entries(others)) {
-    const name = `${word.toLowerCase()}-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}.js`;
-    files.set(`assets/${name}`, contents);
-    html = html.replace(word, name);
+    names[word] = `${word.toLowerCase()}-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}.js`;
+    files.set(`assets/${names[word]}`, contents);
   }
-  files.set("index.html", Buffer.from(html));
+  files.set("index.html", Buffer.from(fill(readFileSync(join(root, page), "utf8"), names)));
   const recorded = Buffer.from(await singlePage("apps/dashboard/src/recorded.ts", "apps/dashboard/src/recorded.html"));
   for (const [path, contents] of [...files]) {
     files.set(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: quality } }));
@@ -83,8 +95,9 @@ export function replaceFiles(folder, files) {
 /**
  * Returns a page as a single file. A recording takes the place of the word RECORDING when somebody saves the page.
  * @param script the page's program, and its HTML
+ * @param others further texts, by the word in capital letters that stands for each in the HTML
  */
-export async function singlePage(script, page) {
+export async function singlePage(script, page, others = {}) {
   const { outputFiles } = await build({
     ...OPTIONS,
     entryPoints: { script: join(root, script), style: join(room, "src/style/index.css") },
@@ -95,9 +108,6 @@ export async function singlePage(script, page) {
   const program = written.replaceAll("<!--", "\\x3c!--");
   // The browser only runs the script and the style with these hashes, whatever else somebody writes into the file.
   const hashOf = (text) => `sha256-${createHash("sha256").update(text).digest("base64")}`;
-  return readFileSync(join(root, page), "utf8")
-    .replace("HASH-OF-STYLE", hashOf(style))
-    .replace("HASH-OF-SCRIPT", hashOf(program))
-    .replace("STYLE", () => style)
-    .replace("SCRIPT", () => program);
+  const hashes = { "HASH-OF-STYLE": hashOf(style), "HASH-OF-SCRIPT": hashOf(program) };
+  return fill(readFileSync(join(root, page), "utf8"), { ...hashes, STYLE: style, SCRIPT: program, ...others });
 }

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { pageFiles, replaceFiles, singlePage } from "./build-page.mjs";
+import { fill, pageFiles, replaceFiles, singlePage } from "./build-page.mjs";
 import { documentPages } from "./site-documents.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -108,8 +108,8 @@ async function siteFiles(quality) {
   const files = await pageFiles("apps/dashboard/src/site.ts", "apps/dashboard/src/site.html", { CLUSTER: cluster }, quality);
   const labs = labTexts();
   const packed = (contents) => gzipSync(contents, { level: 9 }).toString("base64");
-  const page = await singlePage("apps/dashboard/src/saved.ts", "apps/dashboard/src/saved.html");
-  const saved = page.replace("PROGRAM", () => packed(`(() => {"use strict";${cluster}\n})();`)).replace("LABS", () => packed(labs));
+  const contents = { PROGRAM: packed(`(() => {"use strict";${cluster}\n})();`), LABS: packed(labs) };
+  const saved = await singlePage("apps/dashboard/src/saved.ts", "apps/dashboard/src/saved.html", contents);
   files.delete("recorded.html");
   files.set("saved.html", Buffer.from(saved));
   files.set("labs.json", labs);
@@ -124,7 +124,7 @@ async function siteFiles(quality) {
   const icon = [...files.keys()].find((path) => /^assets\/icon.*svg$/.test(path)).slice("assets/".length);
   for (const [path, contents] of documentPages(root, { style, icon })) files.set(path, contents);
   const example = readFileSync(join(root, "apps/dashboard/src/embed/example.html"), "utf8");
-  files.set("example.html", Buffer.from(example.replace("ICON", icon).replace("DOCS", style)));
+  files.set("example.html", Buffer.from(fill(example, { ICON: icon, DOCS: style })));
   files.set("flotilla-cluster.js", await bundleSmall("apps/dashboard/src/embed/flotilla-cluster.ts"));
   files.set("offline.js", await offlineProgram(files));
   return files;
