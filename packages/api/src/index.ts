@@ -47,6 +47,7 @@ export * from "./protobuf/envelope.ts";
 export * from "./quantity.ts";
 export * from "./quota/index.ts";
 export * from "./resource-type.ts";
+export { isSent } from "./schema/as-sent.ts";
 export { isObject } from "./schema/conform.ts";
 export * from "./selectors.ts";
 export * from "./status.ts";

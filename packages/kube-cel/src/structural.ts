@@ -84,7 +84,6 @@ function objectOf(schema: Structural, resource: boolean): CelType | undefined {
     const value = typeOf(schema.additional);
     return value && atMost(mapOf(STRING, value), entriesMax(schema));
   }
-  if (schema.additional === true) return atMost(mapOf(STRING, DYN), entriesMax(schema));
   const fields = new Map<string, FieldType>();
   for (const [json, property] of schema.properties) {
     const name = escapedName(json);

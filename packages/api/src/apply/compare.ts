@@ -1,6 +1,6 @@
 /** Finds the fields in which two objects differ. */
 import { jsonEqual } from "../json-equal.ts";
-import { hasSentEmpties, sentOff } from "../schema/as-sent.ts";
+import { hasSentEmpties, hasSentOff, sentOff } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
@@ -46,8 +46,9 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (whole || (isEmpty(before) && isEmpty(after) && !hasParts)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };
-    // Upstream doesn't store empty lists within such a value. So sending one is always a change.
-    return jsonEqual(before, after) && !(whole && !isEmpty(after) && hasSentEmpties(after)) ? undefined : { modified: {} };
+    // Upstream stores neither empty lists within such a value, nor fields whose feature is off. So sending one is always a change.
+    const hasUnstored = () => whole && ((!isEmpty(after) && hasSentEmpties(after)) || hasSentOff(after));
+    return jsonEqual(before, after) && !hasUnstored() ? undefined : { modified: {} };
   }
   const lists = Array.isArray(before) || Array.isArray(after);
   const parts = lists ? differInItems(shape, before, after) : differInMembers(shape, before, after);

@@ -114,7 +114,7 @@ export function trackManagedFields(def: ResourceDefinition, obj: KubeObject, old
   const changes = changesWithin(def, write.subresource, all);
   const entries = disown(before, changes);
   const fields = difference(union(changes.added, changes.modified), UNOWNED);
-  if (hasItemWithoutKey(fields)) return writeManagers(obj, []);
+  if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified)) return writeManagers(obj, []);
   if (isEmptySet(fields)) return writeManagers(obj, entries);
   const id = managerId(def, "Update", write.manager, write.subresource);
   const previous = entries.find((entry) => isSame(entry, id))?.fieldsV1 ?? {};

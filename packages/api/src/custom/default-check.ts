@@ -16,7 +16,8 @@ export function validateDefaults(schema: Structural, path: string, errors: Field
     validateEmbedded(schema, defaultValue, "", found);
     if (found.empty) validateValue({ ...source, default: undefined }, defaultValue, "", found, () => true);
     for (const { message, type, field } of found.list) {
-      errors.list.push({ type, message, field: field === "" || field === "<nil>" ? `${path}.default` : `${path}.default.${field}` });
+      const inner = field === "" || field === "<nil>" ? "" : `.${field.replace(/^\./, "")}`;
+      errors.list.push({ type, message, field: `${path}.default${inner}` });
     }
   }
   if (items) validateDefaults(items, `${path}.items`, errors);

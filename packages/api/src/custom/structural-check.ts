@@ -130,7 +130,8 @@ function onlyValues(part: JsonSchema, skipsAnyOf: boolean, path: string, errors:
   if (additionalProperties !== undefined && additionalProperties !== false)
     errors.forbidden(`${path}.additionalProperties`, "must be undefined to be structural");
   for (const [key, instead] of Object.entries(OUTSIDE_LOGIC))
-    if (!isEmpty(part[key])) errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
+    if (instead === "undefined" ? part[key] !== undefined : !isEmpty(part[key]))
+      errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
   if (properties["metadata"]) errors.forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context");
 }
 

@@ -97,7 +97,7 @@ function besideStatus(schema: JsonSchema, path: string, errors: FieldErrors): vo
 function structuralErrors(schema: JsonSchema, path: string): FieldErrors {
   const errors = new FieldErrors();
   validateStructural(schema, path, errors);
-  if (errors.empty) validateDefaults(structuralOf(schema), path, errors);
+  if (errors.empty) validateDefaults({ ...structuralOf(schema), embedded: true }, path, errors);
   return errors;
 }
 

@@ -80,13 +80,16 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
     errors.invalidUnnamed(path, `Checked value must be of type ${type} ${shown} in ${path}`);
   }
   const [maximum, minimum, multipleOf] = [schema["maximum"], schema["minimum"], schema["multipleOf"]].map((limit) => limitOf(limit, value));
-  if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum)) {
-    errors.invalid(path, value, `${path} in body should be less than ${exclusiveMaximum ? "" : "or equal to "}${maximum}`);
-  }
+  if (multipleOf !== undefined) validateMultiple(value, multipleOf, path, errors);
   if (minimum !== undefined && (exclusiveMinimum ? value <= minimum : value < minimum)) {
     errors.invalid(path, value, `${path} in body should be greater than ${exclusiveMinimum ? "" : "or equal to "}${minimum}`);
   }
-  if (multipleOf === undefined) return;
+  if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum)) {
+    errors.invalid(path, value, `${path} in body should be less than ${exclusiveMaximum ? "" : "or equal to "}${maximum}`);
+  }
+}
+
+function validateMultiple(value: Int64, multipleOf: Int64, path: string, errors: FieldErrors): void {
   if (multipleOf <= 0) errors.invalid(path, multipleOf, `factor MultipleOf declared for ${path} must be positive: ${multipleOf}`);
   else if (!isMultiple(value, multipleOf)) errors.invalid(path, value, `${path} in body should be a multiple of ${multipleOf}`);
 }

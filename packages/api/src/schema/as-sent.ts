@@ -14,6 +14,10 @@ export function rememberEmpty(owner: object, name: string, value: unknown): void
 export const hasSentEmpty = (owner: object | undefined, name: string): boolean =>
   owner !== undefined && (owner as Record<string, unknown>)[name] === undefined && empty.get(owner)?.[name] !== undefined;
 
+/** Returns whether the client sent a field, even if it was an empty list or map. */
+export const isSent = (owner: object | undefined, name: string): boolean =>
+  (owner as Record<string, unknown> | undefined)?.[name] !== undefined || hasSentEmpty(owner, name);
+
 /** Returns a copy whose empty lists and maps are remembered, too. */
 export function copyAsSent<T extends object>(owner: T): T {
   const copy = { ...owner };

@@ -16,6 +16,7 @@ import type { Operation } from "../registry/dispatch.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { writeOptions } from "../registry/options.ts";
 import { decodeOptionsOf } from "../registry/writes/create.ts";
+import { dedupOwners } from "../registry/writes/owners.ts";
 import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { type AccessSpec, checkLocal, checkMetadata, checkSubjectAndTarget, checkTarget, selectorProblems } from "./access-spec.ts";
@@ -75,6 +76,7 @@ function review(answer: (call: Call, object: KubeObject, def: ResourceDefinition
     const { name, ...others } = (object.metadata ??= {});
     if (def.namespaced) object.metadata = { ...(name ? { name } : {}), namespace: call.info.namespace, ...others };
     removeSystemFields(object.metadata);
+    dedupOwners(object, call.warnings, false);
     trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: call.now_ms });
     return { type: "object", code: 201, definition: def, object: await answer(call, object, def) };
   };

@@ -19,7 +19,7 @@ const RESERVED = new Set(
 );
 
 export function validatePolicySpec(spec: PolicySpec, errors: FieldErrors): void {
-  if (!spec.failurePolicy) errors.required("spec.failurePolicy");
+  if (spec.failurePolicy === undefined) errors.required("spec.failurePolicy");
   else if (!FAILURE_POLICIES.includes(spec.failurePolicy)) errors.notSupported("spec.failurePolicy", spec.failurePolicy, FAILURE_POLICIES);
   if (spec.paramKind) validateParamKind(spec.paramKind, errors);
   if (!spec.matchConstraints) errors.required("spec.matchConstraints");

@@ -26,6 +26,7 @@ export const namespaces = defineResource(Namespaces, {
   ],
   table: [nameColumn(), column("Status", (namespace) => namespace.status?.phase ?? ""), ageColumn()],
   defaults(namespace) {
+    (namespace.status ??= {}).phase ||= "Active";
     const { name } = namespace.metadata;
     if (name) namespace.metadata.labels = { ...namespace.metadata.labels, [NAME_LABEL]: name };
   },

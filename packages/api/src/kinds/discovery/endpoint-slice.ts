@@ -29,7 +29,7 @@ export const endpointSlices = defineResource(EndpointSlices, {
   defaults(slice) {
     for (const port of slice.ports ?? []) {
       port.name ??= "";
-      port.protocol ||= "TCP";
+      port.protocol ??= "TCP";
     }
   },
   strategy: {
@@ -41,7 +41,7 @@ export const endpointSlices = defineResource(EndpointSlices, {
     validateCreate: validateEndpoints,
     validateUpdate(slice, old, errors) {
       // Endpoints that stay as they are may break the rules, since older versions had fewer.
-      if (!jsonEqual(slice.endpoints ?? [], old.endpoints ?? [])) validateEndpoints(slice, errors);
+      if (!jsonEqual(withoutTopology(slice), withoutTopology(old))) validateEndpoints(slice, errors);
       immutable("addressType", slice.addressType, old.addressType, errors);
     },
     finish(slice, old) {
@@ -54,6 +54,9 @@ export const endpointSlices = defineResource(EndpointSlices, {
     ],
   },
 });
+
+/** Returns the endpoints as they are stored: what a client writes into `deprecatedTopology` is dropped. */
+const withoutTopology = ({ endpoints = [] }: EndpointSlice): Endpoint[] => endpoints.map(({ deprecatedTopology: _, ...rest }) => rest);
 
 /** Slices from controllers aren't checked, because they write addresses in the usual form. */
 function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): string[] {

@@ -6,6 +6,7 @@ import { validateConditions } from "../../validation/conditions.ts";
 import { interfaceAddressErrors } from "../../validation/ip.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
+import { validateBindingConditions } from "./device.ts";
 import { ITEMS_MAX, requestNames, validateConfiguration, validateReference, validateReferences } from "./devices.ts";
 import { dnsLabel, eachOnce, poolName } from "./lists.ts";
 import type { ResourceClaim } from "./types.ts";
@@ -20,6 +21,9 @@ const SOURCES = ["FromClaim", "FromClass"];
 export const keyOf = ({ driver, pool, device, shareID }: DeviceKey): string =>
   `${driver}/${pool}/${device}${shareID === undefined ? "" : `/${shareID}`}`;
 
+/** Returns a key in the form in which upstream's errors show it. */
+const shownKey = ({ driver, pool, device, shareID = "" }: DeviceKey) => ({ Driver: driver, Pool: pool, Device: device, ShareID: shareID });
+
 /** Returns the keys of the devices that were allocated to the claim. */
 export const allocated = ({ status }: ResourceClaim): Set<string> => new Set((status?.allocation?.devices?.results ?? []).map(keyOf));
 
@@ -32,6 +36,10 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
   eachOnce(reservedFor, "status.reservedFor", CONSUMERS_MAX, errors, consumer, ({ uid }) => uid);
   const present = allocated(claim);
   eachOnce(devices, "status.devices", Infinity, errors, (one, at) => validateReport(one, present, at, errors));
+  const keys = devices.map(keyOf);
+  devices.forEach((one, index) => {
+    if (keys.indexOf(keyOf(one)) < index) errors.duplicate(`status.devices[${index}]`, shownKey(one));
+  });
   validateConsumers(claim, old, errors);
   const before = old.status?.allocation;
   if (before && allocation) immutableStruct("resource/v1.AllocationResult", "status.allocation", allocation, before, errors);
@@ -43,8 +51,7 @@ function validateReport(one: NonNullable<Status["devices"]>[number], present: Re
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
-  const shown = { Driver: one.driver, Pool: one.pool, Device: one.device, ShareID: one.shareID ?? "" };
-  if (!present.has(keyOf(one))) errors.invalid(at, shown, "must be an allocated device in the claim");
+  if (!present.has(keyOf(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
   validateConditions(one.conditions, `${at}.conditions`, errors);
   const address = (text: string, where: string) => errors.invalidEach(where, text, interfaceAddressErrors(text));
   eachOnce(one.networkData?.ips ?? [], `${at}.networkData.ips`, ADDRESSES_MAX, errors, address, (text) => text);
@@ -73,6 +80,7 @@ function validateAllocation(
     driverName(result.driver, `${at}.driver`, errors);
     poolName(result.pool, `${at}.pool`, errors);
     dnsLabel(result.device, `${at}.device`, errors);
+    validateBindingConditions(result, at, errors);
     if (result.shareID !== undefined) validateShareId(result.shareID, `${at}.shareID`, errors);
   });
   // The configurations of the class and those of the claim.

@@ -4,6 +4,7 @@ import type * as k8s from "@kubernetes/client-node";
 import type { FieldErrors } from "../../field-error.ts";
 import { internalForm } from "../../internal/form.ts";
 import { dns1123SubdomainErrors, qualifiedNameErrors } from "../../names.ts";
+import { asSent } from "../../schema/as-sent.ts";
 import type { Wire } from "../../types.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { validateRequestPolicy } from "./capacity.ts";
@@ -97,7 +98,11 @@ function validateNodes({ nodeName, nodeSelector, allNodes }: Device, chooses: bo
 export const namesOfSet = (fields: Record<string, unknown>): string[] =>
   Object.keys(fields).flatMap((name) => (fields[name] ? [`\`${name}\``] : []));
 
-function validateBindingConditions(device: Device, field: string, errors: FieldErrors): void {
+export function validateBindingConditions(
+  device: Pick<Device, "bindingConditions" | "bindingFailureConditions">,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { bindingConditions = [], bindingFailureConditions = [] } = device;
   const check = (name: string, at: string) => errors.invalidEach(at, name, qualifiedNameErrors(name));
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
@@ -111,7 +116,15 @@ function validateBindingConditions(device: Device, field: string, errors: FieldE
     });
   }
   if (bindingConditions.length === 0 && bindingFailureConditions.length > 0)
-    errors.invalid(`${field}.bindingConditions`, undefined, "bindingConditions are required to use bindingFailureConditions");
+    errors.invalid(
+      `${field}.bindingConditions`,
+      asSent(device, "bindingConditions"),
+      "bindingConditions are required to use bindingFailureConditions",
+    );
   if (bindingFailureConditions.length === 0 && bindingConditions.length > 0)
-    errors.invalid(`${field}.bindingFailureConditions`, undefined, "bindingFailureConditions are required to use bindingConditions");
+    errors.invalid(
+      `${field}.bindingFailureConditions`,
+      asSent(device, "bindingFailureConditions"),
+      "bindingFailureConditions are required to use bindingConditions",
+    );
 }

@@ -1,5 +1,6 @@
 import { ageColumn, defineResource, nameColumn } from "../../define.ts";
 import { validateAnnotations, validateLabels } from "../../meta/validate.ts";
+import { isSent } from "../../schema/as-sent.ts";
 import { immutableStruct } from "../../validation/common.ts";
 import { defaultRequests, validateDeviceClaim } from "./devices.ts";
 import { type ResourceClaimTemplate, ResourceClaimTemplates } from "./types.ts";
@@ -10,9 +11,10 @@ const UNUSED = [
   ...(["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "ownerReferences", "finalizers", "managedFields"] as const),
 ] as const;
 type Metadata = NonNullable<ResourceClaimTemplate["spec"]>["metadata"];
-/** A grace period of 0 is a value. For the other fields, zero and empty texts mean that they are not set. */
+const ZERO_VALUES: readonly unknown[] = [null, "", 0];
+/** A grace period of 0 and an empty list are values. For the other fields, zero and empty texts mean that they are not set. */
 const isSet = (metadata: Metadata, name: (typeof UNUSED)[number]): boolean =>
-  name === "deletionGracePeriodSeconds" ? metadata?.[name] !== undefined : ![undefined, null, "", 0].includes(metadata?.[name] as never);
+  isSent(metadata, name) && (name === "deletionGracePeriodSeconds" || !ZERO_VALUES.includes(metadata?.[name]));
 
 /** A template for ResourceClaims. Each pod that names the template gets a ResourceClaim of its own. */
 export const resourceClaimTemplates = defineResource(ResourceClaimTemplates, {

@@ -3,7 +3,7 @@ import { FieldErrors } from "../../field-error.ts";
 import { internalForm } from "../../internal/form.ts";
 import { jsonEqual } from "../../json-equal.ts";
 import { dns1123SubdomainErrors } from "../../names.ts";
-import { asSent, hasSentOff } from "../../schema/as-sent.ts";
+import { asSent, hasSentOff, isSent } from "../../schema/as-sent.ts";
 import { immutable } from "../../validation/common.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
@@ -81,7 +81,8 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
   const rule = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
   if (given.length === 0) errors.required("spec", rule);
   else if (given.length > 1) errors.invalid("spec", `{${given.join(", ")}}`, `${rule}, but multiple fields are set`);
-  if (sharedCounters && devices) errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
+  if (isSent(spec, "sharedCounters") && isSent(spec, "devices"))
+    errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
   const large = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length);
   const check = (device: Device, at: string) => validateDevice(device, perDeviceNodeSelection === true, at, errors);
   const byName = ({ name }: { name: string }) => name;

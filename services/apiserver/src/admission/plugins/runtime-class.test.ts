@@ -16,5 +16,5 @@ test("a pod that is admitted twice gets the tolerations of its runtime class onc
   assert.match(await admit(plugin, PODS, podOf({ runtimeClassName: "r", overhead: { cpu: "2" } })), /Pod's Overhead doesn't match/);
   store.seed("runtimeclasses", { metadata: { name: "light" } });
   assert.match(await admit(plugin, PODS, podOf({ runtimeClassName: "light", overhead: { cpu: "1" } })), /Pod Overhead set without/);
-  assert.equal(await admit(plugin, PODS, podOf({ overhead: {} })), "");
+  assert.match(await admit(plugin, PODS, podOf({ overhead: {} })), /Pod Overhead set without/, "upstream refuses an empty one, too");
 });

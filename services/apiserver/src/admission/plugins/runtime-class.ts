@@ -1,11 +1,11 @@
-import { errorWithoutReason, jsonEqual, type Pod, pathSegmentErrors } from "@flotilla/api";
+import { errorWithoutReason, isSent, jsonEqual, type Pod, pathSegmentErrors } from "@flotilla/api";
 import { forbidden, invalidName } from "../../request/errors.ts";
 import { type CacheReader, cachedObject } from "../../storage/cached.ts";
 import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 const NO_OVERHEAD = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
 
-/** An empty overhead is the same as none. */
+/** An empty overhead is replaced by that of the class, as if there were none. */
 const asksOverhead = ({ overhead = {} }: NonNullable<Pod["spec"]>): boolean => Object.keys(overhead).length > 0;
 
 /** Checks that a pod's RuntimeClass exists, and copies the overhead, node selector and tolerations of the class to the pod. */
@@ -53,7 +53,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const spec = (object as Pod).spec!;
       const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead?.podFixed : undefined;
-      if (asksOverhead(spec) && !overhead) throw forbidden(attributes.definition, attributes.name, NO_OVERHEAD);
+      if (isSent(spec, "overhead") && !overhead) throw forbidden(attributes.definition, attributes.name, NO_OVERHEAD);
     },
   };
 }

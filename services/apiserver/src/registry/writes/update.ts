@@ -173,7 +173,7 @@ function checkPreconditions(
   checkVersion(object.metadata);
   if (resourceVersion && resourceVersion !== "0") {
     if (resourceVersion !== old.metadata.resourceVersion) throw conflict(def, name, MODIFIED);
-  } else if (def.strategy.allowUnconditionalUpdate === false && subresource === "") {
+  } else if (def.strategy.allowUnconditionalUpdate === false && (subresource === "" || subresource === "status")) {
     const message = "Invalid value: 0: must be specified for an update";
     throw apiError(
       "Invalid",

@@ -17,7 +17,12 @@ export const daemonSets = defineResource(DaemonSets, {
   shortNames: ["ds"],
   categories: ["all"],
   hiddenAnnotation: TEMPLATE_GENERATION,
-  subresources: [statusSubresource<DaemonSet>("DaemonSet", { validateUpdate: validateDaemonSetStatus })],
+  subresources: [
+    statusSubresource<DaemonSet>("DaemonSet", {
+      prepareForUpdate: (set, old) => setTemplateGeneration(set, templateGeneration(old)),
+      validateUpdate: validateDaemonSetStatus,
+    }),
+  ],
   table: [
     nameColumn(),
     countColumn("Desired", ({ status }) => status?.desiredNumberScheduled),
@@ -57,14 +62,15 @@ export const daemonSets = defineResource(DaemonSets, {
       setTemplateGeneration(set, 1);
     },
     prepareForUpdate(set, old) {
-      const before = Number(old.metadata.annotations?.[TEMPLATE_GENERATION] ?? 0);
-      setTemplateGeneration(set, before + (jsonEqual(set.spec?.template, old.spec?.template) ? 0 : 1));
+      setTemplateGeneration(set, templateGeneration(old) + (jsonEqual(set.spec?.template, old.spec?.template) ? 0 : 1));
     },
     validate: validateDaemonSet,
     warnings: (set, old) => workloadWarnings(set, old, set.spec?.template),
     validateUpdate: (set, old, errors) => immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
   },
 });
+
+const templateGeneration = ({ metadata }: DaemonSet): number => Number(metadata.annotations?.[TEMPLATE_GENERATION] ?? 0);
 
 function setTemplateGeneration({ metadata }: DaemonSet, generation: number): void {
   metadata.annotations = { ...metadata.annotations, [TEMPLATE_GENERATION]: String(generation) };

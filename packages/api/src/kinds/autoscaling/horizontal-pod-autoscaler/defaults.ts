@@ -1,10 +1,12 @@
 /** Defaults of autoscaling/v2 (upstream: pkg/apis/autoscaling/v2/defaults.go). */
+import { hasSentEmpty } from "../../../schema/as-sent.ts";
 import type { HorizontalPodAutoscaler } from "../types.ts";
 
 type Behavior = NonNullable<NonNullable<HorizontalPodAutoscaler["spec"]>["behavior"]>;
+type Rules = NonNullable<Behavior["scaleUp"]>;
 
 export const CPU_UTILIZATION_PERCENT = 80;
-const UP: NonNullable<Behavior["scaleUp"]> = {
+const UP: Rules = {
   stabilizationWindowSeconds: 0,
   selectPolicy: "Max",
   policies: [
@@ -12,7 +14,7 @@ const UP: NonNullable<Behavior["scaleUp"]> = {
     { type: "Percent", value: 100, periodSeconds: 15 },
   ],
 };
-const DOWN: NonNullable<Behavior["scaleDown"]> = {
+const DOWN: Rules = {
   selectPolicy: "Max",
   policies: [{ type: "Percent", value: 100, periodSeconds: 15 }],
 };
@@ -25,12 +27,11 @@ export function defaultAutoscaler({ spec }: HorizontalPodAutoscaler): void {
     spec.metrics = [{ type: "Resource", resource: { name: "cpu", target } }];
   }
   if (!spec.behavior) return;
-  spec.behavior.scaleUp = { ...structuredCopy(UP), ...spec.behavior.scaleUp };
-  spec.behavior.scaleDown = { ...structuredCopy(DOWN), ...spec.behavior.scaleDown };
+  spec.behavior.scaleUp = withDefaults(spec.behavior.scaleUp, UP);
+  spec.behavior.scaleDown = withDefaults(spec.behavior.scaleDown, DOWN);
 }
 
-/** A copy of the default rules, so that a change to one autoscaler's policies does not reach the others. */
-const structuredCopy = <T extends { policies?: object[] }>(rules: T): T => ({
-  ...rules,
-  policies: (rules.policies ?? []).map((policy) => ({ ...policy })),
-});
+/** An empty list of policies gets no default, because it is an error. The others are copied, so that autoscalers share no objects. */
+function withDefaults(rules: Rules | undefined, { policies = [], ...defaults }: Rules): Rules {
+  return { ...defaults, policies: hasSentEmpty(rules, "policies") ? [] : policies.map((policy) => ({ ...policy })), ...rules };
+}

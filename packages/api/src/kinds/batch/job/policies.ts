@@ -3,6 +3,7 @@
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { qualifiedNameErrors } from "../../../names.ts";
+import { asSent } from "../../../schema/as-sent.ts";
 import { nonNegative } from "../../../validation/common.ts";
 import type { Job } from "../types.ts";
 import { countIndexes } from "./indexes.ts";
@@ -64,7 +65,7 @@ function validateExitCodes(codes: ExitCodes, names: ReadonlySet<string>, field: 
   if (containerName !== undefined && !names.has(containerName)) {
     errors.invalid(`${field}.containerName`, containerName, "must be one of the container or initContainer names in the pod template");
   }
-  if (values.length === 0) errors.invalid(`${field}.values`, values, "at least one value is required");
+  if (values.length === 0) errors.invalid(`${field}.values`, asSent(codes, "values"), "at least one value is required");
   else if (values.length > EXIT_CODES_MAX) errors.tooMany(`${field}.values`, values.length, EXIT_CODES_MAX);
   values.forEach((value, index) => {
     if (operator === "In" && value === 0) errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");

@@ -13,10 +13,11 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
     statusSubresource<PersistentVolume>("PersistentVolume", {
       prepareForUpdate(volume, old, { now_ms }) {
         const { status } = volume;
-        const moved = status && status.phase !== old.status?.phase;
-        if (moved && status.lastPhaseTransitionTime === old.status?.lastPhaseTransitionTime) {
-          status.lastPhaseTransitionTime = rfc3339(now_ms);
-        }
+        const before = old.status?.lastPhaseTransitionTime;
+        // A client may name the time itself.
+        if (!status || (status.lastPhaseTransitionTime ?? before) !== before) return;
+        const time = status.phase === old.status?.phase ? before : rfc3339(now_ms);
+        if (time !== undefined) status.lastPhaseTransitionTime = time;
       },
     }),
   ],

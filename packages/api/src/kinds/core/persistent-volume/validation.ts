@@ -1,7 +1,7 @@
 /** Checks PersistentVolumes (upstream: ValidatePersistentVolume). */
 
 import type { FieldErrors } from "../../../field-error.ts";
-import { internalDifference } from "../../../internal/form.ts";
+import { internalDifference, internalForm } from "../../../internal/form.ts";
 import { cloneJson, jsonEqual } from "../../../json-equal.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../names.ts";
 import { quantityValue } from "../../../quantity.ts";
@@ -162,7 +162,11 @@ export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: 
   immutable("volumeMode", spec?.volumeMode, old.spec?.volumeMode, errors);
   const affinity = old.spec?.nodeAffinity;
   if (affinity && ![affinity, withoutBetaLabels(affinity)].some((allowed) => jsonEqual(spec?.nodeAffinity, allowed)))
-    errors.invalid("nodeAffinity", spec?.nodeAffinity, `${FIELD_IMMUTABLE}, except for updating from beta label to GA`);
+    errors.invalid(
+      "nodeAffinity",
+      internalForm("core/v1.VolumeNodeAffinity", spec?.nodeAffinity),
+      `${FIELD_IMMUTABLE}, except for updating from beta label to GA`,
+    );
   if (old.spec?.volumeAttributesClassName !== undefined && spec?.volumeAttributesClassName === undefined) {
     errors.forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden");
   }

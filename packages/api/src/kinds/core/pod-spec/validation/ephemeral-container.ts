@@ -1,5 +1,6 @@
 /** Checks ephemeral containers, which join a running pod (KEP-277). They can't have ports, probes or resources of their own. */
 import type { FieldErrors } from "../../../../field-error.ts";
+import { isSent } from "../../../../schema/as-sent.ts";
 import type { EphemeralContainer, PodSpec } from "../../types.ts";
 
 const NOT_HERE = [
@@ -13,18 +14,15 @@ const NOT_HERE = [
   "startupProbe",
   "lifecycle",
 ] as const;
+const RESOURCE_LISTS = ["limits", "requests", "claims"];
 
 export function validateEphemeralFields(container: EphemeralContainer, spec: PodSpec, field: string, errors: FieldErrors): void {
   const target = container.targetContainerName;
   const names = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name }) => name);
   if (target && !names.includes(target)) errors.notFound(`${field}.targetContainerName`, target);
   for (const name of NOT_HERE) {
-    const value = container[name as keyof EphemeralContainer];
-    const given = Array.isArray(value)
-      ? value.length > 0
-      : name === "resources"
-        ? Object.keys(value ?? {}).length > 0
-        : value !== undefined;
+    // Even an empty list counts. Only `resources` is there in each container.
+    const given = name === "resources" ? RESOURCE_LISTS.some((list) => isSent(container.resources, list)) : isSent(container, name);
     if (given) errors.forbidden(`${field}.${name}`, "cannot be set for an Ephemeral Container");
   }
   (container.volumeMounts ?? []).forEach(({ subPath, subPathExpr }, index) => {

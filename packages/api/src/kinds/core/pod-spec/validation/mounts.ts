@@ -10,7 +10,8 @@ const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 const RECURSIONS = ["Disabled", "Enabled", "IfPossible"];
 
 export function validateMounts(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
-  const devices = container.volumeDevices ?? [];
+  // Of several devices of a volume, upstream only looks at the last one here.
+  const devices = new Map((container.volumeDevices ?? []).map(({ name, devicePath }) => [name, devicePath]));
   const paths = new Set<string>();
   (container.volumeMounts ?? []).forEach((mount, index) => {
     const at = `${field}[${index}]`;
@@ -19,9 +20,8 @@ export function validateMounts(container: Container, field: string, volumes: Vol
     if (!mount.mountPath) errors.required(`${at}.mountPath`);
     if (paths.has(mount.mountPath)) errors.invalid(`${at}.mountPath`, mount.mountPath, "must be unique");
     paths.add(mount.mountPath);
-    if (devices.some(({ name }) => name === mount.name))
-      errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
-    if (devices.some(({ devicePath }) => devicePath === mount.mountPath)) {
+    if (devices.has(mount.name)) errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
+    if ([...devices.values()].includes(mount.mountPath)) {
       errors.invalid(`${at}.mountPath`, mount.mountPath, "must not already exist as a path in volumeDevices");
     }
     validateSubPaths(mount, field, at, errors);

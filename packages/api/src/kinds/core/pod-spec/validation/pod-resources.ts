@@ -1,6 +1,7 @@
 /** Checks the resources of a pod as a whole (KEP-2837). The resources of its containers must fit into them. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { compareQuantity, parseQuantity } from "../../../../quantity.ts";
+import { isSent } from "../../../../schema/as-sent.ts";
 import type { PodSpec } from "../../types.ts";
 import { containerResources, isPodLevelResource } from "../resources.ts";
 import { validateUsedClaims } from "./resource-claims.ts";
@@ -16,7 +17,7 @@ function podResource(name: string, field: string, errors: FieldErrors): void {
 export function validatePodResources(spec: PodSpec, field: string, errors: FieldErrors): void {
   const { claims, requests = {}, limits = {} } = spec.resources!;
   if (spec.os?.name === "windows") return errors.forbidden(field, "may not be set for a windows pod");
-  if (claims) errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
+  if (isSent(spec.resources, "claims")) errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
   validateRequirements({ requests, limits }, field, errors, podResource);
   if (claims) validateUsedClaims(claims, new Set((spec.resourceClaims ?? []).map(({ name }) => name)), `${field}.claims`, errors);
   for (const [name, sum] of Object.entries(containerResources(spec, "requests"))) {
