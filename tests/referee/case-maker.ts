@@ -5,6 +5,7 @@ import type { Resource } from "../../services/apiserver/src/integration/differen
 import { damaged, pick } from "./damage.ts";
 import { grown } from "./grow.ts";
 import { crowd, nextChange } from "./life.ts";
+import { everyField } from "./sweep.ts";
 
 /** These change the server itself, so that one case would influence the next. They are only created in dry runs. */
 const SERVER_SETTINGS = new Set([
@@ -30,6 +31,9 @@ const LIMITED_SHARE = 0.1;
 /** An object with only these fields (apiVersion, kind, metadata) says nothing yet. */
 const EMPTY_FIELDS = 3;
 
+/** If a case tries one field, its differences are reported apart from those of other fields. */
+export type NamedCase = Case & { field?: string };
+
 export class CaseMaker {
   private readonly objects: readonly CreatedObject[];
   private readonly byKind: readonly (readonly CreatedObject[])[];
@@ -50,6 +54,23 @@ export class CaseMaker {
   /** Makes cases as long as `goesOn` returns true. */
   *cases(goesOn: () => boolean): Generator<Case> {
     while (goesOn()) yield this.next();
+  }
+
+  /** Makes a case for each value of each field: an object is created with it, and another one is changed to it in a dry run. */
+  *sweep(): Generator<NamedCase> {
+    for (const { object, variants: all, field, isStatus } of everyField(this.objects)) {
+      // A default PriorityClass would change the pods of other cases.
+      const variants = all.filter((variant) => !variant["globalDefault"]);
+      if (SERVER_SETTINGS.has(object.kind) || NAMELESS.has(object.kind)) {
+        for (const create of variants) yield { field, create, changes: [], dryRun: true };
+        continue;
+      }
+      if (!isStatus) for (const create of variants) yield { field, create, changes: [] };
+      if (object.kind.endsWith("Review")) continue;
+      const path = `${isStatus ? "/status" : ""}?dryRun=All`;
+      const bodies = variants.map((variant) => ({ ...variant, metadata: { ...variant.metadata, resourceVersion: "<version>" } }));
+      yield { field, create: object, changes: bodies.map((body) => ({ method: "PUT", path, body, type: "application/json" })) };
+    }
   }
 
   /** An object is created as it is, or with damaged or additional fields. If it isn't damaged, it is then changed several times. */

@@ -6,13 +6,20 @@ import { type Random, randomInt } from "@flotilla/base";
 import type { CreatedObject } from "../../services/apiserver/src/integration/differential/cases.ts";
 import { pick } from "./damage.ts";
 
-type Tree = Record<string, unknown>;
+export type Tree = Record<string, unknown>;
 
 const DEFINITIONS = builtinDefinitions().all();
 const SCHEMAS = new Map(DEFINITIONS.map(({ group, version, kind, schema }) => [`${group ? `${group}/` : ""}${version}/${kind}`, schema]));
 
+/** Returns the type of an object, or undefined if its kind is a custom one. */
+export function schemaOf({ apiVersion, kind }: CreatedObject): StructType | undefined {
+  const schema = SCHEMAS.get(`${apiVersion}/${kind}`);
+  return schema === undefined ? undefined : structOf(schema);
+}
+
 /** The fields of metadata that the requests choose themselves. */
 const CHOSEN = new Set(["name", "namespace", "generateName", "managedFields"]);
+export const isChosen = ({ json }: Field, { name }: StructType): boolean => name === "meta/v1.ObjectMeta" && CHOSEN.has(json);
 /** Values within added values are added only up to this depth. */
 const DEPTH_MAX = 4;
 const FIELDS_MAX = 3;
@@ -20,7 +27,7 @@ const FIELDS_MAX = 3;
 const TEXTS = ["a", "a", "a", "a-b", "example.com/a", "/a", "a.b", "", "A b", "1"];
 /** What people write into fields with such names. The first pattern that matches counts. */
 const USUAL: readonly [RegExp, readonly unknown[]][] = [
-  [/path$/i, ["/a", "a", "/a/../b", ""]],
+  [/path$/i, ["/a", "a", "/a/../b"]],
   [/^(ip|.*IPs?|address(es)?)$/, ["10.1.2.3", "fd00::1", "a"]],
   [/cidrs?$/i, ["10.1.0.0/16", "10.1.2.3/16", "fd00::/64"]],
   [/^(host|server|.*hostname)$/i, ["a.example.com", "*.example.com", "A_b"]],
@@ -55,11 +62,11 @@ const SCHEMA_UNIONS: Record<SchemaUnion, readonly unknown[]> = {
 
 /** Returns a copy with one to three additional fields. Objects of custom kinds are returned as they are. */
 export function grown<T extends CreatedObject>(object: T, random: Random): T {
-  const schema = SCHEMAS.get(`${object.apiVersion}/${object.kind}`);
+  const schema = schemaOf(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
   for (let count = 1 + randomInt(random, FIELDS_MAX); count > 0; count--) {
-    const open = [...structs(copy, structOf(schema))].map(({ tree, type }) => ({ tree, missing: missing(tree, type) }));
+    const open = [...structs(copy, schema)].map(({ tree, type }) => ({ tree, missing: missing(tree, type) }));
     const places = open.filter((place) => place.missing.length > 0);
     if (places.length === 0) break;
     const { tree, missing: fields } = pick(random, places);
@@ -71,10 +78,10 @@ export function grown<T extends CreatedObject>(object: T, random: Random): T {
 
 /** Returns a copy in which one field that isn't an object has another value of the same type. Custom kinds are returned as they are. */
 export function altered<T extends CreatedObject>(object: T, random: Random): T {
-  const schema = SCHEMAS.get(`${object.apiVersion}/${object.kind}`);
+  const schema = schemaOf(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
-  const places = [...structs(copy, structOf(schema))].flatMap(({ tree, type }) =>
+  const places = [...structs(copy, schema)].flatMap(({ tree, type }) =>
     [...type.fields.values()].filter((field) => isPlain(field, type) && field.json in tree).map((field) => ({ tree, field })),
   );
   if (places.length === 0) return copy;
@@ -84,14 +91,13 @@ export function altered<T extends CreatedObject>(object: T, random: Random): T {
 }
 
 /** Returns some fields of the status that objects of this kind have, or nothing for kinds without a status. */
-export function statusOf({ apiVersion, kind }: CreatedObject, random: Random): Tree {
-  const schema = SCHEMAS.get(`${apiVersion}/${kind}`);
-  const status = schema === undefined ? undefined : structOf(schema).fields.get("status");
+export function statusOf(object: CreatedObject, random: Random): Tree {
+  const status = schemaOf(object)?.fields.get("status");
   return status?.ref === undefined ? {} : structValue(structOf(status.ref), random, 1);
 }
 
-const isPlain = ({ json, ref }: Field, type: StructType): boolean =>
-  ref === undefined && json !== "apiVersion" && json !== "kind" && !(type.name === "meta/v1.ObjectMeta" && CHOSEN.has(json));
+const isPlain = (field: Field, type: StructType): boolean =>
+  field.ref === undefined && field.json !== "apiVersion" && field.json !== "kind" && !isChosen(field, type);
 
 /** Returns an object without any fields for each built-in kind that none of the given objects has. `grown` makes something of them. */
 export function seedlings(objects: readonly CreatedObject[]): CreatedObject[] {
@@ -103,13 +109,11 @@ export function seedlings(objects: readonly CreatedObject[]): CreatedObject[] {
   });
 }
 
-const isTree = (value: unknown): value is Tree => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isTree = (value: unknown): value is Tree => typeof value === "object" && value !== null && !Array.isArray(value);
 /** Requests that create objects ignore the status. */
 const isStatus = ({ json, ref }: Field): boolean => json === "status" && ref !== undefined;
-const missing = (tree: Tree, { name, fields }: StructType): Field[] =>
-  [...fields.values()].filter(
-    (field) => !(field.json in tree) && !isStatus(field) && !(name === "meta/v1.ObjectMeta" && CHOSEN.has(field.json)),
-  );
+const missing = (tree: Tree, type: StructType): Field[] =>
+  [...type.fields.values()].filter((field) => !(field.json in tree) && !isStatus(field) && !isChosen(field, type));
 
 /** Yields all structs in the object with their types. */
 function* structs(tree: Tree, type: StructType): Generator<{ tree: Tree; type: StructType }> {
@@ -130,23 +134,29 @@ function makeValue(field: Field, random: Random, depth: number): unknown {
     case "list":
       return Array.from({ length: 1 + randomInt(random, 2) }, element);
     case "map":
-      return { [pick(random, field.scalar === "quantity" ? RESOURCES : KEYS)]: element() };
+      return { [pick(random, keysOf(field))]: element() };
     case "map-of-lists":
       return { [pick(random, KEYS)]: [element()] };
   }
 }
 
-function elementOf(field: Field, random: Random, depth: number): unknown {
-  if (field.ref !== undefined) return structValue(structOf(field.ref), random, depth);
-  if (isSchemaUnion(field.scalar)) return pick(random, SCHEMA_UNIONS[field.scalar]);
+/** Returns the keys that are tried in a field that is a map. */
+export const keysOf = (field: Field): readonly string[] => (field.scalar === "quantity" ? RESOURCES : KEYS);
+
+const elementOf = (field: Field, random: Random, depth: number): unknown =>
+  field.ref === undefined ? pick(random, valuesOf(field)) : structValue(structOf(field.ref), random, depth);
+
+/** Returns the values that are tried in a field that holds no structs. Those that are listed twice are chosen more often. */
+export function valuesOf(field: Field): readonly unknown[] {
+  if (isSchemaUnion(field.scalar)) return SCHEMA_UNIONS[field.scalar];
   const usual = USUAL.find(([name]) => name.test(field.json))?.[1];
   if (field.scalar !== "string") {
     const fits = usual !== undefined && typeof usual[0] === "number" && ["int32", "int64", "intstr"].includes(field.scalar!);
-    return pick(random, fits ? usual : SCALARS[field.scalar!]!);
+    return fits ? usual : SCALARS[field.scalar!]!;
   }
   const known = field.alias === undefined ? [] : enumValues(field.alias);
-  if (known.length > 0) return pick(random, [...known, ...known, "a"]);
-  return pick(random, typeof usual?.[0] === "string" ? usual : TEXTS);
+  if (known.length > 0) return [...known, ...known, "a", ""];
+  return typeof usual?.[0] === "string" ? [...usual, ""] : TEXTS;
 }
 
 /** Returns a struct with its required fields and some of the others. */

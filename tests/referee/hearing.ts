@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { type Case, type CreatedObject, KINDS, type Verdict } from "../../services/apiserver/src/integration/differential/cases.ts";
 import type { Resource } from "../../services/apiserver/src/integration/differential/resources.ts";
 import { forAll } from "./at-once.ts";
-import type { CaseMaker } from "./case-maker.ts";
+import type { CaseMaker, NamedCase } from "./case-maker.ts";
 import type { Court } from "./court.ts";
 import { shrink, signature } from "./shrink.ts";
 import { Summary } from "./summary.ts";
@@ -31,8 +31,11 @@ export class Hearing {
   }
 
   /** @param goesOn whether more requests follow after so many */
-  async run(maker: CaseMaker, goesOn: (asked: number) => boolean): Promise<void> {
-    const cases = maker.cases(() => goesOn(this.court.requests));
+  run(maker: CaseMaker, goesOn: (asked: number) => boolean): Promise<void> {
+    return this.tryAll(maker.cases(() => goesOn(this.court.requests)));
+  }
+
+  async tryAll(cases: Iterable<NamedCase>): Promise<void> {
     await forAll(cases, async (tried) => this.countAll(tried, await this.court.try(tried, this.resourceOf(tried.create))));
   }
 
@@ -44,15 +47,15 @@ export class Hearing {
     });
   }
 
-  private countAll(tried: Case, verdicts: readonly Verdict[]): void {
+  private countAll(tried: NamedCase, verdicts: readonly Verdict[]): void {
     for (const [index, verdict] of verdicts.entries()) this.count(verdict, { ...tried, changes: tried.changes.slice(0, index) });
   }
 
-  private count(verdict: Verdict, example: Case): void {
+  private count(verdict: Verdict, example: NamedCase): void {
     this.summary.add(verdict);
     if (verdict.kind === undefined) return;
     const { method = "POST", type = "" } = example.changes.at(-1) ?? {};
-    const key = `${signature(verdict)} ${example.create.kind} ${method} ${type}`;
+    const key = `${signature(verdict)} ${example.create.kind} ${method} ${example.field ?? type}`;
     const group = this.groups.get(key);
     if (group) group.count++;
     else this.groups.set(key, { count: 1, example, verdict });

@@ -14,6 +14,7 @@ import { objectsOf, Servers } from "./servers.ts";
 import { transcribe } from "./transcript.ts";
 
 const USAGE = `usage: npm run referee -- [flags] [FOLDER …]         compare the answers to seeded requests
+       npm run referee -- --sweep [FOLDER …]        try every field of every built-in kind with each of its test values
        npm run referee -- --transcribe FILE [flags] [FOLDER …]
                                                     only keep upstream's answers in this file
        npm run referee -- --replay FILE [FOLDER …]  compare ours with them, without upstream's program
@@ -42,6 +43,7 @@ const OPTIONS = {
   transcribe: { type: "string" },
   replay: { type: "string" },
   record: { type: "boolean", default: false },
+  sweep: { type: "boolean", default: false },
   plants: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -91,8 +93,9 @@ export default async function referee(args: string[]): Promise<number> {
     if (values.record) return await record(court, resources, positionals);
     if (values.plants) return await findPlants(upstream, flotilla, resources, maker);
     const hearing = new Hearing(court, resources);
-    await hearing.run(maker(), goesOn);
-    console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, seed ${values.seed}, ${maker().description}`);
+    await (values.sweep ? hearing.tryAll(maker().sweep()) : hearing.run(maker(), goesOn));
+    const requests = values.sweep ? "every field" : `seed ${values.seed}`;
+    console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${maker().description}`);
     hearing.print();
     await hearing.writeCases(values.output, !values["no-shrink"]);
     return 0;

@@ -3,8 +3,8 @@ import type { Answer } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
 /**
- * Sends the requests of one case to a server. They may refer to what the server has answered before: `<version>` in a path stands
- * for the resourceVersion of the created object, and `<continue>` for the token of the next page.
+ * Sends the requests of one case to a server. They may refer to what the server has answered before: `<version>` in a path or in
+ * the metadata of a body stands for the resourceVersion of the created object, and `<continue>` for the token of the next page.
  */
 export class Dialogue {
   private readonly server: Pick<Client, "ask">;
@@ -17,7 +17,12 @@ export class Dialogue {
 
   async ask(step: Step): Promise<Answer> {
     const path = step.path.replaceAll("<version>", this.version).replaceAll("<continue>", encodeURIComponent(this.next));
-    const answer = await this.server.ask({ ...step, path });
+    const sent = step.body as { metadata?: { resourceVersion?: unknown } } | null | undefined;
+    const body = sent?.metadata?.resourceVersion === "<version>" && {
+      ...sent,
+      metadata: { ...sent.metadata, resourceVersion: this.version },
+    };
+    const answer = await this.server.ask({ ...step, path, ...(body && { body }) });
     const { metadata } = (answer.body ?? {}) as { metadata?: { resourceVersion?: string; continue?: string } };
     this.version ||= metadata?.resourceVersion ?? "";
     this.next = metadata?.continue ?? this.next;
