@@ -38,6 +38,9 @@ const INT_AND_STRING = [{ type: "integer" }, { type: "string" }];
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === "" || value === false || (Array.isArray(value) && value.length === 0);
+/** Whether a schema uses a keyword. For some keywords, even an empty text counts. */
+const says = (schema: JsonSchema, key: string): boolean =>
+  OUTSIDE_LOGIC[key] === "undefined" ? schema[key] !== undefined : !isEmpty(schema[key]);
 
 /** Adds the errors in the order of their texts, as upstream does. */
 export function validateStructural(schema: JsonSchema, path: string, errors: FieldErrors): void {
@@ -96,7 +99,7 @@ function typeAndMetadata(properties: Record<string, JsonSchema>, path: string, e
 
 function isPlainMetadata({ type: _, default: __, properties = {}, ...rest }: JsonSchema): boolean {
   const names = Object.keys(properties as object);
-  return names.every((name) => name === "name" || name === "generateName") && Object.values(rest).every(isEmpty);
+  return names.every((name) => name === "name" || name === "generateName") && !Object.keys(rest).some((key) => says(rest, key));
 }
 
 /**
@@ -130,8 +133,7 @@ function onlyValues(part: JsonSchema, skipsAnyOf: boolean, path: string, errors:
   if (additionalProperties !== undefined && additionalProperties !== false)
     errors.forbidden(`${path}.additionalProperties`, "must be undefined to be structural");
   for (const [key, instead] of Object.entries(OUTSIDE_LOGIC))
-    if (instead === "undefined" ? part[key] !== undefined : !isEmpty(part[key]))
-      errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
+    if (says(part, key)) errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
   if (properties["metadata"]) errors.forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context");
 }
 

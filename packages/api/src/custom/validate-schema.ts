@@ -1,5 +1,6 @@
 /** Checks the schemas of CustomResourceDefinitions, and what refers to them (upstream: apiextensions/validation). */
 import { FieldErrors } from "../field-error.ts";
+import { internalForm } from "../internal/form.ts";
 import type { CrdVersion, CustomResourceDefinition } from "./crd.ts";
 import { validateDefaults } from "./default-check.ts";
 import { ROOT, validateKeywords } from "./keyword-check.ts";
@@ -90,7 +91,11 @@ function besideStatus(schema: JsonSchema, path: string, errors: FieldErrors): vo
     errors.invalid(`${path}.type`, type, why);
   } else if (used.some((key) => !BESIDE_STATUS.has(key))) {
     const allowed = [...BESIDE_STATUS].map(goName).join(" ");
-    errors.invalid(path, schema, `only [${allowed}] fields are allowed at the root of the schema if the status subresource is enabled`);
+    errors.invalid(
+      path,
+      internalForm("apiextensions/v1.JSONSchemaProps", schema),
+      `only [${allowed}] fields are allowed at the root of the schema if the status subresource is enabled`,
+    );
   }
 }
 

@@ -61,8 +61,15 @@ function memberOf(type: StructType, field: Field, pointer: boolean, member: unkn
   return field.ref === undefined ? (zeroOf(field) ?? null) : struct(structOf(field.ref), {});
 }
 
-const element = (field: Field, value: unknown): unknown =>
-  field.ref !== undefined && isObject(value) ? struct(structOf(field.ref), value) : value;
+function element(field: Field, value: unknown): unknown {
+  if (field.ref !== undefined && isObject(value)) return struct(structOf(field.ref), value);
+  // In the schema of a custom resource, these hold another schema or something else. Internally, each has a member of its own.
+  if (field.scalar === "schemaOrArray") return { Schema: schemaIn(value), JSONSchemas: Array.isArray(value) ? value.map(schemaIn) : null };
+  if (field.scalar === "schemaOrBool") return { Allows: value !== false, Schema: schemaIn(value) };
+  return value;
+}
+
+const schemaIn = (value: unknown): object | null => internalForm("apiextensions/v1.JSONSchemaProps", isObject(value) ? value : undefined);
 
 /** Internally, these fields of a pod's spec belong to its security context. */
 function podSecurityContext({ securityContext, hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers }: Record<string, unknown>) {

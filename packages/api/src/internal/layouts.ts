@@ -10,6 +10,8 @@ apiextensions.CustomResourceSubresourceScale SpecReplicasPath StatusReplicasPath
 apiextensions.CustomResourceSubresourceStatus 
 apiextensions.CustomResourceSubresources Status* Scale*
 apiextensions.CustomResourceValidation OpenAPIV3Schema*
+apiextensions.ExternalDocumentation Description URL
+apiextensions.JSONSchemaProps ID Schema=$schema Ref*=$ref Description Type Nullable Format Title Default* Maximum* ExclusiveMaximum Minimum* ExclusiveMinimum MaxLength* MinLength* Pattern MaxItems* MinItems* UniqueItems MultipleOf* Enum MaxProperties* MinProperties* Required Items* AllOf OneOf AnyOf Not* Properties AdditionalProperties* PatternProperties Dependencies* AdditionalItems* Definitions* ExternalDocs* Example* XPreserveUnknownFields*=x-kubernetes-preserve-unknown-fields XEmbeddedResource=x-kubernetes-embedded-resource XIntOrString=x-kubernetes-int-or-string XListMapKeys=x-kubernetes-list-map-keys XListType*=x-kubernetes-list-type XMapType*=x-kubernetes-map-type XValidations=x-kubernetes-validations
 apiextensions.SelectableField JSONPath
 apiextensions.ValidationRule Rule Message MessageExpression Reason* FieldPath OptionalOldSelf*
 apps.DaemonSetUpdateStrategy Type RollingUpdate*
