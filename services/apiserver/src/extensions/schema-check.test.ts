@@ -166,10 +166,7 @@ test("oldSelf is allowed only where items can be matched with their old versions
       object({ l: list(inner, { "x-kubernetes-list-type": "set" }) }),
       `….properties[l].items.${at(0)}.rule: Invalid value: "self == oldSelf": ${within(".properties[l]")}`,
     ],
-    [
-      object({ a: inner }, { "x-kubernetes-map-type": "atomic" }),
-      `….properties[a].${at(0)}.rule: Invalid value: "self == oldSelf": ${within("")}`,
-    ],
+    [object({ a: inner }, { "x-kubernetes-map-type": "atomic" })],
   ] as [JsonSchema, ...string[]][])
     assert.deepEqual(problems(spec), wanted, JSON.stringify(spec));
 });

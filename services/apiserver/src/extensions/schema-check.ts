@@ -70,7 +70,7 @@ interface Place {
   unchanged: boolean;
   /** How many values of this schema one object may have. It is undefined if a list or map above has no bound. */
   occurrences: number | undefined;
-  /** Path of the nearest list or map above whose items can't be matched with their old versions on an update. */
+  /** Path of the nearest list above whose items can't be matched with their old versions on an update. */
   uncorrelated: string | undefined;
 }
 
@@ -89,9 +89,10 @@ class RuleChecks {
     const { properties, additional, items, listType, mapType, defaultValue, rules } = schema;
     const inside: Place = { ...place, root: false, occurrences: multiplied(place.occurrences, elementsMax(schema)) };
     const atomic: Place = { ...inside, uncorrelated: inside.uncorrelated ?? path };
-    const members = mapType === "atomic" ? atomic : inside;
+    // The members of an object are matched with their old versions by their names, also if it is atomic. Other map types are errors.
+    const members = [undefined, "granular", "atomic"].includes(mapType) ? inside : atomic;
     for (const [name, property] of properties) this.schema(property, `${path}.properties[${name}]`, members);
-    if (typeof additional === "object") this.schema(additional, `${path}.additionalProperties`, members);
+    if (typeof additional === "object") this.schema(additional, `${path}.additionalProperties`, inside);
     // Only items of lists with listType "map" can be matched with their old versions. A list without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
     if (this.unsound.some((field) => isWithin(field, path))) return;
