@@ -106,8 +106,8 @@ class Walk implements ConformResult {
   private list(type: StructType, field: Field, value: unknown): unknown {
     if (!Array.isArray(value)) return this.refuse(this.mismatch(type, value, goTypeName(field)));
     // An empty metadata.managedFields of the object itself stays, because clients reset the managers with it (apply/index.ts).
-    // Its path is shorter in custom resources, whose metadata is checked alone, and longer in templates.
-    const resets = field.json === "managedFields" && this.path.length <= 2;
+    // Its path is longer in templates, and shorter in custom resources, for which upstream drops the empty list, too.
+    const resets = field.json === "managedFields" && this.path.length === 2;
     if (value.length === 0 && field.omitEmpty && !field.pointer && !resets) return undefined;
     for (let index = 0; index < value.length; index++) {
       this.path.push(index);

@@ -31,7 +31,15 @@ export function immutable(field: string, value: unknown, old: unknown, errors: F
 
 /** The same for a value whose type is in version v1 called `type`. The message shows it in its internal form. */
 export function immutableStruct(type: string, field: string, value: object | undefined, old: unknown, errors: FieldErrors): void {
-  if (!jsonEqual(value, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
+  if (jsonEqual(value, old) || jsonEqual(withoutEmptyLists(value), withoutEmptyLists(old))) return;
+  errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
+}
+
+/** Upstream's comparison doesn't tell an empty list from none. */
+function withoutEmptyLists(value: unknown): unknown {
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutEmptyLists);
+  if (typeof value !== "object" || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, withoutEmptyLists(member)]));
 }
 
 const OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist"];
