@@ -122,6 +122,7 @@ const IP_BITS: Record<string, number> = { IPv4: 32, IPv6: 128 };
 /** Checks an address of this type. The addresses of an unknown type aren't checked, since the slice reports the type. */
 function validateAddress(address: string, type: string, field: string, index: number, errors: FieldErrors): void {
   const at = `${field}[${index}]`;
+  if (type === "FQDN" && address === "") return errors.required(at);
   if (type === "FQDN") return errors.invalidEach(at, address, domainErrors(address));
   if (IP_BITS[type] === undefined) return;
   const problems = ipErrors(address);
@@ -131,7 +132,6 @@ function validateAddress(address: string, type: string, field: string, index: nu
 }
 
 function domainErrors(address: string): string[] {
-  if (address === "") return ["must not be empty"];
   const name = address.replace(/\.$/, "");
   const problems = dns1123SubdomainErrors(name);
   return problems.length === 0 && !name.includes(".") ? ["should be a domain with at least two segments separated by dots"] : problems;

@@ -44,7 +44,7 @@ interface Restarts {
 const NO_RESTARTS: Restarts = { count: 0, last: undefined };
 
 function countRestart(sum: Restarts, status: ContainerStatus): Restarts {
-  const finished = status.lastState?.terminated?.finishedAt;
+  const finished = status.lastState?.terminated?.finishedAt ?? undefined; // a time that nobody has set is stored as null
   return mergeRestarts(sum, { count: status.restartCount ?? 0, last: finished });
 }
 
