@@ -48,6 +48,8 @@ const OPTIONS = {
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
+const NOT_WITH_SWEEP = /^--(requests|minutes|seed|transcribe|replay|record|plants)\b/;
+
 const REQUESTS = 5_000;
 /** In so many requests, each planted fault must show. */
 const PLANT_REQUESTS = 1_000;
@@ -56,6 +58,8 @@ const OWN_OBJECTS = ["examples", "services/apiserver/src/integration/kinds.yaml"
 
 export default async function referee(args: string[]): Promise<number> {
   const { values, positionals } = parseArgs({ args, allowPositionals: true, options: OPTIONS });
+  const unfit = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
+  if (unfit) throw new Error(`--sweep always sends the same requests to both servers, so it can't be used with ${unfit}`);
   const program = upstreamServer();
   if (values.help || (!program && !values.replay)) {
     console.error(values.help ? USAGE : `upstream's kube-apiserver is missing\n\n${USAGE}`);

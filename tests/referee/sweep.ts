@@ -1,4 +1,4 @@
-// Gives each field of each built-in kind each of its test values once. Random requests need millions of tries to reach a rare field
+// Gives each field of each built-in kind each of its test values once. Random requests seldom reach a rare field
 // with the one value that matters, such as an empty protocol in a port of an EndpointSlice.
 import { type Field, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
 import type { CreatedObject } from "../../services/apiserver/src/integration/differential/cases.ts";

@@ -13,7 +13,7 @@ const ACTIONS: [string, ActRequest_Action, string][] = [
 const TARGETS = `
 A target is a machine (worker1), a component on one (etcd@cp1, kubelet@worker2), or a
 leader (store-leader, scheduler-leader, controller-manager-leader). If there is no
-leader right now, the command waits for one for up to 10 seconds.`;
+leader right now, a cluster on one host waits for one for up to 10 seconds.`;
 
 /** Adds the commands that act on machines: kill, pause, resume and restart. */
 export function actCommands(program: Command, context: CommandContext): void {

@@ -2,9 +2,11 @@
 
 import type { FieldErrors } from "../field-error.ts";
 import { internalForm } from "../internal/form.ts";
-import { jsonEqual } from "../json-equal.ts";
+import { cloneJson, jsonEqual } from "../json-equal.ts";
 import { validateLabels } from "../meta/validate.ts";
 import { dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../names.ts";
+import { structOf } from "../schema/schema.ts";
+import { dropUnset } from "../schema/unset.ts";
 import type { Int64, LabelSelector } from "../types.ts";
 
 export const FIELD_IMMUTABLE = "field is immutable";
@@ -31,15 +33,11 @@ export function immutable(field: string, value: unknown, old: unknown, errors: F
 
 /** The same for a value whose type is in version v1 called `type`. The message shows it in its internal form. */
 export function immutableStruct(type: string, field: string, value: object | undefined, old: unknown, errors: FieldErrors): void {
-  if (jsonEqual(value, old) || jsonEqual(withoutEmptyLists(value), withoutEmptyLists(old))) return;
-  errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
-}
-
-/** Upstream's comparison doesn't tell an empty list from none. */
-function withoutEmptyLists(value: unknown): unknown {
-  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutEmptyLists);
-  if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, withoutEmptyLists(member)]));
+  if (jsonEqual(value, old)) return;
+  // Upstream's comparison doesn't tell an empty list from none. An update gets the old value without empty lists already.
+  const copy = cloneJson(value);
+  if (copy) dropUnset(structOf(type), copy as Record<string, unknown>);
+  if (!jsonEqual(copy, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
 }
 
 const OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist"];

@@ -35,11 +35,7 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
   };
   eachOnce(reservedFor, "status.reservedFor", CONSUMERS_MAX, errors, consumer, ({ uid }) => uid);
   const present = allocated(claim);
-  eachOnce(devices, "status.devices", Infinity, errors, (one, at) => validateReport(one, present, at, errors));
-  const keys = devices.map(keyOf);
-  devices.forEach((one, index) => {
-    if (keys.indexOf(keyOf(one)) < index) errors.duplicate(`status.devices[${index}]`, shownKey(one));
-  });
+  eachOnce(devices, "status.devices", Infinity, errors, (one, at) => validateReport(one, present, at, errors), keyOf, shownKey);
   validateConsumers(claim, old, errors);
   const before = old.status?.allocation;
   if (before && allocation) immutableStruct("resource/v1.AllocationResult", "status.allocation", allocation, before, errors);

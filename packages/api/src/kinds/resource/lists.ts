@@ -8,7 +8,10 @@ const C_IDENTIFIER = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const C_IDENTIFIER_RULE =
   "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')";
 
-/** Checks that there are not too many items, then each of them, and then that no two have the same key. */
+/**
+ * Checks that there are not too many items, then each of them, and then that no two have the same key.
+ * @param shown how the error about a repeated item shows it; by default by its key
+ */
 export function eachOnce<T>(
   items: readonly T[],
   field: string,
@@ -16,6 +19,7 @@ export function eachOnce<T>(
   errors: FieldErrors,
   check: (item: T, at: string) => void,
   keyOf?: (item: T) => string,
+  shown?: (item: T) => unknown,
 ): void {
   if (items.length > max) return errors.tooMany(field, items.length, max);
   items.forEach((item, index) => {
@@ -25,7 +29,7 @@ export function eachOnce<T>(
   const seen = new Set<string>();
   items.forEach((item, index) => {
     const key = keyOf(item);
-    if (seen.has(key)) errors.duplicate(`${field}[${index}]`, key);
+    if (seen.has(key)) errors.duplicate(`${field}[${index}]`, shown ? shown(item) : key);
     seen.add(key);
   });
 }
