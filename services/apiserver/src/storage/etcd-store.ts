@@ -1,10 +1,11 @@
-import { apiError, isApiError } from "@flotilla/api";
+import { isApiError } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import { RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
 import type { Transformer } from "./encryption/transformer.ts";
 import { type Entry, entryOfStored, isSameObject } from "./entry.ts";
 import { EtcdClient, type EtcdConfig } from "./etcd/client.ts";
+import { asExpired, tooLargeVersion } from "./etcd/errors.ts";
 import { Feed } from "./etcd/feed.ts";
 import { changeOf, replay } from "./etcd/history.ts";
 import { ReadIndex } from "./etcd/read-index.ts";
@@ -83,7 +84,7 @@ export class EtcdStore {
         this.pacer.changed();
       },
     });
-    this.readIndex = new ReadIndex(() => this.feed.catchUp((revision) => this.reach(revision)));
+    this.readIndex = new ReadIndex(() => this.feed.catchUp((revision) => this.waitFor(revision)));
   }
 
   async start(): Promise<void> {
@@ -128,16 +129,18 @@ export class EtcdStore {
   }
 
   /**
-   * Resolves when the caches have reached `revision`.
+   * Resolves when the caches have reached a revision that a client asks for.
    * @throws ApiError Timeout with upstream's message "Too large resource version"
    */
-  async reach(revision: number): Promise<true> {
+  reach(revision: number): Promise<true> {
+    // Only the store knows whether the revision exists. If it does and the watch stands still, this read replaces the watch.
+    if (revision > this.revision) this.fresh().catch(() => {});
+    return this.waitFor(revision);
+  }
+
+  private async waitFor(revision: number): Promise<true> {
     if (await this.feed.waitFor(revision, FRESH_MS_MAX)) return true;
-    const error = apiError("Timeout", `Timeout: Too large resource version: ${revision}, current: ${this.revision}`, {
-      causes: [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }],
-      retryAfterSeconds: 1,
-    });
-    throw error;
+    throw tooLargeVersion(revision, this.revision);
   }
 
   /** The listener is called after changes, when watches should send the events that they have collected. */
@@ -340,7 +343,3 @@ export class EtcdStore {
     return Object.assign(entryOfStored(key, value, kv.modRevision, kv.lease), { stale, isFirst });
   }
 }
-
-/** Returns the error for a read at a revision that the store has deleted. Other errors stay as they are. */
-const asExpired = (error: unknown, revision: number): unknown =>
-  /compacted/.test((error as Error).message) ? apiError("Expired", `revision ${revision} has been compacted`) : error;

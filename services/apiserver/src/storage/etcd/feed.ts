@@ -20,9 +20,16 @@ const RECONNECT_MS = 20;
 const RECONNECT_MS_MAX = 250;
 /** How often a read from the store checks that the watch isn't behind, unless clients have caused such a read. */
 const PROBE_PERIOD_MS = 2_000;
-const LAG_MS_MAX = 300;
+/**
+ * A watch that is behind and delivers nothing during so many checks in a row is opened again at another member. Checks are counted
+ * rather than time, because this process may have been too busy to read what has arrived long ago.
+ */
+const LAG_CHECKS_MAX = 3;
+const LAG_CHECK_PERIOD_MS = 100;
 const FIRST_KEY = Buffer.from(ETCD_PREFIX);
 const KEYS_END = prefixEnd(ETCD_PREFIX);
+
+export type FeedClient = Pick<EtcdClient, "range" | "watch" | "failOver">;
 
 type State = { phase: "loading" } | { phase: "watching"; cancel: () => void; address: string } | { phase: "stopped" };
 
@@ -34,7 +41,7 @@ type State = { phase: "loading" } | { phase: "watching"; cancel: () => void; add
  * 2. `revision` never decreases.
  */
 export class Feed {
-  private readonly client: EtcdClient;
+  private readonly client: FeedClient;
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly sink: FeedSink;
@@ -45,7 +52,7 @@ export class Feed {
   private probes: Timer | undefined;
   revision = 0;
 
-  constructor(client: EtcdClient, clock: Clock, log: Logger, sink: FeedSink) {
+  constructor(client: FeedClient, clock: Clock, log: Logger, sink: FeedSink) {
     this.client = client;
     this.clock = clock;
     this.log = log;
@@ -84,18 +91,25 @@ export class Feed {
    */
   async catchUp(wait: (revision: number) => Promise<boolean>): Promise<void> {
     const { header } = await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true }));
-    if (await wait(header!.revision)) this.answered_ms = this.clock.monotonic();
+    const { revision } = header!;
+    const checks = this.revision < revision ? this.checkProgress(revision) : undefined;
+    try {
+      if (await wait(revision)) this.answered_ms = this.clock.monotonic();
+    } finally {
+      checks?.cancel();
+    }
   }
 
-  /** Resolves to true when all changes up to `revision` have been passed on, or to false after `timeout_ms`. */
+  /**
+   * Resolves to true when all changes up to `revision` have been passed on, or to false after `timeout_ms`. A client may have invented
+   * the revision, so waiting for it says nothing about the watch.
+   */
   waitFor(revision: number, timeout_ms: number): Promise<boolean> {
     if (this.revision >= revision) return Promise.resolve(true);
     return new Promise((resolve) => {
-      const lag = this.clock.setTimeout(() => this.leaveSlowMember(revision), LAG_MS_MAX);
       const limit = this.clock.setTimeout(() => finish(false), timeout_ms);
       const waiter = { revision, resolve: () => finish(true) };
       const finish = (reached: boolean) => {
-        lag.cancel();
         limit.cancel();
         if (!reached) this.waiters = this.waiters.filter((w) => w !== waiter);
         resolve(reached);
@@ -181,12 +195,24 @@ export class Feed {
     for (const waiter of ready) waiter.resolve();
   }
 
-  /** Opens the watch at another member if the current one hasn't delivered a revision that the store has already confirmed. */
-  private leaveSlowMember(revision: number): void {
-    if (this.revision >= revision || this.state.phase !== "watching") return;
-    this.log.warn("store watch lags behind, opening it again", { member: this.state.address, at: this.revision, wanted: revision });
-    this.client.failOver(this.state.address);
-    this.state.cancel();
+  /**
+   * Leaves members whose watch stands still before a revision that the store has confirmed. Each further member gets twice as much time,
+   * since all of them may be slow, and a new watch has to catch up first.
+   */
+  private checkProgress(wanted: number): Timer {
+    let seen = { state: this.state, revision: this.revision };
+    let idle = 0;
+    let idle_max = LAG_CHECKS_MAX;
+    return this.clock.setInterval(() => {
+      const { state, revision } = this;
+      idle = state === seen.state && revision === seen.revision ? idle + 1 : 0;
+      seen = { state, revision };
+      if (idle < idle_max || state.phase !== "watching") return;
+      this.log.warn("store watch lags behind, opening it again", { member: state.address, at: revision, wanted });
+      idle_max *= 2;
+      this.client.failOver(state.address);
+      state.cancel();
+    }, LAG_CHECK_PERIOD_MS);
   }
 
   /** Reads from the store, unless requests of clients have just done so. */
