@@ -1,4 +1,5 @@
 // Starts the API servers that are compared, and creates the namespaces and kinds that the requests need.
+import type { ClusterRole } from "@flotilla/api";
 import { Client } from "../../services/apiserver/src/integration/differential/client.ts";
 import { customObjects, define } from "../../services/apiserver/src/integration/differential/definitions.ts";
 import { Reference } from "../../services/apiserver/src/integration/differential/reference.ts";
@@ -23,6 +24,7 @@ export class Servers {
     await this.reference.start(program);
     const upstream = new Client(this.reference.folder, this.reference.port);
     await upstream.ready();
+    await aggregateRoles(upstream);
     return ready(upstream, objects);
   }
 
@@ -34,6 +36,20 @@ export class Servers {
   stop(): void {
     this.reference?.stop();
     this.harness.stop();
+  }
+}
+
+/**
+ * Gives upstream's roles for users the rules that its controller would collect for them, since no controller runs here. Ours have
+ * them from the start. Each of these roles is part of the next.
+ */
+async function aggregateRoles(upstream: Client): Promise<void> {
+  const path = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
+  for (const name of ["view", "edit", "admin"]) {
+    const { body } = await upstream.ask({ method: "GET", path: `${path}?labelSelector=rbac.authorization.k8s.io/aggregate-to-${name}` });
+    const rules = (body as { items: ClusterRole[] }).items.flatMap((role) => role.rules ?? []);
+    const answer = await upstream.ask({ method: "PATCH", path: `${path}/${name}`, body: { rules }, type: "application/merge-patch+json" });
+    if (answer.status !== 200) throw new Error(`upstream's role ${name} got no rules: ${JSON.stringify(answer.body)}`);
   }
 }
 

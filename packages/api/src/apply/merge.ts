@@ -2,13 +2,13 @@
 import { setMember } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
-import { isEmpty, isWhole, itemElement, itemShape, memberShape } from "./typed.ts";
+import { isEmpty, isWhole, itemElement, itemShape, memberShape, unsetNulls } from "./typed.ts";
 
 /** Changes neither argument, but the result shares parts with both. What the configuration doesn't contain stays as it is in the live object. */
 export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unknown {
   if (applied === undefined) return live;
   // As in upstream, null doesn't remove the members of an object, even if the schema allows any value there.
-  if (applied === null && isObject(live) && !isEmpty(live) && !isWhole(shape, live)) return live;
+  if (applied === null && hasMembers(shape, live) && !isWhole(shape, live)) return live;
   if (live === undefined || isWhole(shape, applied) || isWhole(shape, live) || (isEmpty(live) && isEmpty(applied))) return applied;
   if (Array.isArray(live) || Array.isArray(applied)) return mergeItems(shape, asList(live), asList(applied));
   const merged: Record<string, unknown> = isObject(live) ? { ...live } : {};
@@ -18,6 +18,9 @@ export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unk
   }
   return merged;
 }
+
+/** Fields that Go writes as null count, too. */
+const hasMembers = (shape: Shape, value: unknown): boolean => isObject(value) && (!isEmpty(value) || unsetNulls(shape).length > 0);
 
 const asList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 

@@ -4,6 +4,7 @@
  */
 import { FieldErrors } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
+import { hasSentEmpty } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import { compilePattern } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
@@ -35,6 +36,11 @@ const OUTSIDE_LOGIC: Record<string, "empty" | "undefined" | "false"> = {
 };
 /** Older generators write this beside x-kubernetes-int-or-string. It is the only type that may be there. */
 const INT_AND_STRING = [{ type: "integer" }, { type: "string" }];
+/** With one of these keywords it is another schema for upstream, even if the keyword is empty. */
+const COUNTS_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-kubernetes-validations"];
+
+const isIntAndString = (anyOf: JsonSchema[] | undefined): boolean =>
+  jsonEqual(anyOf, INT_AND_STRING) && !anyOf!.some((one) => COUNTS_EMPTY.some((key) => hasSentEmpty(one, key)));
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === "" || value === false || (Array.isArray(value) && value.length === 0);
@@ -62,7 +68,7 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
   if (additionalProperties !== undefined && level === "root")
     errors.forbidden(`${path}.additionalProperties`, "must not be used at the root");
   if (isObject(additionalProperties)) definitions(additionalProperties, "field", `${path}.additionalProperties`, errors);
-  values(schema, jsonEqual(schema["anyOf"], INT_AND_STRING), jsonEqual(schema["allOf"]?.[0]?.anyOf, INT_AND_STRING), path, errors);
+  values(schema, isIntAndString(schema["anyOf"]), isIntAndString(schema["allOf"]?.[0]?.anyOf), path, errors);
   if (level === "root" && type !== "" && type !== "object") errors.invalid(`${path}.type`, type, "must be object at the root");
   if (schema[EMBEDDED]) embedded(schema, path, errors);
   else if (type === "" && !schema[INT_OR_STRING] && !schema[PRESERVE]) errors.required(`${path}.type`, WITHOUT_TYPE[level]);

@@ -12,6 +12,7 @@ import {
 import {
   type Budget,
   type CelType,
+  CompileError,
   CostError,
   compileWithCost,
   fromJson,
@@ -35,10 +36,16 @@ interface CompiledRule {
   comparesOld: boolean;
 }
 
+/** A rule that doesn't compile. Only the defaults of a new definition meet one, since the definition is refused then. */
+interface BrokenRule {
+  error: unknown;
+  comparesOld: false;
+}
+
 /** A part of the schema that has rules, or contains parts that have rules. */
 interface Place {
   schema: Structural;
-  rules: CompiledRule[];
+  rules: (CompiledRule | BrokenRule)[];
   members: Map<string, Place>;
   additional: Place | undefined;
   items: Place | undefined;
@@ -46,30 +53,35 @@ interface Place {
   comparesOld: boolean;
 }
 
-/**
- * Returns undefined if there are no rules. Rules that don't compile are skipped, since a definition with such rules was refused.
- */
+/** Returns undefined if there are no rules. Rules that don't compile are skipped, since a definition with such rules was refused. */
 export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = placeOf(schema, true);
   if (!root) return undefined;
   return (obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors) => {
-    const run = new Run(errors);
+    const run = new Run(errors, "object");
     run.place(root, obj, old, "");
   };
 }
 
-/** Checks a schema's default value against the rules of the schema. Errors name `path`, the place of the default. */
+/**
+ * Checks a schema's default value against the rules of the schema: as an update that keeps the value, and as a new value. Errors name
+ * `path`, the place of the default.
+ */
 export function checkDefault(schema: Structural, path: string, errors: FieldErrors): void {
   const place = placeOf(schema, schema.embedded);
-  if (place) new Run(errors).place(place, schema.defaultValue, undefined, path);
+  if (!place) return;
+  const { defaultValue } = schema;
+  const known = errors.list.length;
+  new Run(errors, "default").place(place, defaultValue, defaultValue, path);
+  if (errors.list.length === known) new Run(errors, "default").place(place, defaultValue, undefined, path);
 }
 
 function placeOf(schema: Structural, resource: boolean): Place | undefined {
-  const rules = schema.rules.flatMap((rule) => {
+  const rules = schema.rules.flatMap((rule): Place["rules"] => {
     try {
-      return [compileRule(schema, rule, resource)];
-    } catch {
-      return [];
+      return rule.rule?.trim() ? [compileRule(schema, rule, resource)] : [];
+    } catch (error) {
+      return [{ error, comparesOld: false }];
     }
   });
   const members = new Map(
@@ -119,25 +131,40 @@ export const speaksOfOld = ({ variables }: Program): boolean => variables.has("o
 
 function compileRule(schema: Structural, rule: Rule, resource: boolean): CompiledRule {
   const { program } = compileCheck(schema, rule, resource);
-  const message = compileMessage(schema, rule, resource)?.program;
+  const message = messageProgram(schema, rule, resource);
   const place = rule.fieldPath ? (ruleFieldPath(schema, rule.fieldPath) ?? rule.fieldPath) : "";
   return { rule, program, message, place, comparesOld: speaksOfOld(program) };
 }
 
+/** Returns undefined also if the expression doesn't compile. The rule's static message is used then. */
+function messageProgram(schema: Structural, rule: Rule, resource: boolean): Program | undefined {
+  try {
+    return compileMessage(schema, rule, resource)?.program;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Says why an expression was refused. @param what names the expression, if it isn't the rule itself */
+export const compileProblem = (error: unknown, what = ""): string =>
+  error instanceof CompileError ? `${what}compilation failed: ${error.message}` : (error as Error).message;
+
 class Run {
   private readonly errors: FieldErrors;
+  private readonly subject: "object" | "default";
   private readonly budget: Budget = { left: OBJECT_COST_MAX };
   private over = false;
 
-  constructor(errors: FieldErrors) {
+  constructor(errors: FieldErrors, subject: "object" | "default") {
     this.errors = errors;
+    this.subject = subject;
   }
 
   /** @param within whether the value is part of one that hasn't changed */
   place(place: Place, value: unknown, old: unknown, path: string, within = false): void {
     if (this.over || value === undefined || value === null) return;
     // A value that hasn't changed was accepted before, so only rules that compare it with the old one run again (KEP-4008, ratcheting).
-    const isSame = within || (old !== undefined && jsonEqual(value, old));
+    const isSame = within || (this.subject === "object" && old !== undefined && jsonEqual(value, old));
     if (isSame && !place.comparesOld) return;
     for (const rule of place.rules) if (!this.over && (!isSame || rule.comparesOld)) this.rule(place.schema, rule, value, old, path);
     if (Array.isArray(value)) {
@@ -155,12 +182,13 @@ class Run {
     }
   }
 
-  private rule(schema: Structural, compiled: CompiledRule, self: unknown, old: unknown, path: string): void {
+  private rule(schema: Structural, compiled: CompiledRule | BrokenRule, self: unknown, old: unknown, path: string): void {
+    const fail = (detail: string) => this.errors.invalid(fieldAt(path), schema.type, detail);
+    if ("error" in compiled) return this.subject === "default" ? fail(`rule compile error: ${compileProblem(compiled.error)}`) : undefined;
     const { rule, program, message, place, comparesOld } = compiled;
     if (comparesOld && !rule.optionalOldSelf && old === undefined) return;
     const oldSelf = rule.optionalOldSelf ? optional(old, schema) : old;
     const shown = rule.message?.trim() || rule.rule.trim();
-    const fail = (detail: string) => this.errors.invalid(fieldAt(path), schema.type, detail);
     try {
       if (program.evaluate({ self, oldSelf }, { budget: this.budget }) === true) return;
       this.refuse(rule, self, fieldAt(path + place), this.message(message, rule, { self, oldSelf }));

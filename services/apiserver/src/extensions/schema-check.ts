@@ -13,10 +13,9 @@ import {
   structuralOf,
   type WriteContext,
 } from "@flotilla/api";
-import { CompileError } from "@flotilla/cel";
 import { occurrencesMax } from "@flotilla/kube-cel";
 import { EXPRESSION_COST_MAX, excess, SchemaCost } from "./rule-costs.ts";
-import { type Costed, checkDefault, compileCheck, compileMessage, speaksOfOld } from "./rules.ts";
+import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, speaksOfOld } from "./rules.ts";
 
 /** Adds these checks to the definition of CustomResourceDefinition. Returns all other definitions unchanged. */
 export function withRuleChecks(definition: ResourceDefinition): ResourceDefinition {
@@ -44,13 +43,27 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
   const found = new FieldErrors();
   for (const { path, schema } of schemaPaths(crd)) {
     if (!isStructural(schema)) continue;
+    const structural = structuralOf(schema);
+    const known = found.list.length;
+    checkDefaults({ ...structural, embedded: true }, path, found);
+    // As in upstream, the rules themselves are only checked if all defaults pass them.
+    if (found.list.length > known) continue;
     const check = new RuleChecks(found, unsound);
     // A schema that was accepted before stays allowed, even if its cost is estimated higher today.
     const unchanged = before.some((one) => jsonEqual(one, schema));
-    check.schema(structuralOf(schema), path, { root: true, occurrences: 1, uncorrelated: undefined, unchanged });
+    check.schema(structural, path, { root: true, occurrences: 1, uncorrelated: undefined, unchanged });
     check.cost.report(path, found);
   }
   for (const error of found.list) errors.list.splice(errors.list.findLastIndex((other) => rank(other) <= rank(error)) + 1, 0, error);
+}
+
+/** Defaults inside of additionalProperties have no effect, so they aren't checked. */
+function checkDefaults(schema: Structural, path: string, errors: FieldErrors): void {
+  const { defaultValue, items, properties, hasDefaults } = schema;
+  if (!hasDefaults) return;
+  if (defaultValue !== undefined) checkDefault(schema, `${path}.default`, errors);
+  if (items) checkDefaults(items, `${path}.items`, errors);
+  for (const [name, property] of properties) checkDefaults(property, `${path}.properties[${name}]`, errors);
 }
 
 /** The parts of a definition in the order in which upstream checks them. It compiles rules when it gets there, and we do so at last. */
@@ -86,7 +99,7 @@ class RuleChecks {
   }
 
   schema(schema: Structural, path: string, place: Place): void {
-    const { properties, additional, items, listType, mapType, defaultValue, rules } = schema;
+    const { properties, additional, items, listType, mapType, rules } = schema;
     const inside: Place = { ...place, root: false, occurrences: multiplied(place.occurrences, elementsMax(schema)) };
     const atomic: Place = { ...inside, uncorrelated: inside.uncorrelated ?? path };
     // The members of an object are matched with their old versions by their names, also if it is atomic. Other map types are errors.
@@ -97,7 +110,6 @@ class RuleChecks {
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
     if (this.unsound.some((field) => isWithin(field, path))) return;
     for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, place);
-    if (defaultValue !== undefined) checkDefault(schema, `${path}.default`, this.errors);
   }
 
   private rule(schema: Structural, rule: Rule, at: string, { root, occurrences, uncorrelated, unchanged }: Place): void {
@@ -122,8 +134,7 @@ class RuleChecks {
     try {
       return compile();
     } catch (error) {
-      const detail = error instanceof CompileError ? `${what}compilation failed: ${error.message}` : (error as Error).message;
-      this.errors.invalid(at, shown(rule), detail);
+      this.errors.invalid(at, shown(rule), compileProblem(error, what));
       return undefined;
     }
   }

@@ -19,7 +19,7 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
   if (spec.os?.name === "windows") return errors.forbidden(field, "may not be set for a windows pod");
   if (isSent(spec.resources, "claims")) errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
   validateRequirements({ requests, limits }, field, errors, podResource);
-  if (claims) validateUsedClaims(claims, new Set((spec.resourceClaims ?? []).map(({ name }) => name)), `${field}.claims`, errors);
+  if (claims) validateUsedClaims(claims, new Set(spec.resourceClaims?.flatMap(({ name }) => name || [])), `${field}.claims`, errors);
   for (const [name, sum] of Object.entries(containerResources(spec, "requests"))) {
     const own = requests[name];
     if (own === undefined || !isMore(sum, own)) continue;
