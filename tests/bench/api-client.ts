@@ -12,6 +12,18 @@ const HEAD_END = Buffer.from("\r\n\r\n");
 /** The end of a chunked body. It cannot occur within JSON. */
 const CHUNKS_END = Buffer.from("\r\n0\r\n\r\n");
 
+const READ_BUFFER = Buffer.allocUnsafeSlow(64 << 10);
+
+/** Opens a connection for HTTP/1.1. `read` must not keep the bytes: all connections read into one buffer, which is cheaper than a stream. */
+export function connectReading(port: number, identity: Identity, read: (chunk: Buffer) => void): TLSSocket {
+  const callback = (size: number) => {
+    read(READ_BUFFER.subarray(0, size));
+    return true;
+  };
+  const options = { host: "127.0.0.1", port, ...identity, ALPNProtocols: ["http/1.1"], onread: { buffer: READ_BUFFER, callback } };
+  return connect(options);
+}
+
 /** One connection. The bodies of replies are counted but not decoded unless the caller asks for them. */
 export class Connection {
   private readonly socket: TLSSocket;

@@ -1,7 +1,7 @@
 // Clients that watch ConfigMaps, either to measure the delay of events or only to be connected.
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
-import { connect, type TLSSocket } from "node:tls";
-import type { Identity } from "./api-client.ts";
+import type { TLSSocket } from "node:tls";
+import { connectReading, type Identity } from "./api-client.ts";
 
 /** Measures the time from sending the create request of an object named o-N to reading its event. */
 export async function watchDelays(ports: readonly number[], identity: Identity, path: string, count: number): Promise<Watchers> {
@@ -86,14 +86,13 @@ async function open(
 /** Opens one watch. Resolves when the server has answered, so that the watch is active. */
 function openOne(port: number, identity: Identity, path: string, read: (chunk: Buffer) => void): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: "127.0.0.1", port, ...identity, ALPNProtocols: ["http/1.1"] });
+    const socket = connectReading(port, identity, (chunk) => {
+      resolve(socket);
+      read(chunk);
+    });
     socket.on("secureConnect", () =>
       socket.write(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: application/json\r\nUser-Agent: bench/1\r\n\r\n`),
     );
     socket.on("error", reject);
-    socket.on("data", (chunk: Buffer) => {
-      resolve(socket);
-      read(chunk);
-    });
   });
 }

@@ -24,6 +24,8 @@ const STREAMS_PER_CONNECTION = 100;
 const LISTERS_FEW = 4;
 const REPLICAS = 3;
 const NAMESPACE = "/api/v1/namespaces/default/configmaps";
+/** Where objects are created for the second time. It is empty before, so watchers there get nothing but the new objects. */
+const AGAIN = "/api/v1/namespaces/kube-node-lease/configmaps";
 const DATA = { payload: "x".repeat(900) };
 const MERGE = "application/merge-patch+json";
 const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2_mb: "<= 200" };
@@ -97,6 +99,8 @@ async function oneServer(which: BenchOptions, wanted: (phase: string) => boolean
     if (wanted("delete"))
       out["delete"] = figures(await load((n) => pool.send("DELETE", name(n)), { ...options, calls: created.measured.count }));
     out["memory_mb"] = round(memory_mb(pids[0]!), 0);
+    // During the first creates, V8 still compiles. This is the rate of a server that has run for a while.
+    if (wanted("create")) out["createAgain"] = figures((await createAndWatch(pool, ports, identity, options, AGAIN)).measured);
     return out;
   } finally {
     pool.close();
@@ -111,9 +115,9 @@ async function listByLabel(pool: Pool, options: Load): Promise<Measured> {
   return load(() => pool.send("GET", `${folder}?labelSelector=part%3Dasked`), options);
 }
 
-async function createAndWatch(pool: Pool, ports: readonly number[], identity: Identity, options: Load) {
-  const watchers = await watchDelays(ports, identity, `${NAMESPACE}?watch=true&resourceVersion=0`, WATCHERS);
-  const measured = await load((n) => pool.send("POST", NAMESPACE, object(`o-${n}`)), options);
+async function createAndWatch(pool: Pool, ports: readonly number[], identity: Identity, options: Load, collection = NAMESPACE) {
+  const watchers = await watchDelays(ports, identity, `${collection}?watch=true&resourceVersion=0`, WATCHERS);
+  const measured = await load((n) => pool.send("POST", collection, object(`o-${n}`)), options);
   await new Promise((resolve) => setTimeout(resolve, 200));
   watchers.stop();
   const { delays_ms } = watchers;
