@@ -171,11 +171,9 @@ export function asPrefix(name: string, prefix: boolean): string {
 }
 
 const ENCODER = new TextEncoder();
+const BEYOND_ASCII = /[\u0080-\uffff]/;
 
-export function byteLength(text: string): number {
-  for (let index = 0; index < text.length; index++) if (text.charCodeAt(index) > 127) return ENCODER.encode(text).length;
-  return text.length;
-}
+export const byteLength = (text: string): number => (BEYOND_ASCII.test(text) ? ENCODER.encode(text).length : text.length);
 
 /** Whether a resource is an extended one such as "nvidia.com/gpu", which is outside of the kubernetes.io domain. */
 export const isExtendedResourceName = (name: string): boolean =>

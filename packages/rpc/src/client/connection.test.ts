@@ -162,3 +162,17 @@ test("requests wait until the server allows another stream, and a reset or cance
     assert.deepEqual([next.headers, next.closed, calls[2]!.closed], [[{ ":status": "200" }], [undefined], [undefined]]);
     assert.deepEqual(calls[1]!.closed, [undefined]);
   }));
+
+test("a few calls wait for the end of the event loop's turn, but a group of sixteen is sent before", () =>
+  play(async ({ connection, frames, until }) => {
+    const askMany = async (count: number) => {
+      for (let n = 0; n < count; n++) ask(connection);
+      await Promise.resolve();
+    };
+    await askMany(3);
+    await until(() => frames.filter(([type]) => type === FRAME.headers).length === 3);
+    await askMany(15);
+    assert.ok(connection.unsent_bytes > 0);
+    await askMany(1);
+    assert.equal(connection.unsent_bytes, 0);
+  }));

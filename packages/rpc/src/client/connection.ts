@@ -13,6 +13,8 @@ import { ClientStream, type Connection, type ConnectionEvents, type Dial, type O
 const STREAM_ID_MAX = 0x7fffffff;
 /** If at most this many streams are open, data is sent almost at once, because little other data could share the write. */
 const LONE_STREAMS = 2;
+/** So many calls don't wait for the end of the event loop's turn. The peer can then work on them while this process makes the next. */
+const STREAMS_PER_WRITE = 16;
 
 /**
  * The client's side of an HTTP/2 connection (RFC 9113), as far as gRPC needs it: without push, priorities and a dynamic header
@@ -53,6 +55,8 @@ export class Http2Connection implements Connection {
   /** Callbacks for when the bytes in `out` have been sent. */
   private taken: (() => void)[] = [];
   private flushing = false;
+  /** How many streams begin in `out`. */
+  private begun = 0;
   /** The reason why no further streams can be opened, or undefined if they can. */
   private endedBy: Error | undefined;
   private closed = false;
@@ -154,6 +158,7 @@ export class Http2Connection implements Connection {
     this.streams.set(stream.id, stream);
     this.send(frameOf(FRAME.headers, FLAG.endHeaders, stream.id, stream.headers));
     this.pump(stream);
+    if (++this.begun === STREAMS_PER_WRITE) queueMicrotask(() => this.flush());
   }
 
   /** Lets the process end while the connection is idle. */
@@ -177,6 +182,7 @@ export class Http2Connection implements Connection {
 
   private flush(): void {
     this.flushing = false;
+    this.begun = 0;
     const { out, out_bytes, taken } = this;
     if (this.closed || out.length === 0) return;
     this.out = [];

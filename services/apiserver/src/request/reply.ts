@@ -46,15 +46,25 @@ export interface ListMetadata {
 
 /** Returns the reply for a stored object. Its JSON is parsed only if `object` is read, since most replies just send the bytes. */
 export function entryReply(code: number, definition: ResourceDefinition, entry: StoredObject): Extract<Reply, { type: "object" }> {
-  return {
-    type: "object",
-    code,
-    definition,
-    entry,
-    get object() {
-      return entry.object;
-    },
-  };
+  return new EntryReply(code, definition, entry);
+}
+
+/** This is a class because V8 keeps an object literal with a getter as a hash table, which is slow to create and to read. */
+class EntryReply {
+  readonly type = "object";
+  readonly code: number;
+  readonly definition: ResourceDefinition;
+  readonly entry: StoredObject;
+
+  constructor(code: number, definition: ResourceDefinition, entry: StoredObject) {
+    this.code = code;
+    this.definition = definition;
+    this.entry = entry;
+  }
+
+  get object(): KubeObject {
+    return this.entry.object;
+  }
 }
 
 /** The destination of a stream: an HTTP response or a WebSocket. */

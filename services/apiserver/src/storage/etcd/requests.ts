@@ -27,26 +27,25 @@ export interface Step {
 
 /** Returns a transaction that makes all changes or, if one of the keys has another revision, none. Then it reads the first key. */
 export function guarded(steps: readonly [Step, ...Step[]]): TxnRequest {
-  const read = { ...RANGE, key: Buffer.from(steps[0].key) };
+  const keys = steps.map(({ key }) => Buffer.from(key));
   return {
-    compare: steps.map(unchanged),
-    success: steps.map(change),
-    failure: [{ request: { $case: "requestRange", value: read } }],
+    compare: steps.map((step, i) => unchanged(keys[i]!, step)),
+    success: steps.map((step, i) => change(keys[i]!, step)),
+    failure: [{ request: { $case: "requestRange", value: { ...RANGE, key: keys[0]! } } }],
   };
 }
 
-const unchanged = ({ key, revision }: Step): Compare => ({
+const unchanged = (key: Buffer, { revision }: Step): Compare => ({
   ...COMPARE,
   result: Compare_CompareResult.EQUAL,
   target: Compare_CompareTarget.MOD,
-  key: Buffer.from(key),
+  key,
   targetUnion: { $case: "modRevision", value: revision },
 });
 
-function change({ key, value, lease }: Step): RequestOp {
-  const name = Buffer.from(key);
-  if (!value) return { request: { $case: "requestDeleteRange", value: DeleteRangeRequest.create({ key: name }) } };
-  return { request: { $case: "requestPut", value: { ...PUT, key: name, value, lease: lease ?? PUT.lease } } };
+function change(key: Buffer, { value, lease }: Step): RequestOp {
+  if (!value) return { request: { $case: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };
+  return { request: { $case: "requestPut", value: { ...PUT, key, value, lease: lease ?? PUT.lease } } };
 }
 
 /** Returns the value that a refused `guarded` transaction has read. */
