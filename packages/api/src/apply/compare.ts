@@ -1,6 +1,6 @@
 /** Finds the fields in which two objects differ. */
 import { jsonEqual } from "../json-equal.ts";
-import { hasSentEmpties, hasSentOff, sentOff } from "../schema/as-sent.ts";
+import { hasSentEmpties, hasSentOff, sentNullBytes, sentOff } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
@@ -73,11 +73,11 @@ class Parts {
 
   add(element: string, difference: Difference): void {
     if (difference === undefined) return;
-    this.found ??= {};
-    for (const change of ["added", "modified", "removed"] as const) {
-      const below = difference[change];
-      if (below !== undefined) (this.found[change] ??= {})[element] = below;
-    }
+    const { added, modified, removed } = difference;
+    const found = (this.found ??= {});
+    if (added) (found.added ??= {})[element] = added;
+    if (modified) (found.modified ??= {})[element] = modified;
+    if (removed) (found.removed ??= {})[element] = removed;
   }
 }
 
@@ -88,6 +88,7 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
     if (member) parts.add(`f:${name}`, differ(member, memberOf(shape, before, name), memberOf(shape, after, name)));
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
+  for (const name of sentNullBytes(after) ?? []) if (isObject(before) && before[name] === "") parts.add(`f:${name}`, { modified: {} });
   const unused = isObject(after) ? sentOff(after) : undefined;
   const isSent = (name: string) => isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
   if (isObject(before)) for (const name of Object.keys(before)) if (!isSent(name)) visit(name);

@@ -33,6 +33,15 @@ export function hasSentEmpties(value: unknown): boolean {
   return Object.keys(empty.get(value) ?? {}).some(isGone) || Object.values(value).some(hasSentEmpties);
 }
 
+/** Remembers the members of maps of bytes that were sent as null. They are stored as empty, which for upstream is another value. */
+const nullBytes = new WeakMap<object, Set<string>>();
+
+export function rememberNullBytes(map: object, key: string): void {
+  nullBytes.set(map, (nullBytes.get(map) ?? new Set<string>()).add(key));
+}
+
+export const sentNullBytes = (map: unknown): ReadonlySet<string> | undefined => nullBytes.get(map as object);
+
 /**
  * Remembers fields whose feature is off. They are removed from the object at once, but as in upstream, who sent them owns them.
  */

@@ -7,7 +7,7 @@
  * - Struct fields that upstream always writes are added.
  */
 import { roundedToMilli } from "../quantity.ts";
-import { rememberEmpty, rememberOff } from "./as-sent.ts";
+import { rememberEmpty, rememberNullBytes, rememberOff } from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
 import { type Field, goTypeName, isSchemaUnion, JSON_SCHEMA, type StructType, structOf, zeroOf } from "./schema.ts";
 
@@ -126,6 +126,7 @@ class Walk implements ConformResult {
     for (const key of keys) {
       this.path.push(key);
       const entry = value[key];
+      if (entry === null && field.scalar === "bytes") rememberNullBytes(value, key);
       if (field.container === "map-of-lists")
         value[key] = entry === null ? [] : this.list(type, { ...field, container: "list", omitEmpty: false }, entry);
       else value[key] = entry === null ? emptyElement(field) : this.element(type, field, entry);

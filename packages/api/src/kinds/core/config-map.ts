@@ -2,6 +2,7 @@ import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { jsonEqual } from "../../json-equal.ts";
 import { byteLength, configKeyErrors } from "../../names.ts";
+import { sentNullBytes } from "../../schema/as-sent.ts";
 import { FIELD_IMMUTABLE } from "../../validation/common.ts";
 import { ConfigMaps } from "./types.ts";
 
@@ -43,5 +44,6 @@ export function validateImmutable<T extends { immutable?: boolean }>(
   if (!old.immutable) return;
   if (!obj.immutable) errors.forbidden("immutable", "field is immutable when `immutable` is set");
   for (const field of fields)
-    if (!jsonEqual(obj[field], old[field])) errors.forbidden(field, `${FIELD_IMMUTABLE} when \`immutable\` is set`);
+    if (!jsonEqual(obj[field], old[field]) || sentNullBytes(obj[field]))
+      errors.forbidden(field, `${FIELD_IMMUTABLE} when \`immutable\` is set`);
 }

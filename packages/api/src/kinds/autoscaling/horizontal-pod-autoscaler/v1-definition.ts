@@ -10,6 +10,24 @@ import { validateAutoscaler, validateAutoscalerStatus } from "./validation.ts";
 
 const v2 = (autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutoscaler => toV2(autoscaler);
 
+const OF_SPEC = [ANNOTATIONS.metrics, ANNOTATIONS.behavior];
+const OF_STATUS = [ANNOTATIONS.currentMetrics, ANNOTATIONS.conditions];
+
+/** Some annotations are parts of the spec or of the status. A request that can't change such a part keeps them as they are in `old`. */
+function keepAnnotations(keys: readonly string[], { metadata }: HorizontalPodAutoscalerV1, old?: HorizontalPodAutoscalerV1): void {
+  const own = Object.entries(metadata.annotations ?? {}).filter(([key]) => !keys.includes(key));
+  const kept = Object.entries(old?.metadata.annotations ?? {}).filter(([key]) => keys.includes(key));
+  if (own.length + kept.length > 0) metadata.annotations = Object.fromEntries([...own, ...kept]);
+  else delete metadata.annotations;
+}
+
+/** The current use of the processor is shown in an annotation, too. As in upstream, who writes the field also owns that annotation. */
+function annotateUse(autoscaler: HorizontalPodAutoscalerV1): void {
+  const { metadata, status } = autoscaler;
+  if (status?.currentCPUUtilizationPercentage === undefined) return;
+  metadata.annotations = { ...fromV2(toV2({ ...autoscaler, metadata: {} })).metadata.annotations, ...metadata.annotations };
+}
+
 export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscalersV1, {
   shortNames: ["hpa"],
   categories: ["all"],
@@ -22,6 +40,7 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   },
   subresources: [
     statusSubresource<HorizontalPodAutoscalerV1>("HorizontalPodAutoscaler", {
+      prepareForUpdate: (autoscaler, old) => keepAnnotations(OF_SPEC, autoscaler, old),
       validateUpdate: (autoscaler, old, errors) => validateAutoscalerStatus(v2(autoscaler), v2(old), errors),
     }),
   ],
@@ -29,7 +48,9 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
     ...column,
     cell: (autoscaler, now_ms) => horizontalPodAutoscalers.row(v2(autoscaler), now_ms)[index]!,
   })),
-  defaults({ metadata, spec }) {
+  defaults(autoscaler) {
+    annotateUse(autoscaler);
+    const { metadata, spec } = autoscaler;
     if (!spec) return;
     spec.minReplicas ??= 1;
     if (metadata.annotations?.[ANNOTATIONS.metrics] === undefined) spec.targetCPUUtilizationPercentage ??= CPU_UTILIZATION_PERCENT;
@@ -37,7 +58,9 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   strategy: {
     prepareForCreate(autoscaler) {
       autoscaler.status = { currentReplicas: 0, desiredReplicas: 0 };
+      keepAnnotations(OF_STATUS, autoscaler);
     },
+    prepareForUpdate: (autoscaler, old) => keepAnnotations(OF_STATUS, autoscaler, old),
     validateCreate: (autoscaler, errors) => validateAutoscaler(v2(autoscaler), undefined, errors),
     validateUpdate: (autoscaler, old, errors) => validateAutoscaler(v2(autoscaler), v2(old), errors),
   },
