@@ -57,14 +57,18 @@ export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(
 export function inOrder(set: FieldSet): FieldSet {
   if (isSorted(set)) return set;
   const sorted: FieldSet = {};
-  for (const element of Object.keys(set).sort()) sorted[element] = inOrder(set[element]!);
+  for (const element of Object.keys(set).sort((a, b) => (isBefore(a, b) ? -1 : 1))) sorted[element] = inOrder(set[element]!);
   return sorted;
 }
+
+/** Numbers in the keys of items are compared by their values, so that port 80 comes before port 443. */
+const isBefore = (a: string, b: string): boolean => (a.startsWith("k:") && b.startsWith("k:") ? padded(a) < padded(b) : a < b);
+const padded = (element: string): string => element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0"));
 
 function isSorted(set: FieldSet): boolean {
   let previous = "";
   for (const element in set) {
-    if (element < previous || !isSorted(set[element]!)) return false;
+    if (isBefore(element, previous) || !isSorted(set[element]!)) return false;
     previous = element;
   }
   return true;
