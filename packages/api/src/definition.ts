@@ -82,6 +82,8 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
    * even if it changes nothing else. Watches see that.
    */
   isCompletedByUpdate?(obj: T): boolean;
+  /** Returns whether upstream writes this update even if it changes nothing that clients can read. Watches see that. */
+  isAlwaysWritten?(obj: T): boolean;
   /** Whether the fields of the spec have no field managers, since no update can change them. */
   readonly specHasNoManagers?: boolean;
   /** Returns whether an update raises metadata.generation. By default, every change outside of metadata and status does. */

@@ -1,5 +1,5 @@
 /**
- * Remembers the empty lists and maps of clients. Go's encoder leaves them out, so stored objects don't have them. But upstream's
+ * Remembers the empty lists, maps and bytes of clients. Go's encoder leaves them out, so stored objects don't have them. But upstream's
  * messages show what the client sent: `{}` for an empty map, and `null` for none.
  */
 const empty = new WeakMap<object, Record<string, unknown>>();

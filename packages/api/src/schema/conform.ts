@@ -75,7 +75,7 @@ class Walk implements ConformResult {
         this.fields.length = depth;
         if (value === undefined || field.off) {
           if (value !== undefined) rememberOff(tree, key, value);
-          else if (isEmptyContainer(tree[key])) rememberEmpty(tree, key, tree[key]);
+          else if (isEmptyContainer(tree[key]) || (field.scalar === "bytes" && tree[key] === "")) rememberEmpty(tree, key, tree[key]);
           delete tree[key];
         } else tree[key] = value;
       }

@@ -145,7 +145,8 @@ async function attemptUpdate(
   const isSame =
     sameButTimes(object, entry.object) || (hasUnset && sameButTimes(withoutUnset(def, object), withoutUnset(def, entry.object)));
   const isCompleted = stored.isFirst && def.strategy.isCompletedByUpdate?.(old) === true;
-  if (!stored.stale && !isCompleted && isSame) return { result: entryReply(200, def, entry), unchanged: true };
+  const mustBeWritten = stored.stale || isCompleted || def.strategy.isAlwaysWritten?.(object) === true;
+  if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
   const result = await writeObject(kernel, def, object, { stored, old, reservation });
   if (!result.ok) return { newer: result.current };
   return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };

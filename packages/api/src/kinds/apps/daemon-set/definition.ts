@@ -65,7 +65,8 @@ export const daemonSets = defineResource(DaemonSets, {
       setTemplateGeneration(set, templateGeneration(old) + (jsonEqual(set.spec?.template, old.spec?.template) ? 0 : 1));
     },
     validate: validateDaemonSet,
-    warnings: (set, old) => workloadWarnings(set, old, set.spec?.template),
+    warnings: (set, old) =>
+      old && templateGeneration(set) === templateGeneration(old) ? [] : workloadWarnings(set, old, set.spec?.template),
     validateUpdate: (set, old, errors) => immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
   },
 });

@@ -2,6 +2,7 @@ import { rfc3339 } from "@flotilla/base";
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
 import { humanDuration } from "../../../duration.ts";
 import type { FieldErrors } from "../../../field-error.ts";
+import { hasSentEmpty } from "../../../schema/as-sent.ts";
 import { NONE } from "../../cells.ts";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "../types.ts";
 import { validateRequest, validateSignerName, validateStatusChange } from "./validation.ts";
@@ -46,6 +47,8 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
   ],
   strategy: {
     specHasNoManagers: true,
+    // Upstream stores an empty certificate in another way than none.
+    isAlwaysWritten: ({ status }) => hasSentEmpty(status, "certificate"),
     prepareForCreate(csr, { user }) {
       csr.status = {};
       if (!user || !csr.spec) return;

@@ -5,7 +5,7 @@ import { internalDifference } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
 import { compareQuantity, parseQuantity, quantityValue } from "../../../quantity.ts";
-import { copyAsSent } from "../../../schema/as-sent.ts";
+import { copyAsSent, isSent } from "../../../schema/as-sent.ts";
 import { immutable, optionalOneOf, validateLabelSelector } from "../../../validation/common.ts";
 import type { PersistentVolumeClaim } from "../types.ts";
 
@@ -65,7 +65,7 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   if (before.storageClassName === undefined) restored.storageClassName = before.storageClassName;
   const [asked, had] = [spec.resources?.requests?.["storage"], before.resources?.requests?.["storage"]];
   if (claim.status?.phase === "Bound") {
-    if (asked !== undefined && had !== undefined) {
+    if (isSent(spec.resources, "requests") && had !== undefined) {
       restored.resources = { ...spec.resources, requests: { ...spec.resources!.requests, storage: had } };
     }
     restored.volumeAttributesClassName = before.volumeAttributesClassName;
