@@ -20,7 +20,7 @@ const CHOSEN: readonly [RegExp, string][] = [
   [/:3[012]\d{3}\//g, ":<port>/"],
   // Some messages show a whole object.
   [/(resourceVersion\\*":\\*")\d+/g, "$1<version>"],
-  [/(nodePort\\*"?:)3[012]\d{3}\b/g, "$1<port>"],
+  [/(nodePort\\*"?:|Duplicate value: |nodePort: \{[A-Z]+ )3[012]\d{3}\b/g, "$1<port>"],
   [/\b10\.(9[6-9]|10\d|11[01])\.\d+\.\d+\b/g, "<service address>"],
 ];
 const CHOSEN_PORTS = new Set(["nodePort", "healthCheckNodePort"]);

@@ -21,7 +21,10 @@ export async function validated<T>(
   try {
     result = validate();
   } catch (error) {
-    if (isApiError(error, "Invalid")) await reserve?.(object, old);
+    if (!reserve || !isApiError(error, "Invalid")) throw error;
+    await reserve(object, old);
+    // Some errors name what was chosen, such as a node port that two ports would share.
+    validate();
     throw error;
   }
   if (reserve) {

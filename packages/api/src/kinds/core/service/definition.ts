@@ -6,7 +6,7 @@ import { refuseWrongAddresses } from "./addresses.ts";
 import { validateServiceStatus } from "./load-balancer.ts";
 import { isExternallyAccessible, routesInside } from "./traits.ts";
 import { dropWhatTypeLost, keepAllocated, syncAddresses } from "./update.ts";
-import { validateService, validateServiceCreate, validateServiceUpdate } from "./validation.ts";
+import { validateService, validateServiceUpdate } from "./validation.ts";
 import { serviceWarnings } from "./warnings.ts";
 
 export const services = defineResource(Services, {
@@ -67,7 +67,6 @@ export const services = defineResource(Services, {
     },
     checksUpdateFirst: true,
     validate: validateService,
-    validateCreate: validateServiceCreate,
     validateUpdate: validateServiceUpdate,
     warnings: serviceWarnings,
   },

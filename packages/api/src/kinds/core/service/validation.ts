@@ -11,7 +11,7 @@ import { validatePort } from "../pod-spec/validation/probe.ts";
 import type { Service } from "../types.ts";
 import { validateAddressesUpdate } from "./addresses.ts";
 import { validateClass, validateLoadBalancing } from "./load-balancer.ts";
-import { isExternallyAccessible, isHeadless, needsHealthCheck, routesInside, takesNodePorts } from "./traits.ts";
+import { isExternallyAccessible, isHeadless, needsHealthCheck, routesInside } from "./traits.ts";
 
 export type ServiceSpec = NonNullable<Service["spec"]>;
 type ServicePort = NonNullable<ServiceSpec["ports"]>[number];
@@ -120,17 +120,6 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
   if (trafficDistribution !== undefined && !DISTRIBUTIONS.includes(trafficDistribution)) {
     errors.notSupported("spec.trafficDistribution", trafficDistribution, DISTRIBUTIONS);
   }
-}
-
-/** Ports of a new Service with the same number and protocol would also get the same node port. */
-export function validateServiceCreate({ spec = {} }: Service, errors: FieldErrors): void {
-  if (!takesNodePorts(spec)) return;
-  const seen = new Set<string>();
-  (spec.ports ?? []).forEach(({ port, protocol, nodePort }, index) => {
-    const key = `${protocol}/${port}`;
-    if (!nodePort && seen.has(key)) errors.duplicateWhole(`spec.ports[${index}].nodePort`);
-    seen.add(key);
-  });
 }
 
 export function validateServiceUpdate(service: Service, old: Service, errors: FieldErrors): void {
