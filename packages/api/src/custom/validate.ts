@@ -75,15 +75,22 @@ function validateString(schema: JsonSchema, value: string, path: string, errors:
 function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: FieldErrors): void {
   const { type = "", exclusiveMaximum, exclusiveMinimum } = schema;
   const format = numberFormat(type, schema["format"]);
-  if (!schema["x-kubernetes-int-or-string"] && !isInRange(type, format, value)) {
+  const fits = (what: string, number: Int64): boolean => {
+    if (schema["x-kubernetes-int-or-string"] || isInRange(type, format, number)) return true;
     const shown = format ? `with format ${format}` : "(default format)";
-    errors.invalidUnnamed(path, `Checked value must be of type ${type} ${shown} in ${path}`);
-  }
-  const [maximum, minimum, multipleOf] = [schema["maximum"], schema["minimum"], schema["multipleOf"]].map((limit) => limitOf(limit, value));
+    errors.invalidUnnamed(path, `${what} value must be of type ${type} ${shown} in ${path}`);
+    return false;
+  };
+  // A limit that doesn't fit the type, such as 1.5 for an integer, refuses every value.
+  const limit = (what: string, given: Int64 | undefined) => (given === undefined || !fits(what, given) ? given : limitOf(given, value));
+  fits("Checked", value);
+  const multipleOf = limit("MultipleOf", schema["multipleOf"]);
   if (multipleOf !== undefined) validateMultiple(value, multipleOf, path, errors);
+  const minimum = limit("Minimum boundary", schema["minimum"]);
   if (minimum !== undefined && (exclusiveMinimum ? value <= minimum : value < minimum)) {
     errors.invalid(path, value, `${path} in body should be greater than ${exclusiveMinimum ? "" : "or equal to "}${minimum}`);
   }
+  const maximum = limit("Maximum boundary", schema["maximum"]);
   if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum)) {
     errors.invalid(path, value, `${path} in body should be less than ${exclusiveMaximum ? "" : "or equal to "}${maximum}`);
   }
@@ -95,17 +102,15 @@ function validateMultiple(value: Int64, multipleOf: Int64, path: string, errors:
 }
 
 /** Returns a limit in the form in which upstream compares it: limits are floating-point, but those of whole numbers lose their fraction. */
-function limitOf(limit: Int64 | undefined, value: Int64): Int64 | undefined {
-  if (limit === undefined) return undefined;
+function limitOf(limit: Int64, value: Int64): Int64 {
   if (typeof value === "number" && !Number.isInteger(value)) return Number(limit);
   const whole = Math.trunc(Number(limit));
   return Math.abs(whole) <= 2 ** 63 ? wholeNumber(BigInt(whole)) : whole;
 }
 
 function isMultiple(value: Int64, of: Int64): boolean {
-  if (typeof value === "bigint" || typeof of === "bigint") return BigInt(value) % BigInt(of) === 0n;
-  if (Number.isInteger(value)) return value % of === 0;
-  const quotient = value / of;
+  if ([value, of].every((one) => typeof one === "bigint" || Number.isInteger(one))) return BigInt(value) % BigInt(of) === 0n;
+  const quotient = Number(value) / Number(of);
   return Math.abs(quotient - Math.round(quotient)) < 1e-9 * Math.max(1, Math.abs(quotient));
 }
 

@@ -56,22 +56,16 @@ function validateProjection(source: Source, at: string, field: string, claim: Cl
     validateFile(file, `${at}.downwardAPI`, errors);
     claim(file.path, file.path);
   }
-  if (source.serviceAccountToken) validateToken(source.serviceAccountToken, at, field, claim, errors);
+  // As in upstream, a token may have the path of another file.
+  if (source.serviceAccountToken) validateToken(source.serviceAccountToken, at, field, errors);
   if (Object.keys(source).length > 1) errors.forbidden(at, "may not specify more than 1 volume type per source");
 }
 
-function validateToken(
-  token: NonNullable<Source["serviceAccountToken"]>,
-  at: string,
-  field: string,
-  claim: ClaimPath,
-  errors: FieldErrors,
-): void {
+function validateToken(token: NonNullable<Source["serviceAccountToken"]>, at: string, field: string, errors: FieldErrors): void {
   const seconds = token.expirationSeconds ?? 0;
   const expiration = `${at}.serviceAccountToken.expirationSeconds`;
   if (seconds < TOKEN_SECONDS_MIN) errors.invalid(expiration, seconds, "may not specify a duration less than 10 minutes");
   if (seconds > TOKEN_SECONDS_MAX) errors.invalid(expiration, seconds, "may not specify a duration larger than 2^32 seconds");
   if (!token.path) errors.required(`${field}.path`);
   else nonReservedPath(token.path, `${field}.path`, errors);
-  claim(token.path, token.path);
 }
