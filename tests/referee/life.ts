@@ -14,6 +14,9 @@ const STATUSES = [
   { conditions: [{ type: "Ready", status: "True", lastTransitionTime: "2026-01-01T00:00:00Z", reason: "R", message: "m" }] },
 ];
 
+/** Some kinds let a write to the status change these, too. */
+const METADATA = [{ labels: { a: "b" } }, { labels: null }, { annotations: { a: "b" } }];
+
 /** Builds `{a: {b: value}}` from the path a, b. */
 const nested = (path: Path, value: unknown): unknown => path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value);
 
@@ -142,6 +145,7 @@ function plainChange(object: CreatedObject, random: Random): Change {
       return applied(source, random);
     case "status":
       return patch("merge-patch+json", "/status", {
+        ...(randomInt(random, 5) === 0 ? { metadata: pick(random, METADATA) } : {}),
         status: pick(random, [...STATUSES, statusOf(object, random), statusOf(object, random)]),
       });
     case "scale":

@@ -1,5 +1,7 @@
 /** Builds ResourceDefinitions. Options that a kind's file leaves out get the value that most kinds have. */
+
 import type { ResourceDefinition, ScaleView, StorageView, Strategy, SubresourceDefinition, Verb } from "./definition.ts";
+import { WRITABLE_METADATA } from "./definition.ts";
 import { ageOf } from "./duration.ts";
 import { type ResourceType, schemaOf } from "./resource-type.ts";
 import { type Cell, type Column, CREATED_AT, type RowCondition } from "./table-types.ts";
@@ -67,6 +69,12 @@ export const statusSubresource = <T>(kind: string, strategy: SubresourceDefiniti
   verbs: STATUS_VERBS,
   style: "status",
   strategy,
+});
+
+/** Like `statusSubresource`, for kinds whose labels, annotations, finalizers and owners can't be changed through the status. */
+export const statusOnlySubresource: typeof statusSubresource = (kind, strategy) => ({
+  ...statusSubresource(kind, strategy),
+  fixedMetadata: WRITABLE_METADATA,
 });
 
 export const scaleSubresource = <T>(): SubresourceDefinition<T> => ({

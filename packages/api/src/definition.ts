@@ -110,6 +110,9 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
   markDeleted?(obj: T): void;
 }
 
+export const WRITABLE_METADATA = ["labels", "annotations", "finalizers", "ownerReferences"] as const;
+export type WritableMetadata = (typeof WRITABLE_METADATA)[number];
+
 export interface SubresourceDefinition<T = any> {
   /** "status", "scale", "log", "token", … */
   readonly name: string;
@@ -129,6 +132,8 @@ export interface SubresourceDefinition<T = any> {
   readonly style: "status" | "object" | "scale" | "create" | "connect";
   /** Members of the status that have no field managers after an update of the status, because only other subresources may change them. */
   readonly unowned?: readonly string[];
+  /** Members of the metadata that an update of the status can't change. By default, it can change all that clients may write. */
+  readonly fixedMetadata?: readonly WritableMetadata[];
   readonly strategy?: UpdateStrategy<T>;
 }
 

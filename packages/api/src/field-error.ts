@@ -20,8 +20,6 @@ export type FieldErrorType = keyof typeof TYPES;
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
-  /** Path of the value that the error is about, if `field` doesn't name it. */
-  readonly about?: string;
   /** A value that an update may keep, because older servers accepted it. */
   readonly mayStay?: { path: readonly string[]; value: string | number };
   /** The message without the field, such as `Invalid value: "x": must be …`. */
@@ -60,11 +58,6 @@ export class FieldErrors {
   /** Adds an Invalid error without the value, for fields whose value would be too long for a message. */
   invalidWhole(field: string, detail: string): void {
     this.add("FieldValueInvalid", field, tail(detail));
-  }
-
-  /** Adds an Invalid error that upstream's schema validator reports without a field. */
-  invalidUnnamed(about: string, detail: string): void {
-    this.list.push({ type: "FieldValueInvalid", field: "<nil>", about, message: `${TYPES.FieldValueInvalid}: ""${tail(detail)}` });
   }
 
   /** Adds an Invalid error for each text. */

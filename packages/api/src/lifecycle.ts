@@ -1,7 +1,7 @@
 /** Prepares and checks objects before they are stored: metadata that the system sets, the kind's strategy, and validation. */
 
 import { incremented, rfc3339 } from "@flotilla/base";
-import type { ResourceDefinition, Strategy, UpdateStrategy, WriteContext } from "./definition.ts";
+import type { ResourceDefinition, Strategy, UpdateStrategy, WritableMetadata, WriteContext } from "./definition.ts";
 import { FieldErrors, invalidError } from "./field-error.ts";
 import { cloneJson, jsonEqual } from "./json-equal.ts";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER, validateFinalizerDomains, validateMeta, validateMetaUpdate } from "./meta/validate.ts";
@@ -129,8 +129,8 @@ export function beforeUpdate(
   ctx: WriteContext,
 ): string[] {
   carryMeta(obj, old);
-  const { strategy, style } = strategyOf(def, subresource);
-  if (style === "status") keepAllBut(obj, old, "status");
+  const { strategy, style, fixedMetadata = [] } = strategyOf(def, subresource);
+  if (style === "status") keepAllButStatus(obj, old, fixedMetadata);
   // Other subresources (approval, resize) decide for themselves which fields may change.
   else if (style === "main" && hasStatus(def)) resetStatus(def, obj, old);
   strategy.prepareForUpdate?.(obj, old, ctx);
@@ -152,10 +152,10 @@ export function beforeUpdate(
 function strategyOf(
   def: ResourceDefinition,
   subresource: string | undefined,
-): { strategy: UpdateStrategy; style: "main" | "status" | "object" } {
+): { strategy: UpdateStrategy; style: "main" | "status" | "object"; fixedMetadata?: readonly WritableMetadata[] | undefined } {
   const found = subresource ? def.subresources.find((candidate) => candidate.name === subresource) : undefined;
   if (!found || found.style === "scale") return { strategy: def.strategy, style: "main" };
-  return { strategy: found.strategy ?? {}, style: found.style === "status" ? "status" : "object" };
+  return { strategy: found.strategy ?? {}, style: found.style === "status" ? "status" : "object", fixedMetadata: found.fixedMetadata };
 }
 
 const hasStatus = (def: ResourceDefinition): boolean => def.subresources.some((subresource) => subresource.style === "status");
@@ -169,13 +169,14 @@ function resetStatus(def: ResourceDefinition, obj: KubeObject, old: KubeObject |
 /** Returns the status of a new object. It has the counts that upstream writes even if they are zero. */
 export const emptyStatus = (def: ResourceDefinition): unknown => (def.custom ? {} : (emptyStruct(structOf(def.schema))["status"] ?? {}));
 
-/** Restores the labels and all fields but `kept` and the metadata, because a write to the status changes only the status. */
-function keepAllBut(obj: KubeObject, old: KubeObject, kept: string): void {
-  for (const key of Object.keys(obj)) if (key !== "metadata" && key !== kept && old[key] === undefined) delete obj[key];
-  for (const key of Object.keys(old)) if (key !== "metadata" && key !== kept) obj[key] = old[key];
-  const { labels } = old.metadata;
-  if (labels) obj.metadata.labels = labels;
-  else delete obj.metadata.labels;
+/** Restores what a write to the status can't change: all fields but the status and the metadata, and the `fixed` parts of the metadata. */
+function keepAllButStatus(obj: KubeObject, old: KubeObject, fixed: readonly WritableMetadata[]): void {
+  for (const key of Object.keys(obj)) if (key !== "metadata" && key !== "status" && old[key] === undefined) delete obj[key];
+  for (const key of Object.keys(old)) if (key !== "metadata" && key !== "status") obj[key] = old[key];
+  for (const name of fixed) {
+    if (old.metadata[name]) Object.assign(obj.metadata, { [name]: old.metadata[name] });
+    else delete obj.metadata[name];
+  }
 }
 
 export function conflict(def: ResourceDefinition, obj: KubeObject, problem: string): ApiError {

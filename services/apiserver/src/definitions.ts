@@ -7,6 +7,7 @@ import { familiesOf, withIpFamilies } from "./network/ip-families.ts";
 import { withSctpWarning } from "./network/sctp.ts";
 import { cachedNamespace } from "./storage/cached.ts";
 import type { EtcdStore } from "./storage/etcd-store.ts";
+import { withCertificateChecks } from "./validation/certificate-checks.ts";
 import { withDeviceChecks } from "./validation/device-checks.ts";
 import { withoutPrivileged } from "./validation/privileged.ts";
 
@@ -25,7 +26,7 @@ export function checkedDefinitions(
   };
   return builtinDefinitions((definition) => {
     const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(definition))));
-    const complete = withDeviceChecks(checked, devices);
+    const complete = withDeviceChecks(withCertificateChecks(checked), devices);
     return privileged ? complete : withoutPrivileged(complete);
   });
 }

@@ -199,9 +199,10 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
   }
   const { "f:status": status, "f:metadata": metadata } = fields;
   if (subresource !== "status") return fields;
-  const { "f:labels": _, "f:ownerReferences": __, ...meta } = metadata ?? {};
-  const { unowned = [] } = def.subresources.find(({ name }) => name === subresource) ?? {};
-  const owned = Object.fromEntries(Object.entries(status ?? {}).filter(([element]) => !unowned.some((name) => element === `f:${name}`)));
+  const { unowned = [], fixedMetadata = [] } = def.subresources.find(({ name }) => name === subresource) ?? {};
+  const without = (set: FieldSet = {}, names: readonly string[]): FieldSet =>
+    Object.fromEntries(Object.entries(set).filter(([element]) => !names.some((name) => element === `f:${name}`)));
+  const [owned, meta] = [without(status, unowned), without(metadata, fixedMetadata)];
   return {
     ...(status && (unowned.length === 0 || !isEmptySet(owned)) ? { "f:status": owned } : {}),
     ...(isEmptySet(meta) ? {} : { "f:metadata": meta }),

@@ -1,25 +1,42 @@
 /** Checks that a schema allows its own defaults. */
 import { FieldErrors } from "../field-error.ts";
-import { validateEmbedded } from "./embedded.ts";
-import { pruneValue } from "./prune.ts";
+import { validateEmbedded, validateResource } from "./embedded.ts";
+import { pruneValue, TYPE_FIELDS } from "./prune.ts";
 import type { Structural } from "./structural.ts";
-import { validateValue } from "./validate.ts";
+import { validatePart } from "./validate.ts";
+
+/** Builds a resource around a part of its metadata, kind or apiVersion. */
+type Surround = (part: unknown) => Record<string, unknown>;
 
 /** Defaults inside of additionalProperties have no effect, so they aren't checked. */
-export function validateDefaults(schema: Structural, path: string, errors: FieldErrors): void {
-  const { defaultValue, items, properties, source, hasDefaults } = schema;
+export function validateDefaults(schema: Structural, path: string, errors: FieldErrors, outer?: Surround): void {
+  const { defaultValue, items, properties, hasDefaults, embedded } = schema;
   if (!hasDefaults) return;
-  if (defaultValue !== undefined) {
-    if (pruneValue(schema, structuredClone(defaultValue)).unknown.length > 0)
-      errors.invalid(`${path}.default`, defaultValue, "must not have unknown fields");
-    const found = new FieldErrors();
-    validateEmbedded(schema, defaultValue, "", found);
-    if (found.empty) validateValue({ ...source, default: undefined }, defaultValue, "", found, () => true);
-    for (const { message, type, field } of found.list) {
-      const inner = field === "" || field === "<nil>" ? "" : `.${field.replace(/^\./, "")}`;
-      errors.list.push({ type, message, field: `${path}.default${inner}` });
-    }
+  const surround = embedded ? undefined : outer;
+  if (defaultValue !== undefined) validateDefault(schema, `${path}.default`, errors, surround);
+  if (items) validateDefaults(items, `${path}.items`, errors, surround && ((item) => surround([item])));
+  for (const [name, property] of properties) {
+    const around = embedded && TYPE_FIELDS.has(name) ? withType : surround;
+    validateDefaults(property, `${path}.properties[${name}]`, errors, around && ((member) => around({ [name]: member })));
   }
-  if (items) validateDefaults(items, `${path}.items`, errors);
-  for (const [name, property] of properties) validateDefaults(property, `${path}.properties[${name}]`, errors);
+}
+
+const withType: Surround = (fields) => ({ apiVersion: "validation/v1", kind: "Validation", ...(fields as object) });
+
+/** A default in metadata may have fields that the schema doesn't name, since the rules for all metadata apply to it. */
+function validateDefault(schema: Structural, path: string, errors: FieldErrors, surround: Surround | undefined): void {
+  const { defaultValue, source } = schema;
+  const found = new FieldErrors();
+  if (surround) {
+    validateResource(surround(defaultValue), "", found);
+    const texts = found.list.map(({ field, message }) => `${field}: ${message}`);
+    const summary = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
+    if (!found.empty) errors.invalid(path, defaultValue, `must result in valid metadata: ${summary}`);
+  } else {
+    if (pruneValue(schema, structuredClone(defaultValue)).unknown.length > 0)
+      errors.invalid(path, defaultValue, "must not have unknown fields");
+    validateEmbedded(schema, defaultValue, path, found);
+    errors.list.push(...found.list);
+  }
+  if (found.empty) validatePart(source, defaultValue, path, errors, { hasFormats: () => true });
 }

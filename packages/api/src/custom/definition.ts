@@ -1,5 +1,5 @@
 /** Turns each version of a CustomResourceDefinition into a ResourceDefinition, like that of a built-in kind. */
-import { ALL_VERBS, defineResource, scaleSubresource, statusSubresource } from "../define.ts";
+import { ALL_VERBS, defineResource, scaleSubresource, statusOnlySubresource } from "../define.ts";
 import type { ResourceDefinition, StorageView, Strategy } from "../definition.ts";
 import { type FieldError, FieldErrors, type FieldErrorType } from "../field-error.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
@@ -14,12 +14,11 @@ import { validateEmbedded } from "./embedded.ts";
 import { validateLists } from "./lists.ts";
 import { publishedSchema } from "./openapi.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
-import { keepUnchanged } from "./ratchet.ts";
 import { type ScalePaths, scaleView, validateReplicas } from "./scale.ts";
 import { selectableFields } from "./selectable-fields.ts";
 import { customShape } from "./shape.ts";
 import { type JsonSchema, type Structural, structuralOf } from "./structural.ts";
-import { validateValue } from "./validate.ts";
+import { validatePart, validateValue } from "./validate.ts";
 
 export type Convert = NonNullable<StorageView["convert"]>;
 
@@ -85,7 +84,7 @@ function customDefinition(crd: CustomResourceDefinition, version: CrdVersion, po
     verbs: ALL_VERBS,
     storage: storageOf(crd, version, lazy, ports),
     subresources: [
-      ...(hasStatus ? [statusSubresource<KubeObject>(names.kind, statusStrategy(lazy))] : []),
+      ...(hasStatus ? [statusOnlySubresource<KubeObject>(names.kind, statusStrategy(lazy))] : []),
       ...(scale ? [scaleSubresource<KubeObject>()] : []),
     ],
     ...(scale ? { scale: scaleView(scale) } : {}),
@@ -125,17 +124,27 @@ function withoutEmpty(names: object | undefined): Partial<CustomResourceDefiniti
   return Object.fromEntries(Object.entries(names ?? {}).filter(([, value]) => value !== "" && value !== undefined));
 }
 
-function validateObject({ schema, rules, scale }: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors): void {
-  const found = new FieldErrors();
-  validateValue(schema.source, obj, "", found);
-  validateEmbedded(schema, obj, "", found);
-  // Errors about values that were wrong before and did not change are ignored (KEP-4008).
-  const kept = old ? keepUnchanged(schema, found.list, obj, old) : found.list;
-  kept.push(...doubleItems(schema, obj, old));
-  errors.list.push(...kept);
+function validateObject(lazy: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors): void {
+  const { schema, scale } = lazy;
+  // Errors about values that were wrong before and did not change are ignored, except for the object's type (KEP-4008).
+  validateValue(schema.source, obj, "", errors, { old: old && { ...old, apiVersion: undefined, kind: undefined } });
   if (scale) validateReplicas(scale, obj, errors);
+  validateEmbedded(schema, obj, "", errors);
+  validateListsAndRules(lazy, obj, old, errors);
+}
+
+/** Only the schema of the status counts, so that a controller can report on an object whose other parts are wrong. */
+function validateStatus(lazy: LazySchema, obj: KubeObject, old: KubeObject, errors: FieldErrors): void {
+  const status = lazy.schema.properties.get("status");
+  if (status && obj["status"] !== undefined) validatePart(status.source, obj["status"], "status", errors, { old: old["status"] });
+  if (lazy.scale) validateReplicas(lazy.scale, obj, errors);
+  validateListsAndRules(lazy, obj, old, errors);
+}
+
+function validateListsAndRules({ schema, rules }: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors): void {
+  errors.list.push(...doubleItems(schema, obj, old));
   if (!rules) return;
-  if (kept.some(({ type }) => BLOCKS_RULES.has(type))) errors.invalid("<nil>", undefined, RULES_SKIPPED);
+  if (errors.list.some(({ type }) => BLOCKS_RULES.has(type))) errors.invalid("<nil>", undefined, RULES_SKIPPED);
   else rules(obj, old, errors);
 }
 
@@ -187,7 +196,7 @@ function differs(obj: KubeObject, old: KubeObject, hasStatus: boolean): boolean 
 
 function statusStrategy(lazy: LazySchema) {
   return {
-    validateUpdate: (obj: KubeObject, old: KubeObject, errors: FieldErrors) => validateObject(lazy, obj, old, errors),
+    validateUpdate: (obj: KubeObject, old: KubeObject, errors: FieldErrors) => validateStatus(lazy, obj, old, errors),
   };
 }
 

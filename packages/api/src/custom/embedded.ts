@@ -1,8 +1,11 @@
 /** Checks values with x-kubernetes-embedded-resource, which must be complete objects (upstream: apiserver/schema/objectmeta). */
+import { goKind } from "../decode/json.ts";
 import { FieldErrors } from "../field-error.ts";
+import { cloneJson } from "../json-equal.ts";
 import { validateMeta } from "../meta/validate.ts";
 import { dns1035LabelErrors, pathSegmentErrors } from "../names.ts";
-import { isObject } from "../schema/conform.ts";
+import { conform, DecodeError, isObject } from "../schema/conform.ts";
+import { structOf } from "../schema/schema.ts";
 import type { ObjectMeta } from "../types.ts";
 import { memberOf, memberPath, type Structural } from "./structural.ts";
 
@@ -10,7 +13,7 @@ export function validateEmbedded(schema: Structural, value: unknown, path: strin
   if (Array.isArray(value)) {
     if (schema.items) for (const [index, item] of value.entries()) validateEmbedded(schema.items, item, `${path}[${index}]`, errors);
   } else if (isObject(value)) {
-    if (schema.embedded) validateObject(value, path, errors);
+    if (schema.embedded) validateResource(value, path, errors);
     for (const name of Object.keys(value)) {
       const member = memberOf(schema, name);
       if (member) validateEmbedded(member, value[name], memberPath(schema, path, name), errors);
@@ -18,16 +21,33 @@ export function validateEmbedded(schema: Structural, value: unknown, path: strin
   }
 }
 
-function validateObject(value: Record<string, unknown>, path: string, errors: FieldErrors): void {
+export function validateResource(value: Record<string, unknown>, at: string, errors: FieldErrors): void {
+  const prefix = at === "" ? "" : `${at}.`;
   const { apiVersion, kind, metadata } = value;
-  for (const name of ["apiVersion", "kind"]) if (!(name in value)) errors.required(`${path}.${name}`);
-  if (isText(apiVersion, `${path}.apiVersion`, errors) && apiVersion.split("/").length > 2)
-    errors.invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
-  if (isText(kind, `${path}.kind`, errors)) {
+  for (const name of ["apiVersion", "kind"]) if (!(name in value)) errors.required(`${prefix}${name}`);
+  if (isText(apiVersion, `${prefix}apiVersion`, errors) && apiVersion.split("/").length > 2)
+    errors.invalid(`${prefix}apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
+  if (isText(kind, `${prefix}kind`, errors)) {
     const problems = dns1035LabelErrors(kind.toLowerCase());
-    if (problems.length > 0) errors.invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${problems.join(",")}`);
+    if (problems.length > 0)
+      errors.invalid(`${prefix}kind`, kind, `may have mixed case, but should otherwise match: ${problems.join(",")}`);
   }
-  if (isObject(metadata)) validateMetadata(metadata as ObjectMeta, path, errors);
+  const decoded = decodeMetadata(metadata ?? {}, `${prefix}metadata`, errors);
+  if (decoded) validateMetadata(decoded, prefix, errors);
+}
+
+/** Returns a copy with the known fields. The metadata in objects was decoded before, so only that in defaults can have wrong types. */
+function decodeMetadata(metadata: unknown, field: string, errors: FieldErrors): ObjectMeta | undefined {
+  try {
+    const copy = cloneJson(metadata);
+    if (!isObject(copy)) throw new DecodeError(`json: cannot unmarshal ${goKind(copy)} into Go value of type v1.ObjectMeta`);
+    conform(structOf("meta/v1.ObjectMeta"), copy);
+    return copy as ObjectMeta;
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    errors.invalid(field, metadata, error.message);
+    return undefined;
+  }
 }
 
 function isText(value: unknown, field: string, errors: FieldErrors): value is string {
@@ -37,10 +57,13 @@ function isText(value: unknown, field: string, errors: FieldErrors): value is st
   return typeof value === "string" && value !== "";
 }
 
+/** More characters follow a prefix, so it may be "." or "..". */
+const nameErrors = (name: string, isPrefix: boolean): string[] => pathSegmentErrors(isPrefix ? `${name}x` : name);
+
 /** Embedded objects need no name. Whether their kind has namespaces isn't known. */
-function validateMetadata(metadata: ObjectMeta, path: string, errors: FieldErrors): void {
+function validateMetadata(metadata: ObjectMeta, prefix: string, errors: FieldErrors): void {
   const found = new FieldErrors();
-  const rules = { namespaced: Boolean(metadata.namespace), strategy: { nameErrors: pathSegmentErrors } };
+  const rules = { namespaced: Boolean(metadata.namespace), strategy: { nameErrors } };
   validateMeta(rules, { ...metadata, name: metadata.name || "unnamed" }, found);
-  for (const error of found.list) errors.list.push({ ...error, field: `${path}.${error.field}` });
+  for (const error of found.list) errors.list.push({ ...error, field: `${prefix}${error.field}` });
 }

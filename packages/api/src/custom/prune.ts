@@ -9,7 +9,7 @@ import { memberOf, type Structural } from "./structural.ts";
 const UNKNOWN_MAX = 100;
 const DEPTH_MAX = 1_000;
 /** Fields that every object has, whether the schema names them or not. */
-const TYPE_FIELDS = new Set(["apiVersion", "kind", "metadata"]);
+export const TYPE_FIELDS = new Set(["apiVersion", "kind", "metadata"]);
 
 /**
  * Changes the tree in place: removes unknown fields, and nulls that the schema neither allows nor replaces with a default.
@@ -17,14 +17,14 @@ const TYPE_FIELDS = new Set(["apiVersion", "kind", "metadata"]);
  * @throws DecodeError if metadata has a wrong type, or if the tree is nested too deeply
  */
 export function pruneObject(schema: Structural, tree: Record<string, unknown>, keepsNulls = false): ConformResult {
-  const pruner = new Pruner(keepsNulls);
+  const pruner = new Pruner(keepsNulls, true);
   pruner.resource(schema, tree, false);
   return pruner;
 }
 
-/** Changes a part of an object in place, in the same way. */
+/** Changes a part of an object in place, in the same way. The metadata of embedded resources stays as it is. */
 export function pruneValue(schema: Structural, value: unknown): ConformResult {
-  const pruner = new Pruner(false);
+  const pruner = new Pruner(false, false);
   pruner.value(schema, value, false);
   return pruner;
 }
@@ -39,9 +39,11 @@ class Pruner implements ConformResult {
   keys = 0;
   private readonly path: (string | number)[] = [];
   private readonly keepsNulls: boolean;
+  private readonly prunesMetadata: boolean;
 
-  constructor(keepsNulls: boolean) {
+  constructor(keepsNulls: boolean, prunesMetadata: boolean) {
     this.keepsNulls = keepsNulls;
+    this.prunesMetadata = prunesMetadata;
   }
 
   get unknown(): string[] {
@@ -51,7 +53,8 @@ class Pruner implements ConformResult {
   /** Prunes the object itself, or a resource that is embedded in it. */
   resource(schema: Structural, tree: Record<string, unknown>, preserved: boolean): void {
     const { metadata } = tree;
-    if (metadata === null) delete tree["metadata"];
+    if (metadata === null && this.path.length > 0 && !this.keepsNulls) tree["metadata"] = {};
+    else if (metadata === null) delete tree["metadata"];
     else if (metadata !== undefined) {
       if (!isObject(metadata))
         throw new DecodeError(`json: cannot unmarshal ${goKind(metadata)} into Go struct field .metadata of type v1.ObjectMeta`);
@@ -72,7 +75,7 @@ class Pruner implements ConformResult {
       this.path.push(name);
       const member = schema && memberOf(schema, name);
       if (!this.keepsNulls && tree[name] === null && member && !member.nullable && member.defaultValue === undefined) delete tree[name];
-      else if (member || schema?.additional === true) this.value(member, tree[name], false);
+      else if (member || schema?.additional !== undefined) this.value(member, tree[name], false);
       else {
         this.count(tree[name]);
         if (!keeps) {
@@ -94,8 +97,8 @@ class Pruner implements ConformResult {
         this.path.pop();
       }
     } else if (isObject(value)) {
-      if (schema?.embedded) this.resource(schema, value, keeps);
-      else this.object(schema, value, keeps, false);
+      if (schema?.embedded && this.prunesMetadata) this.resource(schema, value, keeps);
+      else this.object(schema, value, keeps, schema?.embedded === true);
     }
   }
 

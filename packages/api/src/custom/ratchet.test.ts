@@ -40,6 +40,33 @@ test("an update may keep values that were wrong before, but no other wrong value
   assert.deepEqual(update({ texts: ["long"] }, { texts: ["long", "b"] }), ["spec.texts[0]: Too long: may not be more than 3 bytes"]);
 });
 
+/** Returns the errors of an update that changes the spec from `old` to `next`. */
+function updateErrors(properties: object, old: object, next: object): string[] {
+  const [definition] = customDefinitions(crdOf({ type: "object", properties: { spec: { type: "object", properties } } }), ports);
+  const errors = new FieldErrors();
+  const thing = (spec: object) => ({ metadata: { name: "x" }, spec }) as KubeObject;
+  definition!.strategy.validateUpdate!(thing(next), thing(old), errors, {} as never);
+  return texts(errors);
+}
+
+test("keys with dots are compared with their old values like all others", () => {
+  const properties = { m: { type: "object", additionalProperties: { type: "string", maxLength: 3 } } };
+  assert.deepEqual(updateErrors(properties, { m: { "a.b": "long" } }, { m: { "a.b": "long", c: "c" } }), []);
+  assert.deepEqual(updateErrors(properties, { m: { a: "a" } }, { m: { a: "a", "a.b": "long" } }), [
+    "spec.m.a.b: Too long: may not be more than 3 bytes",
+  ]);
+});
+
+test("an unchanged value may fail anyOf, and a list of type map is unchanged in any order", () => {
+  const items = { type: "object", properties: { k: { type: "integer" } } };
+  const properties = {
+    text: { type: "string", anyOf: [{ maxLength: 3 }] },
+    list: { type: "array", items, maxItems: 1, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] },
+  };
+  const list = [{ k: 1 }, { k: 2 }];
+  assert.deepEqual(updateErrors(properties, { text: "long", list }, { text: "long", list: list.toReversed(), more: 1 }), []);
+});
+
 test("rules run unless something that they rely on is wrong", () => {
   const rules = () => (_: unknown, __: unknown, errors: FieldErrors) => errors.invalid("spec", 1, "rule");
   const spec = { type: "object", properties: { n: { type: "integer", minimum: 1 } } };

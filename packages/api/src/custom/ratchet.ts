@@ -1,34 +1,34 @@
 /** Ratcheting (KEP-4008): errors in stored objects do not block updates that leave the wrong fields as they are. */
-import type { FieldError } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
-import { memberOf, type Structural } from "./structural.ts";
+import type { JsonSchema } from "./structural.ts";
 
-/** Returns the errors about values that the update has changed, including lists and objects in which anything has changed. */
-export function keepUnchanged(schema: Structural, errors: readonly FieldError[], obj: unknown, old: unknown): FieldError[] {
-  return errors.filter(({ type, field: named, about }) => {
-    const field = about ?? named;
-    if (field === "<nil>") return true;
-    // A missing field has no value to compare, so the object that lacks it is compared instead.
-    const path = type === "FieldValueRequired" ? parent(field) : field;
-    const steps = Array.from(path.matchAll(/([^.[\]]+)(?!\])|\[(\d+)\]/g), ([, name, index]) => name ?? Number(index));
-    return !isUnchanged(schema, obj, old, steps);
-  });
+/** Returns an object's own member, so that names such as "constructor" are like all others. */
+export const ownMember = (value: unknown, name: string): unknown =>
+  isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+
+/** Returns the schema of an object's member, or undefined if there is none. */
+export function memberSchema({ properties, additionalProperties }: JsonSchema, name: string): JsonSchema | undefined {
+  const member = ownMember(properties, name) ?? additionalProperties;
+  return isObject(member) ? member : undefined;
 }
 
-const parent = (field: string): string => field.slice(0, Math.max(0, field.lastIndexOf(".")));
+/** Finds the previous version of an item. Only items of lists of type map have one. They are found by their keys. */
+export function oldItem(list: JsonSchema, item: unknown, old: unknown): unknown {
+  if (list["x-kubernetes-list-type"] !== "map" || !isObject(item) || !Array.isArray(old)) return undefined;
+  const keys: string[] = list["x-kubernetes-list-map-keys"] ?? [];
+  return old.find((other) => isObject(other) && keys.every((key) => jsonEqual(other[key], item[key])));
+}
 
-/**
- * Returns whether the value at the end of the path, or a list or object around it, is unchanged. Items of a list of type map
- * are found by their keys, since they may have moved. Other lists are compared as a whole.
- */
-function isUnchanged(schema: Structural | undefined, value: unknown, old: unknown, [step, ...rest]: readonly (string | number)[]): boolean {
+/** Returns whether an update leaves a value as it was. The order of the items in lists of type map doesn't count. */
+export function isUnchanged(schema: JsonSchema | undefined, value: unknown, old: unknown): boolean {
   if (old === undefined) return false;
+  if (schema && isObject(value) && isObject(old)) {
+    const names = Object.keys(value);
+    const isSame = (name: string) => isUnchanged(memberSchema(schema, name), value[name], ownMember(old, name));
+    return names.length === Object.keys(old).length && names.every(isSame);
+  }
   if (jsonEqual(value, old)) return true;
-  if (typeof step === "string" && isObject(value) && isObject(old))
-    return isUnchanged(schema && memberOf(schema, step), value[step], old[step], rest);
-  if (typeof step !== "number" || schema?.listType !== "map" || !Array.isArray(value) || !Array.isArray(old)) return false;
-  const item = value[step];
-  const before = old.find((other) => schema.mapKeys.every((key) => jsonEqual(other?.[key], item?.[key])));
-  return isUnchanged(schema.items, item, before, rest);
+  if (!schema || !Array.isArray(value) || !Array.isArray(old)) return false;
+  return value.length === old.length && value.every((item) => isUnchanged(schema["items"], item, oldItem(schema, item, old)));
 }

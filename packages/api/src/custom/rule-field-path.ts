@@ -1,7 +1,8 @@
 /** Checks the fieldPath of a validation rule (KEP-2876), such as `.spec['a.b'].key`, which must name a field in the schema. */
-import type { Structural } from "./structural.ts";
+import { memberOf, type Structural } from "./structural.ts";
 
-const STEP = /\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\]/y;
+const STEP = /\.([^.[\]]+)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]/y;
+const ESCAPES: Record<string, string> = { a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" };
 
 /** Returns the path as messages print it (`.spec.a.b[key]`), or undefined if the schema has no such field. */
 export function ruleFieldPath(schema: Structural, path: string): string | undefined {
@@ -10,10 +11,10 @@ export function ruleFieldPath(schema: Structural, path: string): string | undefi
   for (STEP.lastIndex = 0; STEP.lastIndex < path.length; ) {
     const step = STEP.exec(path);
     if (!step || !at) return undefined;
-    const name = step[1] ?? step[2]!.replace(/\\(.)/g, "$1");
-    const isMap: boolean = at.properties.size === 0 && typeof at.additional === "object";
-    const next: Structural | undefined = isMap ? (at.additional as Structural) : at.properties.get(name);
-    if (!next) return undefined;
+    const name = step[1] ?? step[2]!.replace(/\\(.)/g, (_, letter: string) => ESCAPES[letter] ?? letter);
+    const isMap: boolean = at.properties.size === 0 && at.additional !== undefined;
+    const next: Structural | undefined = memberOf(at, name);
+    if (!next && !isMap) return undefined;
     shown += isMap ? `[${name}]` : `.${name}`;
     at = next;
   }

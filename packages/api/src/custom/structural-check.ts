@@ -6,6 +6,7 @@ import { FieldErrors } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
 import { hasSentEmpty } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
+import { ownMember } from "./ratchet.ts";
 import { compilePattern } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
 
@@ -103,7 +104,10 @@ function typeAndMetadata(properties: Record<string, JsonSchema>, path: string, e
   }
 }
 
-function isPlainMetadata({ type: _, default: __, properties = {}, ...rest }: JsonSchema): boolean {
+function isPlainMetadata(schema: JsonSchema): boolean {
+  const { type: _, default: __, properties = {}, ...rest } = schema;
+  if (COUNTS_EMPTY.some((key) => key !== "properties" && hasSentEmpty(schema, key))) return false;
+  if (rest["additionalProperties"] !== undefined || rest["example"] !== undefined) return false;
   const names = Object.keys(properties as object);
   return names.every((name) => name === "name" || name === "generateName") && !Object.keys(rest).some((key) => says(rest, key));
 }
@@ -166,7 +170,7 @@ function isDefined(part: JsonSchema, schema: JsonSchema | undefined, path: strin
   if (items) isDefined(items, itemsOf(schema), `${path}.items`, `${at}.items`, errors);
   for (const [name, property] of Object.entries((part["properties"] ?? {}) as Record<string, JsonSchema>)) {
     const key = `properties[${name}]`;
-    isDefined(property, schema["properties"]?.[name], `${path}.${key}`, `${at}.${key}`, errors);
+    isDefined(property, ownMember(schema["properties"], name) as JsonSchema | undefined, `${path}.${key}`, `${at}.${key}`, errors);
   }
 }
 
@@ -174,7 +178,8 @@ const UNSUPPORTED = ["id", "$schema", "$ref", "patternProperties", "dependencies
 
 /** Returns why the schema can't be read as a structural one at all, or undefined if it can. */
 export function unreadable(schema: JsonSchema): string | undefined {
-  const keyword = UNSUPPORTED.find((key) => !isEmpty(schema[key]) && !(isObject(schema[key]) && Object.keys(schema[key]).length === 0));
+  const isBlank = (value: unknown) => isEmpty(value) || (isObject(value) && Object.keys(value).length === 0);
+  const keyword = UNSUPPORTED.find((key) => (key === "additionalItems" ? schema[key] !== undefined : !isBlank(schema[key])));
   if (keyword) return `OpenAPIV3Schema '${keyword.replace("$s", "s")}' is not supported`;
   if (Array.isArray(schema["items"]) && schema["items"].length > 0) return "OpenAPIV3Schema 'items' must be a schema, but is an array";
   if (schema[PRESERVE] === false) return `internal error: '${PRESERVE}' must be true or undefined`;

@@ -1,6 +1,7 @@
 /** Checks the schemas of CustomResourceDefinitions, and what refers to them (upstream: apiextensions/validation). */
 import { FieldErrors } from "../field-error.ts";
 import { internalForm } from "../internal/form.ts";
+import { isSent } from "../schema/as-sent.ts";
 import type { CrdVersion, CustomResourceDefinition } from "./crd.ts";
 import { validateDefaults } from "./default-check.ts";
 import { ROOT, validateKeywords } from "./keyword-check.ts";
@@ -23,6 +24,13 @@ const BESIDE_STATUS = new Set([
 const goName = (keyword: string): string =>
   keyword.replace("x-kubernetes", "x").replace(/(?:^|-)([a-z])/g, (_, letter: string) => letter.toUpperCase());
 const isSaid = (value: unknown): boolean => value !== undefined && value !== "" && value !== false;
+/** These keywords count as used even if they are empty or false. */
+const COUNTS_EMPTY = [
+  ..."$ref default enum allOf anyOf oneOf additionalProperties additionalItems patternProperties dependencies definitions".split(" "),
+  "x-kubernetes-list-map-keys",
+  "x-kubernetes-list-type",
+  "x-kubernetes-map-type",
+];
 /** Upstream looks at the fields in a certain order and names the first wrong one. These come before the type. */
 const BEFORE_TYPE = new Set(["id", "$schema", "$ref"]);
 
@@ -84,7 +92,7 @@ function validateRoot(schema: JsonSchema, path: string, hasStatus: boolean, erro
 
 /** Checks the root of a schema whose objects have the subresource status. */
 function besideStatus(schema: JsonSchema, path: string, errors: FieldErrors): void {
-  const used = Object.keys(schema).filter((key) => isSaid(schema[key]) || key === "additionalProperties");
+  const used = [...Object.keys(schema).filter((key) => isSaid(schema[key])), ...COUNTS_EMPTY.filter((key) => isSent(schema, key))];
   const { type } = schema;
   if (type && type !== "object" && !used.some((key) => BEFORE_TYPE.has(key))) {
     const why = 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';

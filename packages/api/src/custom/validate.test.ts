@@ -54,7 +54,12 @@ test("errors about values have kube-openapi's messages", () => {
       '<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec',
     ],
     [{ type: "integer" }, 2n ** 63n - 1n],
-    [{ type: "integer" }, 2 ** 63, '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec'],
+    [
+      { type: "integer" },
+      2 ** 63,
+      'spec: Invalid value: "number": spec in body must be of type integer: "number"',
+      '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec',
+    ],
     [
       { type: "integer", format: "int32" },
       2n ** 60n,
@@ -86,7 +91,12 @@ test("errors about values have kube-openapi's messages", () => {
       "spec: Invalid value: 3458764513820540929: spec in body should be a multiple of 3",
     ],
     [{ type: "number", maximum: 5.5 }, 6, "spec: Invalid value: 6: spec in body should be less than or equal to 5"],
-    [{ type: "integer" }, 2 ** 64, '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec'],
+    [
+      { type: "integer" },
+      2 ** 64,
+      'spec: Invalid value: "number": spec in body must be of type integer: "number"',
+      '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec',
+    ],
     [{ type: "number", format: "float" }, 1e39, '<nil>: Invalid value: "": Checked value must be of type number with format float in spec'],
     [{ type: "number", format: "int32" }, 2 ** 40],
     [{ type: "number", format: "double" }, 1e39],

@@ -5,29 +5,84 @@ import { jsonEqual } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Int64 } from "../types.ts";
 import { hasFormat, isInRange, isKnownFormat, numberFormat } from "./formats.ts";
+import { isUnchanged, memberSchema, oldItem, ownMember } from "./ratchet.ts";
 import { matchesPattern } from "./regex.ts";
 import type { JsonSchema } from "./structural.ts";
+
+interface Options {
+  /** The value before an update. What the update leaves as it was may stay wrong (KEP-4008). */
+  old?: unknown;
+  /** Whether a format counts for a type. Upstream ignores unknown formats in objects, but not in a schema's defaults. */
+  hasFormats?: typeof isKnownFormat;
+}
+
+/** Collects what one validation finds. */
+class Run {
+  readonly errors = new FieldErrors();
+  readonly hasFormats: typeof isKnownFormat;
+  /** Grows with each check. Of alternatives that all fail, upstream explains the one that has the most points. */
+  points = 0;
+
+  constructor(hasFormats = isKnownFormat) {
+    this.hasFormats = hasFormats;
+  }
+
+  take({ errors, points }: Run): void {
+    for (const error of errors.list) this.errors.list.push(error);
+    this.points += points;
+  }
+}
+
+/** The points that a value of each type gets for being checked at all. */
+const POINTS: Record<string, number> = { null: 0, boolean: 4, string: 5, object: 5, integer: 6, number: 6, array: 6 };
 
 /**
  * Checks the value and adds what is wrong to `errors`.
  * @param path path of the value, or "" for the object itself
- * @param hasFormats whether a format counts for a type. Upstream ignores unknown formats in objects, but not in a schema's defaults
  */
-export function validateValue(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, hasFormats = isKnownFormat): void {
-  validateType(schema, value, path, errors, hasFormats);
-  if (value === null) return validateEnum(schema, value, path, errors);
-  validateLogic(schema, value, path, errors);
-  if (typeof value === "string") validateString(schema, value, path, errors);
+export function validateValue(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, options: Options = {}): void {
+  let run = attempt(schema, value, undefined, path, options.hasFormats);
+  // Finding the previous versions of all parts takes time, and most values are right anyway.
+  if (!run.errors.empty && options.old !== undefined) run = attempt(schema, value, options.old, path, options.hasFormats);
+  for (const error of run.errors.list) errors.list.push(error);
+}
+
+/** Checks a value whose schema upstream uses alone. The fields of the errors start with `path` then, but their texts don't. */
+export function validatePart(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, options: Options): void {
+  const found = new FieldErrors();
+  validateValue(schema, value, "", found, options);
+  for (const { message, type, field } of found.list)
+    errors.list.push({ type, message, field: field === "" || field === "<nil>" ? path : `${path}.${field}` });
+}
+
+function attempt(schema: JsonSchema, value: unknown, old: unknown, path: string, hasFormats?: typeof isKnownFormat): Run {
+  const run = new Run(hasFormats);
+  validateNode(schema, value, old, path, run);
+  return run;
+}
+
+function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: string, run: Run): void {
+  const { errors } = run;
+  const known = errors.list.length;
+  const type = schema["x-kubernetes-int-or-string"] ? "" : (schema["type"] ?? "");
+  const format = schema["format"] && run.hasFormats(type, schema["format"]) ? schema["format"] : "";
+  validateType(schema, format, value, path, errors);
+  run.points += POINTS[typeOf(value)]!;
+  if (type || format) run.points += errors.list.length === known ? 2 : 1;
+  if (format && typeof value === "string") run.points++;
+  if (value !== null) validateLogic(schema, value, path, run);
+  if (typeof value === "string") validateString(schema, format, value, path, errors);
   else if (typeof value === "number" || typeof value === "bigint") validateNumber(schema, value, path, errors);
-  else if (Array.isArray(value)) validateList(schema, value, path, errors, hasFormats);
+  else if (Array.isArray(value)) validateList(schema, value, old, path, run);
   validateEnum(schema, value, path, errors);
-  if (isObject(value)) validateMembers(schema, value, path, errors, hasFormats);
+  if (isObject(value)) validateMembers(schema, value, old, path, run);
+  if (errors.list.length > known && isUnchanged(schema, value, old)) errors.list.length = known;
 }
 
 function typeOf(value: unknown): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return "array";
-  if (typeof value === "number") return Number.isInteger(value) ? "integer" : "number";
+  if (typeof value === "number") return isInRange("integer", undefined, value) ? "integer" : "number";
   if (typeof value === "bigint") return "integer";
   return typeof value;
 }
@@ -35,10 +90,9 @@ function typeOf(value: unknown): string {
 /** The formats that Go's numbers have. Other values have none. */
 const GO_FORMATS: Record<string, string> = { integer: "int64", number: "float64" };
 
-function validateType(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, hasFormats: typeof isKnownFormat): void {
+function validateType(schema: JsonSchema, format: string, value: unknown, path: string, errors: FieldErrors): void {
   const type = typeOf(value);
   const wanted: string[] = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : schema["type"] ? [schema["type"]] : [];
-  const format = schema["format"] && hasFormats(schema["type"] ?? "", schema["format"]) ? schema["format"] : "";
   const refuse = (expected: string, actual: string) =>
     errors.typeInvalid(path, actual, `${path} in body must be of type ${expected}: ${JSON.stringify(actual)}`);
   if (value === null) {
@@ -56,13 +110,14 @@ function validateType(schema: JsonSchema, value: unknown, path: string, errors: 
 
 function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {
   const values: unknown[] | undefined = schema["enum"];
-  if (!values || values.some((allowed) => jsonEqual(allowed, value))) return;
+  // As in upstream, null is refused even if it is one of the values.
+  if (!values || (value !== null && values.some((allowed) => jsonEqual(allowed, value)))) return;
   const shown = values.map((allowed) => (typeof allowed === "string" ? allowed : JSON.stringify(allowed)));
   errors.notSupported(path, value, shown);
 }
 
-function validateString(schema: JsonSchema, value: string, path: string, errors: FieldErrors): void {
-  const { maxLength, minLength, pattern, format } = schema;
+function validateString(schema: JsonSchema, format: string, value: string, path: string, errors: FieldErrors): void {
+  const { maxLength, minLength, pattern } = schema;
   const length = [...value].length;
   if (maxLength !== undefined && length > maxLength) errors.tooLong(path, maxLength);
   else if (minLength !== undefined && length < minLength)
@@ -78,7 +133,7 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
   const fits = (what: string, number: Int64): boolean => {
     if (schema["x-kubernetes-int-or-string"] || isInRange(type, format, number)) return true;
     const shown = format ? `with format ${format}` : "(default format)";
-    errors.invalidUnnamed(path, `${what} value must be of type ${type} ${shown} in ${path}`);
+    errors.invalid("<nil>", "", `${what} value must be of type ${type} ${shown} in ${path}`);
     return false;
   };
   // A limit that doesn't fit the type, such as 1.5 for an integer, refuses every value.
@@ -111,12 +166,15 @@ function limitOf(limit: Int64, value: Int64): Int64 {
 function isMultiple(value: Int64, of: Int64): boolean {
   if ([value, of].every((one) => typeof one === "bigint" || Number.isInteger(one))) return BigInt(value) % BigInt(of) === 0n;
   const quotient = Number(value) / Number(of);
-  return Math.abs(quotient - Math.round(quotient)) < 1e-9 * Math.max(1, Math.abs(quotient));
+  const whole = Math.round(quotient);
+  return quotient === whole || Math.abs(quotient - whole) < 1e-9 * Math.abs(whole);
 }
 
-function validateList(schema: JsonSchema, value: unknown[], path: string, errors: FieldErrors, hasFormats: typeof isKnownFormat): void {
+function validateList(schema: JsonSchema, value: unknown[], old: unknown, path: string, run: Run): void {
   const { maxItems, minItems, uniqueItems, items } = schema;
-  if (isObject(items)) for (const [index, item] of value.entries()) validateValue(items, item, `${path}[${index}]`, errors, hasFormats);
+  const { errors } = run;
+  if (isObject(items))
+    for (const [index, item] of value.entries()) validateNode(items, item, oldItem(schema, item, old), `${path}[${index}]`, run);
   if (minItems !== undefined && value.length < minItems)
     errors.invalid(path, value.length, `${path} in body should have at least ${minItems} items`);
   if (maxItems !== undefined && value.length > maxItems) errors.tooMany(path, value.length, maxItems);
@@ -127,59 +185,47 @@ function validateList(schema: JsonSchema, value: unknown[], path: string, errors
 
 const child = (path: string, name: string): string => (path === "" ? name : `${path}.${name}`);
 
-function validateMembers(
-  schema: JsonSchema,
-  value: Record<string, unknown>,
-  path: string,
-  errors: FieldErrors,
-  hasFormats: typeof isKnownFormat,
-): void {
-  const { maxProperties, minProperties, required, properties, additionalProperties } = schema;
+function validateMembers(schema: JsonSchema, value: Record<string, unknown>, old: unknown, path: string, run: Run): void {
+  const { maxProperties, minProperties, required = [], additionalProperties } = schema;
+  const { errors } = run;
   const names = Object.keys(value);
   if (minProperties !== undefined && names.length < minProperties)
     errors.invalid(path, names.length, `${path} in body should have at least ${minProperties} properties`);
   if (maxProperties !== undefined && names.length > maxProperties) errors.tooMany(path, names.length, maxProperties);
   for (const name of names) {
-    const property = isObject(properties) && Object.hasOwn(properties, name) ? properties[name] : undefined;
-    const member = property ?? (isObject(additionalProperties) ? additionalProperties : undefined);
-    if (isObject(member)) validateValue(member, value[name], child(path, name), errors, hasFormats);
-    else if (additionalProperties === false) errors.forbidden(child(path, name), `${child(path, name)} in body is a forbidden property`);
+    const member = memberSchema(schema, name);
+    if (member) validateNode(member, value[name], ownMember(old, name), child(path, name), run);
+    else if (additionalProperties === false) errors.invalid(path, name, `${path}.${name} in body is a forbidden property`);
   }
-  for (const name of (required as string[] | undefined) ?? []) if (value[name] === undefined) errors.required(child(path, name));
+  for (const name of required as string[]) if (ownMember(value, name) === undefined) errors.required(child(path, name));
 }
 
-function validateLogic(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {
+/** The parts of allOf, anyOf, oneOf and not know nothing of the old value. So their errors only go if the whole value is unchanged. */
+function validateLogic(schema: JsonSchema, value: unknown, path: string, run: Run): void {
   const { allOf, anyOf, oneOf, not } = schema;
-  const name = JSON.stringify(path);
+  const tryPart = (part: JsonSchema) => attempt(part, value, undefined, path);
+  const refuse = (problem: string) => run.errors.invalid("<nil>", "", `${JSON.stringify(path)} must ${problem}`);
   if (anyOf?.length) {
-    const attempts = (anyOf as JsonSchema[]).map((part) => attempt(part, value, path));
-    if (!attempts.some(({ empty }) => empty)) {
-      errors.invalid("<nil>", "", `${name} must validate at least one schema (anyOf)`);
-      errors.list.push(...closest(attempts).list);
-    }
+    const attempts = (anyOf as JsonSchema[]).map(tryPart);
+    const valid = attempts.find(isValid);
+    if (!valid) refuse("validate at least one schema (anyOf)");
+    run.take(valid ?? closest(attempts));
   }
   if (oneOf?.length) {
-    const attempts = (oneOf as JsonSchema[]).map((part) => attempt(part, value, path));
-    const valid = attempts.filter(({ empty }) => empty).length;
-    const found = valid === 0 ? "Found none valid" : `Found ${valid} valid alternatives`;
-    if (valid !== 1) errors.invalid("<nil>", "", `${name} must validate one and only one schema (oneOf). ${found}`);
-    if (valid === 0) errors.list.push(...closest(attempts).list);
+    const attempts = (oneOf as JsonSchema[]).map(tryPart);
+    const valid = attempts.filter(isValid);
+    const found = valid.length === 0 ? "Found none valid" : `Found ${valid.length} valid alternatives`;
+    if (valid.length !== 1) refuse(`validate one and only one schema (oneOf). ${found}`);
+    if (valid.length <= 1) run.take(valid[0] ?? closest(attempts));
   }
-  const failing = ((allOf ?? []) as JsonSchema[]).map((part) => attempt(part, value, path)).filter(({ empty }) => !empty);
-  if (failing.length > 0) {
-    for (const { list } of failing) errors.list.push(...list);
-    const none = failing.length === allOf.length ? ". None validated" : "";
-    errors.invalid("<nil>", "", `${name} must validate all the schemas (allOf)${none}`);
+  if (allOf?.length) {
+    const attempts = (allOf as JsonSchema[]).map(tryPart);
+    for (const one of attempts) run.take(one);
+    if (!attempts.every(isValid)) refuse(`validate all the schemas (allOf)${attempts.some(isValid) ? "" : ". None validated"}`);
   }
-  if (not && attempt(not, value, path).empty) errors.invalid("<nil>", "", `${name} must not validate the schema (not)`);
+  if (not && isValid(tryPart(not))) refuse("not validate the schema (not)");
 }
 
-function attempt(schema: JsonSchema, value: unknown, path: string): FieldErrors {
-  const errors = new FieldErrors();
-  validateValue(schema, value, path, errors);
-  return errors;
-}
+const isValid = ({ errors }: Run): boolean => errors.empty;
 
-/** Returns the errors of the alternative that has the fewest, because they say best what is missing. */
-const closest = (attempts: FieldErrors[]): FieldErrors =>
-  attempts.reduce((best, next) => (next.list.length < best.list.length ? next : best));
+const closest = (attempts: Run[]): Run => attempts.reduce((best, next) => (next.points > best.points ? next : best));

@@ -103,10 +103,14 @@ export interface Costed {
   cost: number;
 }
 
-/** @throws CompileError; Error if the rule doesn't return a bool */
-export function compileCheck(schema: Structural, rule: Rule, resource: boolean): Costed {
+/**
+ * @param allowsDyn whether the rule's type may be known only at run time. New definitions can't have such rules, but stored ones may
+ * @throws CompileError; Error if the rule doesn't return a bool
+ */
+export function compileCheck(schema: Structural, rule: Rule, resource: boolean, allowsDyn = false): Costed {
   const found = compileWithCost(rule.rule, { variables: variablesOf(schema, rule, resource) }, "self");
-  if (!yields(found.program, "bool")) throw new Error("cel expression must evaluate to a bool");
+  if (!yields(found.program, "bool") && !(allowsDyn && yields(found.program, "dyn")))
+    throw new Error("cel expression must evaluate to a bool");
   return found;
 }
 
@@ -124,16 +128,16 @@ function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: bo
   return { self, oldSelf: optionalOldSelf ? optionalOf(self) : self };
 }
 
-/** The type of a dynamic expression is known only at run time, so it is allowed here. */
-const yields = ({ type }: Program, wanted: string): boolean => ["dyn", wanted].includes(typeText(type));
+const yields = ({ type }: Program, wanted: string): boolean => typeText(type) === wanted;
 
 export const speaksOfOld = ({ variables }: Program): boolean => variables.has("oldSelf");
 
 function compileRule(schema: Structural, rule: Rule, resource: boolean): CompiledRule {
-  const { program } = compileCheck(schema, rule, resource);
+  const { program } = compileCheck(schema, rule, resource, true);
   const message = messageProgram(schema, rule, resource);
   const place = rule.fieldPath ? (ruleFieldPath(schema, rule.fieldPath) ?? rule.fieldPath) : "";
-  return { rule, program, message, place, comparesOld: speaksOfOld(program) };
+  // Upstream puts a dot before the path even if it starts with the key of a map.
+  return { rule, program, message, place: place.replace(/^\[/, ".["), comparesOld: speaksOfOld(program) };
 }
 
 /** Returns undefined also if the expression doesn't compile. The rule's static message is used then. */
@@ -166,7 +170,9 @@ class Run {
     // A value that hasn't changed was accepted before, so only rules that compare it with the old one run again (KEP-4008, ratcheting).
     const isSame = within || (this.subject === "object" && old !== undefined && jsonEqual(value, old));
     if (isSame && !place.comparesOld) return;
-    for (const rule of place.rules) if (!this.over && (!isSame || rule.comparesOld)) this.rule(place.schema, rule, value, old, path);
+    // An old value of null counts as none.
+    for (const rule of place.rules)
+      if (!this.over && (!isSame || rule.comparesOld)) this.rule(place.schema, rule, value, old ?? undefined, path);
     if (Array.isArray(value)) {
       if (!place.items) return;
       const before = Array.isArray(old) ? old : [];
@@ -177,7 +183,7 @@ class Run {
       for (const [name, inner] of Object.entries(value)) {
         const member = place.members.get(name) ?? (place.schema.properties.has(name) ? undefined : place.additional);
         const at = place.additional && !place.members.has(name) ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`;
-        if (member) this.place(member, inner, before[name], at, isSame);
+        if (member) this.place(member, inner, Object.hasOwn(before, name) ? before[name] : undefined, at, isSame);
       }
     }
   }
@@ -193,7 +199,7 @@ class Run {
       if (program.evaluate({ self, oldSelf }, { budget: this.budget }) === true) return;
       this.refuse(rule, self, fieldAt(path + place), this.message(message, rule, { self, oldSelf }));
     } catch (error) {
-      if (!(error instanceof CostError)) return fail(`${(error as Error).message} evaluating rule: ${shown}`);
+      if (!(error instanceof CostError)) return fail(runProblem((error as Error).message, shown));
       this.over = true;
       fail(
         this.budget.left <= 0
@@ -230,6 +236,11 @@ class Run {
     }
   }
 }
+
+const runProblem = (message: string, rule: string): string =>
+  message.startsWith("no such overload")
+    ? `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${rule}`
+    : `${message} evaluating rule: ${rule}`;
 
 const fieldAt = (path: string): string => path.replace(/^\./, "") || "<nil>";
 

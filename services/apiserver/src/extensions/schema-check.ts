@@ -13,7 +13,7 @@ import {
   structuralOf,
   type WriteContext,
 } from "@flotilla/api";
-import { occurrencesMax } from "@flotilla/kube-cel";
+import { occurrencesMax, typeOf } from "@flotilla/kube-cel";
 import { EXPRESSION_COST_MAX, excess, SchemaCost } from "./rule-costs.ts";
 import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, speaksOfOld } from "./rules.ts";
 
@@ -47,7 +47,12 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
     const known = found.list.length;
     checkDefaults({ ...structural, embedded: true }, path, found);
     // As in upstream, the rules themselves are only checked if all defaults pass them.
-    if (found.list.length > known) continue;
+    if (found.list.length > known) {
+      // Upstream checks the defaults before the keywords, except for nullable at the root.
+      const at = errors.list.findIndex(({ field }) => field.startsWith(`${path}.`) && field !== `${path}.nullable`);
+      if (at >= 0) errors.list.splice(at, 0, ...found.list.splice(known));
+      continue;
+    }
     const check = new RuleChecks(found, unsound);
     // A schema that was accepted before stays allowed, even if its cost is estimated higher today.
     const unchanged = before.some((one) => jsonEqual(one, schema));
@@ -87,6 +92,9 @@ interface Place {
   uncorrelated: string | undefined;
 }
 
+const WITHOUT_TYPE =
+  "internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
+
 class RuleChecks {
   readonly cost = new SchemaCost();
   private readonly errors: FieldErrors;
@@ -109,6 +117,8 @@ class RuleChecks {
     // Only items of lists with listType "map" can be matched with their old versions. A list without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
     if (this.unsound.some((field) => isWithin(field, path))) return;
+    if (rules.length > 0 && !typeOf(schema, place.root || schema.embedded))
+      return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
     for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, place);
   }
 

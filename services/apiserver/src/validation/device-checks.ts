@@ -4,6 +4,7 @@
  */
 import {
   type DeviceClass,
+  type FieldError,
   FieldErrors,
   jsonEqual,
   type KubeObject,
@@ -15,21 +16,14 @@ import {
 } from "@flotilla/api";
 import { compileDeviceSelector } from "@flotilla/kube-cel";
 import type { Authorizer } from "../authz/authorizer.ts";
-import { sortByField } from "../request/field-order.ts";
 import { checkStatusAccess } from "./claim-status-access.ts";
 
 type Selectors = DeviceClass["spec"]["selectors"];
 
 const ADMIN_ACCESS = "resource.kubernetes.io/admin-access";
 
-/** The fields of requests after which the selectors are checked, and what comes after the requests. */
-const ORDER = ["spec.", "spec.spec."].flatMap((root) => [
-  ...["selectors", "config", "extendedResourceName"].map((name) => `${root}${name}`),
-  `${root}devices.requests.name`,
-  `${root}devices.requests`,
-  ...["exactly.deviceClassName", "exactly.selectors", "exactly", "firstAvailable"].map((name) => `${root}devices.requests.${name}`),
-  ...["constraints", "config"].map((name) => `${root}devices.${name}`),
-]);
+/** Upstream checks these fields before the selectors beside them, and all others after them. */
+const BEFORE_SELECTORS = ["metadata", "name", "deviceClassName"];
 
 export interface DevicePorts {
   namespaceOf(name: string): Namespace | undefined;
@@ -45,9 +39,7 @@ export function withDeviceChecks(definition: ResourceDefinition, ports: DevicePo
     // An update can't add admin access, because the requests of claims and templates are immutable.
     const isAdmin = () => !isNew || isAdminIn(metadata.namespace);
     const denied = new FieldErrors();
-    const known = errors.list.length;
     checkSpec(definition.kind, spec, errors, denied, isAdmin);
-    if (errors.list.length > known) sortByField(errors, ORDER);
     errors.list.unshift(...denied.list);
   };
   const { strategy, subresources } = definition;
@@ -95,9 +87,7 @@ function checkSpec(kind: string, spec: object | undefined, errors: FieldErrors, 
   const requests = (claim as ResourceClaim["spec"] | undefined)?.devices?.requests ?? [];
   requests.forEach(({ exactly, firstAvailable = [] }, index) => {
     const at = `${field}[${index}]`;
-    if (exactly?.adminAccess && !isAdmin()) denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELLED);
-    // A request with both is refused before anything in them is checked.
-    if (exactly && firstAvailable.length > 0) return;
+    if (exactly?.adminAccess && denied.empty && !isAdmin()) denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELLED);
     checkSelectors(exactly?.selectors, `${at}.exactly.selectors`, errors);
     firstAvailable.forEach(({ selectors }, i) => {
       checkSelectors(selectors, `${at}.firstAvailable[${i}].selectors`, errors);
@@ -119,7 +109,30 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     // The schema's own check has already reported a selector without an expression.
     if (!cel) return;
     const { expression = "" } = cel;
+    const at = `${field}[${index}].cel.expression`;
+    if (errors.list.some((error) => refusesWhole(error, at))) return;
     const compiled = compileDeviceSelector(expression);
-    if ("error" in compiled) errors.invalid(`${field}[${index}].cel.expression`, expression, compiled.error);
+    if (!("error" in compiled)) return;
+    const found = new FieldErrors();
+    found.invalid(at, expression, compiled.error);
+    errors.insert(found, (error) => isLater(error, at));
   });
+}
+
+const stepsOf = (field: string): string[] => field.match(/\w+/g) ?? [];
+
+/** Whether an error is about this field or something around it, such as a list that is too long. Then its content isn't checked. */
+function refusesWhole({ type, field }: FieldError, inner: string): boolean {
+  const steps = stepsOf(inner);
+  return type !== "FieldValueDuplicate" && stepsOf(field).every((step, index) => step === steps[index]);
+}
+
+/** Whether upstream finds an error after it has compiled the expression in the field `expression`. */
+function isLater({ type, field }: FieldError, expression: string): boolean {
+  const [steps, others] = [stepsOf(field), stepsOf(expression)];
+  const fork = steps.findIndex((step, index) => step !== others[index]);
+  // Repeated items are found after all items of their list have been checked.
+  if (fork < 0 || (type === "FieldValueDuplicate" && fork === steps.length - 1)) return true;
+  const step = steps[fork]!;
+  return /^\d/.test(step) ? Number(step) > Number(others[fork]) : !BEFORE_SELECTORS.includes(step);
 }

@@ -1,5 +1,5 @@
 import { type EndpointSlice, type Endpoints, isPodReady, type Node, type Pod, type Service, Services } from "@flotilla/api";
-import { familyOf } from "@flotilla/base";
+import { familyOf, formatIp, parseIp } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
 import { addressOf, familiesOf, hasAddress, isHeadless, type PortView, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
 import type { EndpointGroup, SliceEndpoint } from "./slice-plan.ts";
@@ -33,6 +33,12 @@ export function groupsOfService(service: Service, pods: Pod[], nodeOf: (name: st
   });
 }
 
+/** Pods and Endpoints may spell an IPv6 address in any way, but slices must have its short form. */
+function canonical(ip: string): string {
+  const address = ip.includes(":") ? parseIp(ip) : undefined;
+  return address ? formatIp(address) : ip;
+}
+
 function endpointOf(service: Service, pod: Pod, ip: string, nodeOf: (name: string) => Node | undefined): SliceEndpoint {
   const serving = isPodReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
@@ -41,7 +47,7 @@ function endpointOf(service: Service, pod: Pod, ip: string, nodeOf: (name: strin
   const zone = nodeOf(pod.spec?.nodeName ?? "")?.metadata.labels?.[ZONE];
   const hints = ready ? hintsFor(service, pod.spec?.nodeName, zone) : undefined;
   return {
-    addresses: [ip],
+    addresses: [canonical(ip)],
     conditions: { ready, serving, terminating },
     ...(hostname ? { hostname } : {}),
     ...(pod.spec?.nodeName ? { nodeName: pod.spec.nodeName } : {}),
@@ -87,7 +93,7 @@ export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
         const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
         groups.set(key, group);
         const more = { ...(hostname ? { hostname } : {}), ...(nodeName ? { nodeName } : {}), ...(targetRef ? { targetRef } : {}) };
-        group.endpoints.push({ addresses: [ip], conditions: { ready }, ...more });
+        group.endpoints.push({ addresses: [canonical(ip)], conditions: { ready }, ...more });
       }
     };
     add(subset.addresses, true);

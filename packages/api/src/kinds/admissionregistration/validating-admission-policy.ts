@@ -1,12 +1,14 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import { paramKindColumn } from "./policy-columns.ts";
 import { defaultMatchResources } from "./rules.ts";
-import { ValidatingAdmissionPolicies } from "./types.ts";
-import { validateValidatingPolicy } from "./validating-policy-validation.ts";
+import { ValidatingAdmissionPolicies, type ValidatingAdmissionPolicy } from "./types.ts";
+import { validateValidatingPolicy, validateValidatingPolicyStatus } from "./validating-policy-validation.ts";
 
 export const validatingAdmissionPolicies = defineResource(ValidatingAdmissionPolicies, {
   categories: ["api-extensions"],
-  subresources: [statusSubresource("ValidatingAdmissionPolicy")],
+  subresources: [
+    statusOnlySubresource<ValidatingAdmissionPolicy>("ValidatingAdmissionPolicy", { validateUpdate: validateValidatingPolicyStatus }),
+  ],
   table: [
     nameColumn(),
     column("Validations", ({ spec }) => spec?.validations?.length ?? 0, { type: "integer" }),

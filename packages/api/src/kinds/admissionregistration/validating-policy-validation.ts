@@ -2,8 +2,10 @@
  * Checks ValidatingAdmissionPolicies and their bindings, except for the CEL expressions in them (KEP-3488; upstream:
  * admissionregistration/validation).
  */
+
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, qualifiedNameErrors } from "../../names.ts";
+import { validateConditions } from "../../validation/conditions.ts";
 import { validateBindingSpec, validatePolicySpec } from "./policy-validation.ts";
 import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "./types.ts";
 
@@ -57,6 +59,15 @@ function validateAuditAnnotations(policy: string, annotations: NonNullable<Polic
     if (keys.has(key)) errors.duplicate(`${at}[${index}].key`, key);
     keys.add(key);
   });
+}
+
+export function validateValidatingPolicyStatus({ status }: ValidatingAdmissionPolicy, _old: unknown, errors: FieldErrors): void {
+  for (const [index, { warning, fieldRef }] of (status?.typeChecking?.expressionWarnings ?? []).entries()) {
+    const at = `status.typeChecking.expressionWarnings[${index}]`;
+    if (!warning) errors.required(`${at}.warning`);
+    if (!fieldRef?.trim()) errors.required(`${at}.fieldRef`);
+  }
+  validateConditions(status?.conditions, "status.conditions", errors);
 }
 
 export function validateValidatingPolicyBinding({ spec }: ValidatingAdmissionPolicyBinding, errors: FieldErrors): void {

@@ -1,5 +1,5 @@
 import { rfc3339 } from "@flotilla/base";
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import { FieldErrors } from "../../field-error.ts";
 import { findCondition } from "../../meta/conditions.ts";
 import { dns1035LabelErrors, dns1123SubdomainErrors, pathSegmentErrors } from "../../names.ts";
@@ -11,7 +11,7 @@ const VERSION_PRIORITY_MAX = 1000;
 
 export const apiServices = defineResource(APIServices, {
   categories: ["api-extensions"],
-  subresources: [statusSubresource("APIService")],
+  subresources: [statusOnlySubresource("APIService")],
   table: [
     nameColumn(),
     column("Service", ({ spec }) => (spec?.service ? `${spec.service.namespace ?? ""}/${spec.service.name ?? ""}` : "Local")),

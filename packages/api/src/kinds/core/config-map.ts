@@ -19,7 +19,7 @@ export const configMaps = defineResource(ConfigMaps, {
     validate(map, errors) {
       for (const key of Object.keys(map.data ?? {})) {
         errors.invalidEach(`data[${key}]`, key, configKeyErrors(key));
-        if (map.binaryData?.[key] !== undefined) errors.invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
+        if (Object.hasOwn(map.binaryData ?? {}, key)) errors.invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
       }
       for (const key of Object.keys(map.binaryData ?? {})) errors.invalidEach(`binaryData[${key}]`, key, configKeyErrors(key));
       const texts = Object.values(map.data ?? {}).map(byteLength);

@@ -20,6 +20,10 @@ export const namespaces = defineResource(Namespaces, {
         prepareForUpdate(namespace, old) {
           if (old.status) namespace.status = old.status;
         },
+        validateUpdate({ spec }: Namespace, _old, errors) {
+          for (const [index, name] of (spec?.finalizers ?? []).entries())
+            validateFinalizerNames([name], `spec.finalizers[${index}]`, errors);
+        },
       },
     },
     statusSubresource<Namespace>("Namespace", { validateUpdate: validateStatus }),

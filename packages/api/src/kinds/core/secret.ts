@@ -11,10 +11,10 @@ import { type Secret, Secrets } from "./types.ts";
 const SIZE_MAX_BYTES = 1024 * 1024;
 
 /** Keys under which the built-in types for registries have a JSON object. */
-const REGISTRY_KEYS: Record<string, string> = {
-  "kubernetes.io/dockercfg": ".dockercfg",
-  "kubernetes.io/dockerconfigjson": ".dockerconfigjson",
-};
+const REGISTRY_KEYS = new Map([
+  ["kubernetes.io/dockercfg", ".dockercfg"],
+  ["kubernetes.io/dockerconfigjson", ".dockerconfigjson"],
+]);
 
 export const secrets = defineResource(Secrets, {
   table: [
@@ -53,7 +53,7 @@ export const secrets = defineResource(Secrets, {
 
 /** Checks what a secret of each built-in type must have (upstream: ValidateSecret). */
 function validateType({ type = "", metadata }: Secret, data: Record<string, string>, errors: FieldErrors): void {
-  const registry = REGISTRY_KEYS[type];
+  const registry = REGISTRY_KEYS.get(type);
   if (registry !== undefined) validateRegistries(data[registry], `data[${registry}]`, errors);
   if (type === "kubernetes.io/ssh-auth" && !data["ssh-privatekey"]) errors.required("data[ssh-privatekey]");
   if (type === "kubernetes.io/tls") for (const key of ["tls.crt", "tls.key"]) if (data[key] === undefined) errors.required(`data[${key}]`);

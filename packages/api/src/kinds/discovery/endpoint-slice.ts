@@ -3,6 +3,7 @@ import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { jsonEqual } from "../../json-equal.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../../names.ts";
+import { canonicalIpErrors } from "../../validation/canonical-ip.ts";
 import { immutable, oneOf } from "../../validation/common.ts";
 import { ipErrors, specialIpErrors } from "../../validation/ip.ts";
 import { ipWarnings } from "../../validation/ip-warnings.ts";
@@ -117,22 +118,28 @@ function validateHints({ forZones = [], forNodes = [] }: NonNullable<Endpoint["h
   }
 }
 
-const IP_BITS: Record<string, number> = { IPv4: 32, IPv6: 128 };
+const IP_BITS = new Map([
+  ["IPv4", 32],
+  ["IPv6", 128],
+]);
 
 /** Checks an address of this type. The addresses of an unknown type aren't checked, since the slice reports the type. */
 function validateAddress(address: string, type: string, field: string, index: number, errors: FieldErrors): void {
   const at = `${field}[${index}]`;
   if (type === "FQDN" && address === "") return errors.required(at);
-  if (type === "FQDN") return errors.invalidEach(at, address, domainErrors(address));
-  if (IP_BITS[type] === undefined) return;
-  const problems = ipErrors(address);
+  if (type === "FQDN") return validateDomain(address, at, errors);
+  if (!IP_BITS.has(type)) return;
+  const problems = type === "IPv6" ? canonicalIpErrors(address) : ipErrors(address);
   if (problems.length > 0) return errors.invalidIfNew(at, address, problems);
-  if (parseIp(address)?.bits !== IP_BITS[type]) errors.invalid(field, address, `must be an ${type} address`);
+  if (parseIp(address)?.bits !== IP_BITS.get(type)) errors.invalid(field, address, `must be an ${type} address`);
   errors.invalidEach(at, address, specialIpErrors(address));
 }
 
-function domainErrors(address: string): string[] {
+function validateDomain(address: string, field: string, errors: FieldErrors): void {
   const name = address.replace(/\.$/, "");
   const problems = dns1123SubdomainErrors(name);
-  return problems.length === 0 && !name.includes(".") ? ["should be a domain with at least two segments separated by dots"] : problems;
+  if (problems.length > 0) return errors.invalidEach(field, name, problems);
+  if (!name.includes(".")) return errors.invalid(field, name, "should be a domain with at least two segments separated by dots");
+  const wrong = name.split(".").find((label) => dns1123LabelErrors(label).length > 0);
+  if (wrong !== undefined) errors.invalidEach(field, wrong, dns1123LabelErrors(wrong));
 }

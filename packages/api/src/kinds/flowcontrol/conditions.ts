@@ -4,7 +4,7 @@ import type { FieldErrors } from "../../field-error.ts";
 export function validateConditions(conditions: readonly { type?: string }[], errors: FieldErrors): void {
   for (const [index, { type }] of conditions.entries()) {
     const at = `status.conditions[${index}].type`;
-    if (!type) errors.required(at, "must not be empty");
     if (conditions.findIndex((other) => other.type === type) < index) errors.duplicate(at, type ?? "");
+    if (!type) errors.required(at);
   }
 }

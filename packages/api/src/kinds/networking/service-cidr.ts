@@ -1,5 +1,5 @@
 import { parseIp } from "@flotilla/base";
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { canonicalCidrErrors } from "../../validation/canonical-ip.ts";
 import { FIELD_IMMUTABLE } from "../../validation/common.ts";
@@ -7,7 +7,7 @@ import { ServiceCIDRs } from "./types.ts";
 
 /** The ranges from which Services get their addresses. Each object has one range, or one for each IP family. */
 export const serviceCIDRs = defineResource(ServiceCIDRs, {
-  subresources: [statusSubresource("ServiceCIDR")],
+  subresources: [statusOnlySubresource("ServiceCIDR")],
   table: [nameColumn(), column("CIDRs", ({ spec }) => (spec?.cidrs ?? []).join(",")), ageColumn()],
   strategy: {
     validateCreate: ({ spec }, errors) => validateRanges(spec?.cidrs ?? [], errors),

@@ -36,7 +36,7 @@ function validateValues(values: readonly string[], preset: string, total: string
   const check = (value: string, at: string) => {
     if (isMore(value, total)) errors.invalid(at, value, `option is larger than capacity value: ${total}`);
   };
-  eachOnce(values, field, VALUES_MAX, errors, check, (value) => String(quantity(value).nanos));
+  eachOnce(values, field, VALUES_MAX, errors, check, (value) => String(quantity(value).nanos), String);
   if (!values.some((value) => compareQuantity(quantity(value), quantity(preset)) === 0))
     errors.invalid(field, preset, "default value is not valid according to the requestPolicy");
 }

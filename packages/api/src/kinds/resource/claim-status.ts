@@ -1,20 +1,26 @@
 /** Checks the status of a ResourceClaim: which devices it got, for whom, and what their drivers report about them. */
+
 import type { FieldErrors } from "../../field-error.ts";
 import { jsonEqual } from "../../json-equal.ts";
+import { byteLength } from "../../names.ts";
 import { immutableStruct } from "../../validation/common.ts";
 import { validateConditions } from "../../validation/conditions.ts";
 import { interfaceAddressErrors } from "../../validation/ip.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { validateBindingConditions } from "./device.ts";
-import { ITEMS_MAX, requestNames, validateConfiguration, validateReference, validateReferences } from "./devices.ts";
+import { ITEMS_MAX, requestNames, validateConfiguration, validateDriverData, validateReference, validateReferences } from "./devices.ts";
 import { dnsLabel, eachOnce, poolName } from "./lists.ts";
 import type { ResourceClaim } from "./types.ts";
 
 type Status = NonNullable<ResourceClaim["status"]>;
+type Report = NonNullable<Status["devices"]>[number];
 type DeviceKey = { driver: string; pool: string; device: string; shareID?: string };
 
 const CONSUMERS_MAX = 256;
+const CONDITIONS_MAX = 8;
+const INTERFACE_BYTES_MAX = 256;
+const HARDWARE_ADDRESS_BYTES_MAX = 128;
 const ADDRESSES_MAX = 16;
 const SOURCES = ["FromClaim", "FromClass"];
 
@@ -42,15 +48,28 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
   else if (allocation) validateAllocation(allocation, requestNames(spec?.devices ?? {}), "status.allocation", errors);
 }
 
-function validateReport(one: NonNullable<Status["devices"]>[number], present: ReadonlySet<string>, at: string, errors: FieldErrors): void {
+function validateReport(one: Report, present: ReadonlySet<string>, at: string, errors: FieldErrors): void {
   driverName(one.driver, `${at}.driver`, errors);
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
   if (!present.has(keyOf(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
-  validateConditions(one.conditions, `${at}.conditions`, errors);
-  const address = (text: string, where: string) => errors.invalidEach(where, text, interfaceAddressErrors(text));
-  eachOnce(one.networkData?.ips ?? [], `${at}.networkData.ips`, ADDRESSES_MAX, errors, address, (text) => text);
+  const { conditions = [], data, networkData } = one;
+  if (conditions.length > CONDITIONS_MAX) errors.tooMany(`${at}.conditions`, conditions.length, CONDITIONS_MAX);
+  validateConditions(conditions, `${at}.conditions`, errors);
+  if (data !== undefined && data !== null) validateDriverData(data, `${at}.data`, errors);
+  if (networkData) validateNetwork(networkData, `${at}.networkData`, errors);
+}
+
+function validateNetwork(
+  { interfaceName = "", hardwareAddress = "", ips = [] }: NonNullable<Report["networkData"]>,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (byteLength(interfaceName) > INTERFACE_BYTES_MAX) errors.tooLong(`${field}.interfaceName`, INTERFACE_BYTES_MAX);
+  if (byteLength(hardwareAddress) > HARDWARE_ADDRESS_BYTES_MAX) errors.tooLong(`${field}.hardwareAddress`, HARDWARE_ADDRESS_BYTES_MAX);
+  const address = (text: string, at: string) => errors.invalidEach(at, text, interfaceAddressErrors(text));
+  eachOnce(ips, `${field}.ips`, ADDRESSES_MAX, errors, address, (text) => text);
 }
 
 function validateConsumers({ metadata, status = {} }: ResourceClaim, old: ResourceClaim, errors: FieldErrors): void {

@@ -3,7 +3,7 @@
 import type * as k8s from "@kubernetes/client-node";
 import type { FieldErrors } from "../../field-error.ts";
 import { internalForm } from "../../internal/form.ts";
-import { dns1123SubdomainErrors, qualifiedNameErrors } from "../../names.ts";
+import { byteLength, dns1123SubdomainErrors, qualifiedNameErrors } from "../../names.ts";
 import { asSent } from "../../schema/as-sent.ts";
 import type { Wire } from "../../types.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
@@ -64,12 +64,11 @@ export function validateCounters(counters: Record<string, unknown> | undefined, 
 
 function validateAttribute(attribute: Attribute, field: string, errors: FieldErrors): void {
   const { string, version } = attribute;
-  for (const [name, value] of Object.entries({ string, version })) {
-    if ((value ?? "").length > VALUE_BYTES_MAX) errors.tooLong(`${field}.${name}`, VALUE_BYTES_MAX);
-  }
+  if (byteLength(string ?? "") > VALUE_BYTES_MAX) errors.tooLong(`${field}.string`, VALUE_BYTES_MAX);
   if (version !== undefined && !SEMVER.test(version)) {
     errors.invalid(`${field}.version`, version, "must be a string compatible with semver.org spec 2.0.0");
   }
+  if (byteLength(version ?? "") > VALUE_BYTES_MAX) errors.tooLong(`${field}.version`, VALUE_BYTES_MAX);
   const values = Object.values(attribute).filter((value) => value !== undefined).length;
   if (values === 0) errors.invalid(field, "", "exactly one value must be specified");
   else if (values > 1) errors.invalid(field, internalForm("resource/v1.DeviceAttribute", attribute), "exactly one value must be specified");

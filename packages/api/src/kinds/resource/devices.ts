@@ -6,7 +6,7 @@ import { isObject } from "../../schema/conform.ts";
 import type { Wire } from "../../types.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { attributeName, dnsLabel, eachOnce } from "./lists.ts";
-import { validateTolerations } from "./taints.ts";
+import { defaultTolerations, validateTolerations } from "./taints.ts";
 
 export type DeviceClaim = Wire<k8s.V1DeviceClaim>;
 type Request = Wire<k8s.V1DeviceRequest>;
@@ -17,7 +17,7 @@ type Configuration = Wire<k8s.V1DeviceClassConfiguration>;
 export const ITEMS_MAX = 32;
 const ALTERNATIVES_MAX = 8;
 const EXPRESSION_BYTES_MAX = 10 * 1024;
-const PARAMETERS_BYTES_MAX = 10 * 1024;
+const DATA_BYTES_MAX = 10 * 1024;
 const NOT_A_REQUEST = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 const EXACTLY_ONE = "exactly one of `exactly` or `firstAvailable` is required";
 
@@ -29,7 +29,7 @@ export function defaultRequests(devices: DeviceClaim | undefined): void {
     for (const request of [...(exactly ? [exactly] : []), ...firstAvailable]) {
       request.allocationMode ||= "ExactCount";
       if (request.allocationMode === "ExactCount") request.count ||= 1;
-      for (const toleration of request.tolerations ?? []) toleration.operator ||= "Equal";
+      defaultTolerations(request.tolerations);
     }
   }
 }
@@ -113,8 +113,12 @@ export function validateConfiguration({ opaque }: Configuration, field: string, 
   if (!opaque) return errors.required(`${field}.opaque`);
   driverName(opaque.driver, `${field}.opaque.driver`, errors);
   const { parameters } = opaque as { parameters?: unknown };
-  const at = `${field}.opaque.parameters`;
-  if (parameters === undefined || parameters === null) errors.required(at);
-  else if (byteLength(JSON.stringify(parameters)) > PARAMETERS_BYTES_MAX) errors.tooLong(at, PARAMETERS_BYTES_MAX);
-  else if (!isObject(parameters)) errors.invalid(at, "<value omitted>", "must be a valid JSON object");
+  validateDriverData(parameters, `${field}.opaque.parameters`, errors);
+}
+
+/** Checks JSON that only a driver understands. */
+export function validateDriverData(data: unknown, field: string, errors: FieldErrors): void {
+  if (data === undefined || data === null) errors.required(field);
+  else if (byteLength(JSON.stringify(data)) > DATA_BYTES_MAX) errors.tooLong(field, DATA_BYTES_MAX);
+  else if (!isObject(data)) errors.invalid(field, "<value omitted>", "must be a valid JSON object");
 }

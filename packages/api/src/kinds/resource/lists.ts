@@ -1,6 +1,8 @@
 /** Rules for lists and names that the kinds of resource.k8s.io share (upstream: pkg/apis/resource/validation). */
+
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../names.ts";
+import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 
 const POOL_BYTES_MAX = 253;
 const IDENTIFIER_BYTES_MAX = 32;
@@ -54,11 +56,10 @@ export function poolName(name: string | undefined, field: string, errors: FieldE
  * @param full whether the name must have a domain
  */
 export function attributeName(name: string, field: string, errors: FieldErrors, full = false): void {
-  if (!name && !full) return errors.required(field, "name required");
   const [first = "", second] = name.split("/");
   const id = second ?? first;
   if (second !== undefined && !first) errors.invalid(field, "", "the domain must not be empty");
-  else if (second !== undefined) errors.invalidEach(field, first, dns1123SubdomainErrors(first.toLowerCase()));
+  else if (second !== undefined) driverName(first, field, errors);
   if (!id && second !== undefined) errors.invalid(field, "", "the name must not be empty");
   else {
     if (byteLength(id) > IDENTIFIER_BYTES_MAX) errors.tooLong(field, IDENTIFIER_BYTES_MAX);

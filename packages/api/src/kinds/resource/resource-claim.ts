@@ -1,14 +1,18 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import { immutableStruct } from "../../validation/common.ts";
 import { allocated, keyOf, validateStatus } from "./claim-status.ts";
 import { defaultRequests, validateDeviceClaim } from "./devices.ts";
+import { defaultTolerations } from "./taints.ts";
 import { type ResourceClaim, ResourceClaims } from "./types.ts";
 
 /** A pod's claim to devices. The status says which devices were allocated to it (KEP-4381). */
 export const resourceClaims = defineResource(ResourceClaims, {
-  subresources: [statusSubresource<ResourceClaim>("ResourceClaim", { prepareForUpdate: dropReleased, validateUpdate: validateStatus })],
+  subresources: [statusOnlySubresource<ResourceClaim>("ResourceClaim", { prepareForUpdate: dropReleased, validateUpdate: validateStatus })],
   table: [nameColumn(), column("State", state), ageColumn()],
-  defaults: ({ spec }) => defaultRequests(spec?.devices),
+  defaults({ spec, status }) {
+    defaultRequests(spec?.devices);
+    for (const { tolerations } of status?.allocation?.devices?.results ?? []) defaultTolerations(tolerations);
+  },
   strategy: {
     // The spec can't change, so it isn't checked again.
     validateCreate: ({ spec }, errors) => validateDeviceClaim(spec?.devices ?? {}, "spec.devices", errors),

@@ -28,6 +28,10 @@ export function validateTaints(taints: readonly Taint[], field: string, errors: 
   });
 }
 
+export function defaultTolerations(tolerations: readonly Toleration[] = []): void {
+  for (const toleration of tolerations) toleration.operator ||= "Equal";
+}
+
 export function validateTolerations(tolerations: readonly Toleration[], field: string, errors: FieldErrors): void {
   tolerations.forEach(({ key, operator, value, effect }, index) => {
     const at = `${field}[${index}]`;

@@ -1,4 +1,4 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, dns1123SubdomainErrors } from "../../names.ts";
 import { immutableStruct } from "../../validation/common.ts";
@@ -13,7 +13,7 @@ const MESSAGE_BYTES_MAX = 1024;
 
 export const volumeAttachments = defineResource(VolumeAttachments, {
   subresources: [
-    statusSubresource<VolumeAttachment>("VolumeAttachment", {
+    statusOnlySubresource<VolumeAttachment>("VolumeAttachment", {
       validateUpdate: ({ status }, _old, errors) => validateStatus(status, errors),
     }),
   ],

@@ -2,13 +2,13 @@ import { formatWarnings } from "../../../custom/format-warnings.ts";
 import { createdColumn, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
 import { defaultWebhookClient } from "../../../validation/webhook-client.ts";
 import { type CustomResourceDefinition, CustomResourceDefinitions } from "../types.ts";
-import { validateCrd, validateCrdUpdate } from "./validation.ts";
+import { validateCrd, validateCrdStatus, validateCrdUpdate, validateNewCrd } from "./validation.ts";
 
 /** The kind CustomResourceDefinition. The API server turns its objects into further kinds (custom/definition.ts). */
 export const customResourceDefinitions = defineResource(CustomResourceDefinitions, {
   shortNames: ["crd", "crds"],
   categories: ["api-extensions"],
-  subresources: [statusSubresource<CustomResourceDefinition>("CustomResourceDefinition")],
+  subresources: [statusSubresource<CustomResourceDefinition>("CustomResourceDefinition", { validateUpdate: validateCrdStatus })],
   table: [nameColumn(), createdColumn()],
   defaults({ spec }) {
     if (!spec) return;
@@ -29,6 +29,7 @@ export const customResourceDefinitions = defineResource(CustomResourceDefinition
     },
     prepareForUpdate: noteStoredVersions,
     validate: validateCrd,
+    validateCreate: validateNewCrd,
     validateUpdate: validateCrdUpdate,
     warnings: formatWarnings,
     // The definition's instances are deleted before it, so it can't leave the store before it is marked as deleted.

@@ -5,13 +5,14 @@
 
 import { checkedParts } from "../../../custom/schema-paths.ts";
 import { validateParts } from "../../../custom/validate-schema.ts";
-import type { FieldErrors } from "../../../field-error.ts";
+import { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import { byteLength, dns1035LabelErrors, dns1123SubdomainErrors } from "../../../names.ts";
 import { isObject } from "../../../schema/conform.ts";
 import { immutable, oneOf } from "../../../validation/common.ts";
+import { isRequestUri } from "../../../validation/uri.ts";
 import { validateWebhookClient } from "../../../validation/webhook-client.ts";
 import { validateReviewVersions } from "../../admissionregistration/webhook-validation.ts";
 import type { CustomResourceDefinition } from "../types.ts";
@@ -21,13 +22,15 @@ type Spec = CustomResourceDefinition["spec"];
 const SCOPES = ["Cluster", "Namespaced"];
 const APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
 const PROTECTED_GROUP = /(^|\.)(k8s\.io|kubernetes\.io)$/;
+const WITH_HOST = /^[^:/]+:\/\/(?:[^/?]*@)?[^/?@]+(?:[/?]|$)/;
+const WRONG_NAME = 'must be spec.names.plural+"."+spec.group';
 const WARNING_BYTES_MAX = 256;
 
 export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors): void {
   const spec: Partial<Spec> = crd.spec ?? {};
   const { group = "", names = { kind: "", plural: "" }, versions = [] } = spec;
   if (crd.metadata.name && crd.metadata.name !== `${names.plural}.${group}`) {
-    errors.invalid("metadata.name", crd.metadata.name ?? "", 'must be spec.names.plural+"."+spec.group');
+    errors.invalid("metadata.name", crd.metadata.name, WRONG_NAME);
   }
   validateGroup(group, errors);
   oneOf("spec.scope", spec.scope, SCOPES, errors);
@@ -42,6 +45,7 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
     validateParts(parts[index]!, errors);
   });
   validateVersions(versions, spec.versions, errors);
+  for (const name of ["plural", "singular", "kind", "listKind"] as const) if (!names[name]) errors.required(`spec.names.${name}`);
   validateNames(names, "spec.names", errors);
   validateParts(parts.at(-1)!, errors);
   const strategy = spec.conversion?.strategy ?? "None";
@@ -57,6 +61,14 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
       "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead",
     );
   }
+}
+
+/** The rule for names also holds for the prefix of a generated name, even if the definition has a name of its own. */
+export function validateNewCrd({ metadata: { generateName }, spec }: CustomResourceDefinition, errors: FieldErrors): void {
+  if (!generateName || generateName === `${spec?.names?.plural}.${spec?.group}`) return;
+  const found = new FieldErrors();
+  found.invalid("metadata.generateName", generateName, WRONG_NAME);
+  errors.insert(found, ({ field }) => field !== "metadata.generateName");
 }
 
 /** Where schemas can have further ones, also those that no definition may use. */
@@ -88,7 +100,7 @@ function validateApproval(value: string | undefined, errors: FieldErrors): void 
   const field = `metadata.annotations[${APPROVAL_ANNOTATION}]`;
   const see = "see https://github.com/kubernetes/enhancements/pull/1111";
   if (!value) errors.required(field, `protected groups must have approval annotation "${APPROVAL_ANNOTATION}", ${see}`);
-  else if (!value.startsWith("unapproved") && !/^https?:\/\/[^/]+/.test(value)) {
+  else if (!value.startsWith("unapproved") && !(isRequestUri(value) && WITH_HOST.test(value))) {
     errors.invalid(
       field,
       value,
@@ -106,7 +118,9 @@ function validateVersion(version: Spec["versions"][number], at: string, errors: 
   if (byteLength(warning) > WARNING_BYTES_MAX) problem(`must be <= ${WARNING_BYTES_MAX} characters long`);
   if (warning === "") problem("must not be an empty string");
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(warning);
-  if (unprintable) problem(`must only contain printable UTF-8 characters; non-printable character found at index ${unprintable.index}`);
+  if (!unprintable) return;
+  const index = byteLength(warning.slice(0, unprintable.index));
+  problem(`must only contain printable UTF-8 characters; non-printable character found at index ${index}`);
 }
 
 const PARTS = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"] as const;
@@ -131,8 +145,11 @@ function validateVersions(versions: Spec["versions"], given: Spec["versions"] | 
   if (first) joined("spec.version", first, dns1035LabelErrors(first), errors);
 }
 
+export function validateCrdStatus({ status }: CustomResourceDefinition, _old: CustomResourceDefinition, errors: FieldErrors): void {
+  if (status?.acceptedNames) validateNames(status.acceptedNames, "status.acceptedNames", errors);
+}
+
 function validateNames(names: Spec["names"], field: string, errors: FieldErrors): void {
-  for (const name of ["plural", "singular", "kind", "listKind"] as const) if (!names[name]) errors.required(`${field}.${name}`);
   for (const name of ["plural", "singular"] as const) {
     if (names[name]) joined(`${field}.${name}`, names[name], dns1035LabelErrors(names[name]), errors);
   }
@@ -142,14 +159,14 @@ function validateNames(names: Spec["names"], field: string, errors: FieldErrors)
       errors.invalid(`${field}.${name}`, names[name], `may have mixed case, but should otherwise match: ${problems.join(",")}`);
     }
   }
-  for (const list of ["shortNames", "categories"] as const) {
-    (names[list] ?? []).forEach((name, index) => {
-      joined(`${field}.${list}[${index}]`, name, dns1035LabelErrors(name), errors);
-    });
-  }
+  const labels = (list: "shortNames" | "categories") => {
+    for (const [index, name] of (names[list] ?? []).entries()) joined(`${field}.${list}[${index}]`, name, dns1035LabelErrors(name), errors);
+  };
+  labels("shortNames");
   if (names.kind && names.kind === names.listKind) {
     errors.invalid(`${field}.listKind`, names.listKind, "kind and listKind may not be the same");
   }
+  labels("categories");
 }
 
 function joined(field: string, value: string, problems: readonly string[], errors: FieldErrors): void {
@@ -175,12 +192,29 @@ function validateConversion(conversion: Spec["conversion"], errors: FieldErrors)
 
 export function validateCrdUpdate(crd: CustomResourceDefinition, old: CustomResourceDefinition, errors: FieldErrors): void {
   const [spec, before] = [crd.spec, old.spec];
+  // Names, scope and certificates may be anything until the definition is established.
+  if (isConditionTrue(old.status?.conditions, "Established")) {
+    const bundle = caBundleOf(spec);
+    const problem = bundleProblem(bundle);
+    // A placeholder that was there before may stay, since another program is expected to replace it.
+    if (problem && !bundleProblem(caBundleOf(before)))
+      errors.invalid("spec.conversion.webhookClientConfig.caBundle", bundle, `unable to load root certificates: ${problem}`);
+    immutable("spec.scope", spec.scope, before.scope, errors);
+    immutable("spec.names.kind", spec.names?.kind, before.names?.kind, errors);
+  }
   immutable("spec.group", spec.group, before.group, errors);
   immutable("spec.names.plural", spec.names?.plural, before.names?.plural, errors);
-  // Names and scope may change until the definition is established.
-  if (!isConditionTrue(old.status?.conditions, "Established")) return;
-  immutable("spec.scope", spec.scope, before.scope, errors);
-  immutable("spec.names.kind", spec.names?.kind, before.names?.kind, errors);
+}
+
+const caBundleOf = ({ conversion }: Spec): string | undefined =>
+  conversion?.strategy === "Webhook" ? conversion.webhook?.clientConfig?.caBundle : undefined;
+
+/** Says why a bundle in Base64 can't be used. One block with a certificate is enough, and its content isn't checked. */
+function bundleProblem(bundle: string | undefined): string | undefined {
+  if (!bundle) return undefined;
+  const text = atob(bundle);
+  if (!text.includes("-----BEGIN ")) return "unable to parse bytes as PEM block";
+  return text.includes("-----BEGIN CERTIFICATE-----") ? undefined : "no valid certificate authority data seen";
 }
 
 function validateStoredVersions({ spec, status }: CustomResourceDefinition, errors: FieldErrors): void {

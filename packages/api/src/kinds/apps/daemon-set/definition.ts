@@ -59,7 +59,9 @@ export const daemonSets = defineResource(DaemonSets, {
     checksUpdateFirst: true,
     prepareForCreate(set) {
       set.status = withCounts<NonNullable<DaemonSet["status"]>>(undefined, COUNTS);
-      setTemplateGeneration(set, 1);
+      // A set that is restored from a backup goes on counting.
+      const given = templateGeneration(set);
+      setTemplateGeneration(set, Number.isSafeInteger(given) && given > 1 ? given : 1);
     },
     prepareForUpdate(set, old) {
       setTemplateGeneration(set, templateGeneration(old) + (jsonEqual(set.spec?.template, old.spec?.template) ? 0 : 1));

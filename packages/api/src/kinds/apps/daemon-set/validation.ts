@@ -36,7 +36,7 @@ function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors)
   const surge = countOrPercent(`${at}.maxSurge`, maxSurge, errors);
   atMostHundredPercent(`${at}.maxUnavailable`, maxUnavailable!, unavailable, errors);
   atMostHundredPercent(`${at}.maxSurge`, maxSurge!, surge, errors);
-  if (surge > 0 && unavailable > 0) errors.invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero");
+  if (surge !== 0 && unavailable !== 0) errors.invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero");
   else if (surge === 0 && unavailable === 0) errors.required(`${at}.maxUnavailable`, "cannot be 0 when maxSurge is 0");
 }
 

@@ -12,7 +12,10 @@ import { validateDeployment, validateDeploymentStatus } from "./validation.ts";
 export const deployments = defineResource(Deployments, {
   shortNames: ["deploy"],
   categories: ["all"],
-  subresources: [scaleSubresource(), statusSubresource<Deployment>("Deployment", { validateUpdate: validateDeploymentStatus })],
+  subresources: [
+    scaleSubresource(),
+    { ...statusSubresource<Deployment>("Deployment", { validateUpdate: validateDeploymentStatus }), fixedMetadata: ["labels"] },
+  ],
   scale: replicasScale,
   table: [
     nameColumn(),

@@ -1,9 +1,10 @@
 import { ageColumn, column, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../../define.ts";
+import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
 import { defaultClaimTemplate } from "../../core/persistent-volume-claim/defaults.ts";
+import { claimSpecWarnings } from "../../core/persistent-volume-claim/warnings.ts";
 import { defaultPodSpec } from "../../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../../core/pod-spec/warnings/index.ts";
 import { templateColumns } from "../../core/workload/columns.ts";
-import { podNameWarnings } from "../../core/workload/name-warnings.ts";
 import { replicasScale } from "../../core/workload/scale.ts";
 import { withCounts } from "../../core/workload/validation.ts";
 import { type StatefulSet, StatefulSets } from "../types.ts";
@@ -45,6 +46,8 @@ export const statefulSets = defineResource(StatefulSets, {
   },
   strategy: {
     tracksGeneration: true,
+    // The name is the start of each pod's host name.
+    nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
     prepareForCreate(set) {
       set.status = withCounts<NonNullable<StatefulSet["status"]>>(undefined, COUNTS);
     },
@@ -53,11 +56,14 @@ export const statefulSets = defineResource(StatefulSets, {
       validateStatefulSet(set, false, errors);
       validateStatefulSetUpdate(set, old, errors);
     },
-    warnings(set, old) {
+    warnings(set: StatefulSet, old) {
       const history = set.spec?.revisionHistoryLimit ?? 0;
       return [
-        ...podNameWarnings(set),
         ...workloadWarnings(set, old, set.spec?.template),
+        // Upstream spells the path in these two ways.
+        ...(set.spec?.volumeClaimTemplates ?? []).flatMap(({ spec }, index) =>
+          claimSpecWarnings(spec, `spec.volumeClaimTemplates[${index}]${old ? ".Spec" : ""}`),
+        ),
         ...(history < 0
           ? ["spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"]
           : []),

@@ -2,7 +2,7 @@
 import { hasSentEmpty } from "../../../schema/as-sent.ts";
 import type { HorizontalPodAutoscaler } from "../types.ts";
 
-type Behavior = NonNullable<NonNullable<HorizontalPodAutoscaler["spec"]>["behavior"]>;
+export type Behavior = NonNullable<NonNullable<HorizontalPodAutoscaler["spec"]>["behavior"]>;
 type Rules = NonNullable<Behavior["scaleUp"]>;
 
 export const CPU_UTILIZATION_PERCENT = 80;

@@ -1,6 +1,10 @@
 /** Converts HorizontalPodAutoscalers between autoscaling/v1 and v2 (upstream: pkg/apis/autoscaling/v1/conversion.go). */
+
 import { readJson } from "@flotilla/base";
+import { conform, isObject } from "../../../schema/conform.ts";
+import { structOf } from "../../../schema/schema.ts";
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerV1 } from "../types.ts";
+import type { Behavior } from "./defaults.ts";
 import type { MetricStatus } from "./metric-cells.ts";
 import type { MetricSpec } from "./validation.ts";
 
@@ -25,7 +29,7 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
   if (others.length > 0) annotations[ANNOTATIONS.metrics] = JSON.stringify(others.map(metricToV1));
   if (current.length > 0) annotations[ANNOTATIONS.currentMetrics] = JSON.stringify(current.map(statusToV1));
   if (status?.conditions?.length) annotations[ANNOTATIONS.conditions] = JSON.stringify(status.conditions);
-  if (spec?.behavior) annotations[ANNOTATIONS.behavior] = JSON.stringify(spec.behavior);
+  if (spec?.behavior) annotations[ANNOTATIONS.behavior] = JSON.stringify(behaviorToV1(spec.behavior));
   const result: Json = { ...autoscaler, apiVersion: "autoscaling/v1", metadata: withAnnotations(metadata, annotations) };
   if (spec) {
     const { metrics: _, behavior: __, ...same } = spec;
@@ -49,13 +53,13 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
     const { targetCPUUtilizationPercentage: percent, ...same } = spec;
     const target = { type: "Utilization", averageUtilization: percent };
     const cpu = percent === undefined ? [] : [{ type: "Resource", resource: { name: "cpu", target } }];
-    const all = [...((metrics as Json[] | undefined) ?? []).map(metricToV2), ...cpu];
+    const all = [...(metrics ?? []), ...cpu];
     result["spec"] = { ...same, ...(all.length > 0 ? { metrics: all } : {}), ...(behavior ? { behavior } : {}) };
   }
   if (status) {
     const { currentCPUUtilizationPercentage: percent, ...same } = status;
     const cpu = percent === undefined ? [] : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: percent } } }];
-    const all = currentMetrics ? (currentMetrics as Json[]).map(statusToV2) : cpu;
+    const all = currentMetrics ?? cpu;
     result["status"] = { ...same, ...(all.length > 0 ? { currentMetrics: all } : {}), ...(conditions ? { conditions } : {}) };
   }
   return result as HorizontalPodAutoscaler;
@@ -69,18 +73,49 @@ function withAnnotations<M extends { annotations?: Record<string, string> }>(met
   return (Object.keys(annotations).length > 0 ? { ...rest, annotations } : rest) as M;
 }
 
-/** Reads the annotations. One that holds no JSON, or JSON of another shape, is ignored. */
-function readAnnotations(annotations: Record<string, string> | undefined): Partial<Record<keyof typeof ANNOTATIONS, unknown>> {
-  const found: Partial<Record<keyof typeof ANNOTATIONS, unknown>> = {};
-  for (const [name, key] of Object.entries(ANNOTATIONS)) {
+/** Reads the annotations as fields of version v2. */
+function readAnnotations(annotations: Record<string, string> = {}) {
+  /** An annotation is ignored if it holds no JSON, or JSON that doesn't fit its field in the spec or the status. */
+  const read = <T>(part: "Spec" | "Status", name: keyof typeof ANNOTATIONS, convert: (value: any) => T): T | undefined => {
+    const text = annotations[ANNOTATIONS[name]];
+    if (text === undefined) return undefined;
     try {
-      const value = annotations?.[key] === undefined ? undefined : readJson(annotations[key]);
-      if (typeof value === "object" && value !== null && Array.isArray(value) === (name !== "behavior")) {
-        found[name as keyof typeof ANNOTATIONS] = value;
-      }
-    } catch {}
-  }
-  return found;
+      const owner = { [name]: convert(readJson(text)) };
+      conform(structOf(`autoscaling/v2.HorizontalPodAutoscaler${part}`), owner);
+      return owner[name];
+    } catch {
+      return undefined;
+    }
+  };
+  const behavior = read("Spec", "behavior", withLowerCaseNames) as Json | undefined;
+  return {
+    metrics: read("Spec", "metrics", (list: Json[]) => list.map(metricToV2)),
+    currentMetrics: read("Status", "currentMetrics", (list: Json[]) => list.map(statusToV2)),
+    conditions: read("Status", "conditions", (list: Json[]) => list),
+    behavior: behavior?.["scaleUp"] || behavior?.["scaleDown"] ? behavior : undefined,
+  };
+}
+
+/** Upstream writes the behavior with its internal names, and with null for what isn't set. */
+function behaviorToV1({ scaleUp, scaleDown }: Behavior): Json {
+  const shown = (rules: Behavior["scaleUp"]) =>
+    rules && {
+      StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
+      SelectPolicy: rules.selectPolicy ?? null,
+      Policies:
+        rules.policies?.map(({ type, value, periodSeconds }) => ({ Type: type, Value: value, PeriodSeconds: periodSeconds })) ?? null,
+      Tolerance: rules.tolerance ?? null,
+    };
+  return { ScaleUp: shown(scaleUp) ?? null, ScaleDown: shown(scaleDown) ?? null };
+}
+
+/** Turns internal names such as "ScaleUp" into those of version v2. Clients may use either. */
+function withLowerCaseNames(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withLowerCaseNames);
+  if (!isObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, member]) => [name.charAt(0).toLowerCase() + name.slice(1), withLowerCaseNames(member)]),
+  );
 }
 
 const defined = (object: Json): Json => Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined));

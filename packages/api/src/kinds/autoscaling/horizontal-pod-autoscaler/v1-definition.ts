@@ -3,7 +3,7 @@ import { type HorizontalPodAutoscaler, HorizontalPodAutoscalersV1, type Horizont
 
 import { defineResource, statusSubresource } from "../../../define.ts";
 import type { KubeObject } from "../../../types.ts";
-import { CPU_UTILIZATION_PERCENT } from "./defaults.ts";
+import { CPU_UTILIZATION_PERCENT, defaultAutoscaler } from "./defaults.ts";
 import { horizontalPodAutoscalers } from "./definition.ts";
 import { ANNOTATIONS, fromV2, toV2 } from "./v1-conversion.ts";
 import { validateAutoscaler, validateAutoscalerStatus } from "./validation.ts";
@@ -35,7 +35,12 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
     group: "autoscaling",
     resource: "horizontalpodautoscalers",
     version: "v2",
-    toStored: (obj) => toV2(obj as HorizontalPodAutoscalerV1) as KubeObject,
+    toStored(obj) {
+      const stored = toV2(obj as HorizontalPodAutoscalerV1);
+      // The behavior in an annotation gets its defaults only now, after it has been checked.
+      defaultAutoscaler(stored);
+      return stored as KubeObject;
+    },
     fromStored: (obj) => fromV2(obj as HorizontalPodAutoscaler) as KubeObject,
   },
   subresources: [
@@ -50,10 +55,10 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   })),
   defaults(autoscaler) {
     annotateUse(autoscaler);
-    const { metadata, spec } = autoscaler;
+    const { spec } = autoscaler;
     if (!spec) return;
     spec.minReplicas ??= 1;
-    if (metadata.annotations?.[ANNOTATIONS.metrics] === undefined) spec.targetCPUUtilizationPercentage ??= CPU_UTILIZATION_PERCENT;
+    if (!v2(autoscaler).spec?.metrics) spec.targetCPUUtilizationPercentage = CPU_UTILIZATION_PERCENT;
   },
   strategy: {
     prepareForCreate(autoscaler) {

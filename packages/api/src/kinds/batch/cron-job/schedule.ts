@@ -3,6 +3,8 @@
  * those of ParseStandard in github.com/robfig/cron v3. Times are in the time zone of the schedule.
  */
 
+import { parseGoDuration } from "../../../protobuf/go-duration.ts";
+
 export class CronError extends Error {
   override name = "CronError";
 }
@@ -67,7 +69,7 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
   const spec = /^(?:CRON_)?TZ=/.test(text) ? withoutZone(text) : text;
   if (spec.startsWith("@every ")) return { every_ms: parseEvery(spec) };
   if (spec.startsWith("@") && DESCRIPTORS[spec] === undefined) throw new CronError(`unrecognized descriptor: ${spec}`);
-  const parts = (DESCRIPTORS[spec] ?? spec).trim().split(/\s+/);
+  const parts: string[] = (spec.startsWith("@") ? DESCRIPTORS[spec]! : spec).match(/\S+/g) ?? [];
   const seconds = options.seconds && parts.length === FIELDS.length + 1 ? parts.shift()! : "0";
   if (parts.length !== FIELDS.length) {
     throw new CronError(`expected exactly ${FIELDS.length} fields, found ${parts.length}: [${parts.join(" ")}]`);
@@ -92,25 +94,31 @@ function withoutZone(text: string): string {
   return blank < 0 ? "" : text.slice(blank).trim();
 }
 
-/** Returns whether the time zone database has this name. */
+/** Node.js knows more names of three letters, such as "PST", but only these are in the time zone database. */
+const SHORT_ZONES = "CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET".split(" ");
+
+/** Returns whether the time zone database has this name. Node.js ignores the case of letters, but the database doesn't. */
 export function isTimeZone(name: string): boolean {
+  if (/(^|\/)[^A-Z]|^SystemV\//.test(name) || (name.length === 3 && !SHORT_ZONES.includes(name))) return false;
   try {
-    return new Intl.DateTimeFormat("en", { timeZone: name }).format(0) !== "" && !/^[+-]/.test(name);
+    const { timeZone } = new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions();
+    // If it isn't the same name in another case, it is an alias.
+    return timeZone === name || timeZone.toLowerCase() !== name.toLowerCase();
   } catch {
     return false;
   }
 }
 
-const UNIT_MS: Record<string, number> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+const DURATION = /^[+-]?(0|((\d+(\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h))+)$/;
+const DURATION_NANOS_MAX = 2 ** 63;
 
 function parseEvery(spec: string): number {
   const text = spec.slice("@every ".length);
-  if (!/^(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+$/.test(text)) {
+  const nanos = DURATION.test(text) ? parseGoDuration(text) : undefined;
+  if (nanos === undefined || Math.abs(nanos) > DURATION_NANOS_MAX) {
     throw new CronError(`failed to parse duration ${spec}: time: invalid duration ${JSON.stringify(text)}`);
   }
-  let total_ms = 0;
-  for (const [, count, unit] of text.matchAll(/(\d+(?:\.\d*)?)(ns|us|µs|ms|s|m|h)/g)) total_ms += Number(count) * UNIT_MS[unit!]!;
-  return Math.max(1000, Math.floor(total_ms / 1000) * 1000);
+  return Math.max(1, Math.floor(nanos / 1e9)) * 1000;
 }
 
 function parseField(text: string, bounds: Bounds): { values: Set<number>; any: boolean } {
@@ -130,8 +138,8 @@ function addRange(expression: string, bounds: Bounds, values: Set<number>): bool
   const [range = "", step, ...more] = expression.split("/");
   const [low = "", high, ...rest] = range.split("-");
   const star = low === "*" || low === "?";
-  if (!star && rest.length > 0) throw new CronError(`too many hyphens: ${expression}`);
   const start = star ? bounds.min : parseValue(low, bounds);
+  if (!star && rest.length > 0) throw new CronError(`too many hyphens: ${expression}`);
   let end = star ? bounds.max : high === undefined ? start : parseValue(high, bounds);
   if (more.length > 0) throw new CronError(`too many slashes: ${expression}`);
   const stride = step === undefined ? 1 : parseNumber(step);

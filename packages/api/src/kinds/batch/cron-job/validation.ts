@@ -15,9 +15,6 @@ const ZONE_IN_SCHEDULE = "cannot use TZ or CRON_TZ in schedule, use timeZone fie
 
 export function validateCronJob(job: CronJob, errors: FieldErrors): void {
   const spec: Partial<NonNullable<CronJob["spec"]>> = job.spec ?? {};
-  if (byteLength(job.metadata.name ?? "") > NAME_BYTES_MAX) {
-    errors.invalid("metadata.name", job.metadata.name, "must be no more than 52 characters");
-  }
   validateSchedule(spec.schedule ?? "", errors);
   nonNegative("spec.startingDeadlineSeconds", spec.startingDeadlineSeconds, errors);
   validateTimeZone(spec.timeZone, "spec.timeZone", errors);
@@ -29,6 +26,9 @@ export function validateCronJob(job: CronJob, errors: FieldErrors): void {
   if (template?.manualSelector) errors.notSupported(`${at}.manualSelector`, template.manualSelector, ["nil", "false"]);
   nonNegative("spec.successfulJobsHistoryLimit", spec.successfulJobsHistoryLimit, errors);
   nonNegative("spec.failedJobsHistoryLimit", spec.failedJobsHistoryLimit, errors);
+  if (byteLength(job.metadata.name ?? "") > NAME_BYTES_MAX) {
+    errors.invalid("metadata.name", job.metadata.name, "must be no more than 52 characters");
+  }
 }
 
 function validateSchedule(schedule: string, errors: FieldErrors): void {
@@ -48,7 +48,8 @@ function validateTimeZone(zone: string | undefined, field: string, errors: Field
   if (zone.toLowerCase() === "local") {
     return errors.invalid(field, zone, "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
   }
-  if (!zone.split("/").every((part) => ZONE_PART.test(part)) || !isTimeZone(zone)) errors.invalid(field, zone, `unknown time zone ${zone}`);
+  if (!zone.split("/").every((part) => ZONE_PART.test(part)) || !isTimeZone(zone))
+    errors.invalidIfNew(field, zone, [`unknown time zone ${zone}`]);
 }
 
 /** A time zone inside of the schedule is forbidden in new objects. Older ones that have one may keep it, with a warning. */

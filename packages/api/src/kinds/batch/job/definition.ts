@@ -45,7 +45,7 @@ function generateSelector(job: Job): void {
   const meta = (spec.template.metadata ??= {});
   const labels = (meta.labels ??= {});
   // A job without labels got those of its template by default, so it gets the generated ones as well.
-  const shared = jsonEqual(metadata.labels ?? {}, labels);
+  const shared = metadata.labels === labels || Object.keys(metadata.labels ?? {}).length === 0;
   for (const prefix of ["", PREFIX]) {
     labels[`${prefix}job-name`] ??= metadata.name ?? "";
     labels[`${prefix}controller-uid`] ??= metadata.uid ?? "";

@@ -6,15 +6,9 @@ export function countIndexes(text: string, completions: number): number | string
   let last = -1;
   let total = 0;
   for (const part of text.split(",")) {
-    const limits = part.split("-");
-    if (limits.length > 2)
-      return `the fragment ${JSON.stringify(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
-    for (const limit of limits) {
-      if (!/^[+]?\d+$/.test(limit)) return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
-      if (Number(limit) >= completions) return `too large index: ${JSON.stringify(limit)}`;
-    }
-    const [low, high = low] = limits.map(Number) as [number, number?];
-    if (limits.length === 2 && low >= high) return `non-increasing order, previous: ${low}, current: ${high}`;
+    const interval = parseInterval(part, completions);
+    if (typeof interval === "string") return interval;
+    const { low, high } = interval;
     if (low <= last) return `non-increasing order, previous: ${last}, current: ${low}`;
     total += high - low + 1;
     last = high;
@@ -23,8 +17,8 @@ export function countIndexes(text: string, completions: number): number | string
 }
 
 /** Returns the first index that both texts name. Parts that are no indexes are left out, since `countIndexes` reports them. */
-export function firstShared(one: string, other: string): number | undefined {
-  const [a, b] = [one, other].map(intervalsOf) as [Interval[], Interval[]];
+export function firstShared(one: string, other: string, completions: number): number | undefined {
+  const [a, b] = [intervalsOf(one, completions), intervalsOf(other, completions)];
   let [i, j] = [0, 0];
   while (i < a.length && j < b.length) {
     const [left, right] = [a[i]!, b[j]!];
@@ -40,9 +34,21 @@ interface Interval {
   high: number;
 }
 
-function intervalsOf(text: string): Interval[] {
-  return text.split(",").flatMap((part) => {
-    const [, low, high = low] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];
-    return low === undefined ? [] : [{ low: Number(low), high: Number(high) }];
-  });
+const intervalsOf = (text: string, completions: number): Interval[] =>
+  text
+    .split(",")
+    .map((part) => parseInterval(part, completions))
+    .filter((interval) => typeof interval !== "string");
+
+/** Reads a part such as "0-2" or "5", or returns what is wrong with it. */
+function parseInterval(part: string, completions: number): Interval | string {
+  const limits = part.split("-");
+  if (limits.length > 2)
+    return `the fragment ${JSON.stringify(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
+  for (const limit of limits) {
+    if (!/^[+]?\d+$/.test(limit)) return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
+    if (Number(limit) >= completions) return `too large index: ${JSON.stringify(limit)}`;
+  }
+  const [low, high = low] = limits.map(Number) as [number, number?];
+  return limits.length === 2 && low >= high ? `non-increasing order, previous: ${low}, current: ${high}` : { low, high };
 }

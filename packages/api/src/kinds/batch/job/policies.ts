@@ -2,7 +2,7 @@
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
-import { qualifiedNameErrors } from "../../../names.ts";
+import { byteLength, qualifiedNameErrors } from "../../../names.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { nonNegative } from "../../../validation/common.ts";
 import type { Job } from "../types.ts";
@@ -14,6 +14,7 @@ type FailureRule = NonNullable<JobSpec["podFailurePolicy"]>["rules"][number];
 const RULES_MAX = 20;
 const EXIT_CODES_MAX = 255;
 const PATTERNS_MAX = 20;
+const INDEXES_BYTES_MAX = 64 * 1024;
 const ACTIONS = ["Count", "FailIndex", "FailJob", "Ignore"];
 const OPERATORS = ["In", "NotIn"];
 const STATUSES = ["False", "True", "Unknown"];
@@ -86,17 +87,24 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
     if (count === undefined && indexes === undefined) {
       errors.required(at, "at least one of succeededCount or succeededIndexes must be specified");
     }
+    const total = indexes === undefined ? undefined : validateIndexes(indexes, completions, `${at}.succeededIndexes`, errors);
     nonNegative(`${at}.succeededCount`, count, errors);
     if (count !== undefined && count > completions) {
       const problem = `must be less than or equal to ${completions} (the number of specified completions)`;
       errors.invalid(`${at}.succeededCount`, count, problem);
     }
-    if (indexes === undefined) return;
-    const total = countIndexes(indexes, completions);
-    if (typeof total === "string") errors.invalid(`${at}.succeededIndexes`, indexes, `error parsing succeededIndexes: ${total}`);
-    else if (count !== undefined && count > total) {
+    if (count !== undefined && total !== undefined && count > total) {
       const problem = `must be less than or equal to ${total} (the number of indexes in the specified succeededIndexes field)`;
       errors.invalid(`${at}.succeededCount`, count, problem);
     }
   });
+}
+
+/** Returns how many indexes the text names, or 0 if it can't be read. */
+function validateIndexes(text: string, completions: number, field: string, errors: FieldErrors): number {
+  if (byteLength(text) > INDEXES_BYTES_MAX) errors.tooLong(field, INDEXES_BYTES_MAX);
+  const total = countIndexes(text, completions);
+  if (typeof total === "number") return total;
+  errors.invalid(field, text, `error parsing succeededIndexes: ${total}`);
+  return 0;
 }

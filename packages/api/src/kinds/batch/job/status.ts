@@ -52,7 +52,8 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
 }
 
 function conditionsOf({ status }: Job): Conditions {
-  const holds = (type: string) => isConditionTrue(status?.conditions, type);
+  // A type may be in the list more than once, and then one true entry is enough.
+  const holds = (type: string) => (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");
   const [Complete, Failed] = [holds("Complete"), holds("Failed")];
   return {
     Complete,
@@ -122,7 +123,7 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
   if (isFailedNew && failed !== undefined && backoffLimitPerIndex === undefined)
     errors.invalid("status.failedIndexes", failed, "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
   if ((isCompletedNew || isFailedNew) && completions !== undefined && failed !== undefined) {
-    const both = firstShared(completed, failed);
+    const both = firstShared(completed, failed, completions);
     if (both !== undefined) errors.invalid("status.failedIndexes", failed, `failedIndexes and completedIndexes overlap at index: ${both}`);
   }
 }

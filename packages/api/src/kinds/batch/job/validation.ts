@@ -4,7 +4,7 @@ import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
-import { byteLength } from "../../../names.ts";
+import { byteLength, dns1123LabelErrors } from "../../../names.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { matchesLabelSelector } from "../../../selectors.ts";
 import type { KubeObject } from "../../../types.ts";
@@ -54,6 +54,16 @@ export function validateJob(job: Job, errors: FieldErrors): void {
       "`selector` does not match template `labels`",
     );
   }
+  validateHostNames(job, errors);
+}
+
+/** The host name of an indexed job's pod consists of the job's name and the index. The last index makes the longest one. */
+function validateHostNames({ metadata: { name = "" }, spec }: Job, errors: FieldErrors): void {
+  const { completionMode, completions = 0 } = spec ?? {};
+  if (completionMode !== "Indexed" || completions <= 0) return;
+  const longest = `${name}-${completions - 1}`;
+  if (dns1123LabelErrors(longest).length > 0)
+    errors.invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${longest}`);
 }
 
 function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): void {
@@ -162,7 +172,7 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
 function validateCompletionsUpdate(spec: JobSpec, before: JobSpec, errors: FieldErrors): void {
   if (jsonEqual(spec.completions, before.completions)) return;
   if (spec.completionMode !== "Indexed") return immutable("spec.completions", spec.completions, before.completions, errors);
-  if (spec.completions !== spec.parallelism || spec.completions === undefined) {
+  if (spec.completions !== undefined && spec.completions !== spec.parallelism) {
     errors.invalid("spec.completions", spec.completions, "can only be modified in tandem with spec.parallelism");
   }
 }
@@ -198,6 +208,7 @@ const withResourcesOf = (containers: Container[], before: Container[]): Containe
 
 /** @param job the Job or CronJob that contains the spec */
 export function jobSpecWarnings(job: KubeObject, old: KubeObject | undefined, spec: JobSpec | undefined, field: string): string[] {
+  if (old && old.metadata.generation === job.metadata.generation) return [];
   const warnings = workloadWarnings(job, old, spec?.template, `${field}.template`);
   const huge = (spec?.completions ?? 0) > COMPLETIONS_SOFT_MAX && (spec?.parallelism ?? 0) > PARALLELISM_ABOVE_SOFT_MAX;
   if (spec?.completionMode === "Indexed" && huge) {

@@ -2,10 +2,11 @@ import { rfc3339 } from "@flotilla/base";
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
 import { humanDuration } from "../../../duration.ts";
 import type { FieldErrors } from "../../../field-error.ts";
+import { pathSegmentErrors } from "../../../names.ts";
 import { hasSentEmpty } from "../../../schema/as-sent.ts";
 import { NONE } from "../../cells.ts";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "../types.ts";
-import { validateRequest, validateSignerName, validateStatusChange } from "./validation.ts";
+import { DECISIONS, validateRequest, validateSignerName, validateStatusChange } from "./validation.ts";
 
 const EXPIRATION_MIN_SECONDS = 600;
 
@@ -30,6 +31,7 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
       ...statusSubresource<CertificateSigningRequest>("CertificateSigningRequest", {
         prepareForUpdate(csr, old, { now_ms }) {
           csr.spec = old.spec;
+          keepDecisions(csr, old);
           if (csr.status?.conditions) csr.status.conditions = stamped(csr, old, now_ms);
         },
         validateUpdate: (csr, old, errors) => validateStatusChange(csr, old, "sign", errors),
@@ -47,6 +49,8 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
   ],
   strategy: {
     specHasNoManagers: true,
+    // Kubelets name their requests after a hash in base64.
+    nameErrors: pathSegmentErrors,
     // Upstream stores an empty certificate in another way than none.
     isAlwaysWritten: ({ status }) => hasSentEmpty(status, "certificate"),
     prepareForCreate(csr, { user }) {
@@ -86,6 +90,8 @@ function validateUsages(usages: readonly string[], errors: FieldErrors): void {
   if (usages.length === 0) errors.required("spec.usages");
   usages.forEach((usage, index) => {
     if (!USAGES.includes(usage)) errors.notSupported(`spec.usages[${index}]`, usage, USAGES);
+  });
+  usages.forEach((usage, index) => {
     if (usages.indexOf(usage) < index) errors.duplicate(`spec.usages[${index}]`, usage);
   });
 }
@@ -111,4 +117,11 @@ function stamped(csr: CertificateSigningRequest, old: CertificateSigningRequest,
       lastTransitionTime: each.lastTransitionTime ?? same?.lastTransitionTime ?? now,
     };
   });
+}
+
+/** What a signer sends about an existing approval or denial is ignored, since older clients drop fields that they don't know. */
+function keepDecisions({ status }: CertificateSigningRequest, old: CertificateSigningRequest): void {
+  if (!status?.conditions) return;
+  const decisions = (old.status?.conditions ?? []).filter(({ type }) => DECISIONS.includes(type));
+  status.conditions = status.conditions.map((each) => decisions.find(({ type }) => type === each.type) ?? each);
 }

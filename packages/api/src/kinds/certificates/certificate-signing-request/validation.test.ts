@@ -33,7 +33,7 @@ test("clients that may approve signing requests may not sign them, and signers m
     [
       "approval",
       { conditions: [approved, { type: "Denied", status: "True" }] },
-      ['status.conditions[1].type: Invalid value: "Denied": Approved and Denied conditions are mutually exclusive'],
+      ['status.conditions: Invalid value: "Denied": Approved and Denied conditions are mutually exclusive'],
     ],
     ["status", { conditions: [approved] }, ['status.conditions: Forbidden: updates may not add a condition of type "Approved"']],
     ["status", { conditions: [{ type: "Failed", status: "True" }], certificate: CERTIFICATE }, []],

@@ -1,5 +1,4 @@
 import type { FieldErrors } from "../../../field-error.ts";
-import { jsonEqual } from "../../../json-equal.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../../names.ts";
 import type { CertificateSigningRequest } from "../types.ts";
 
@@ -8,18 +7,33 @@ const SUBDOMAIN_BYTES_MAX = 253;
 /** The longest name of a signer has the form "<fqdn>/<namespace>.<name>". */
 const SIGNER_BYTES_MAX = SUBDOMAIN_BYTES_MAX + 1 + LABEL_BYTES_MAX + 1 + SUBDOMAIN_BYTES_MAX;
 /** Conditions that only approvers may add or change. */
-const DECISIONS = ["Approved", "Denied"];
+export const DECISIONS = ["Approved", "Denied"];
 const ALWAYS_TRUE = [...DECISIONS, "Failed"];
-const REQUEST_BLOCK = /-----BEGIN CERTIFICATE REQUEST-----\s+([A-Za-z0-9+/=\s]+?)-----END CERTIFICATE REQUEST-----/;
+/** A PEM block with its label, its headers, and its content. */
+const PEM_BLOCK = /^-----BEGIN (.*)-----[ \t\r]*\n((?:\w[\w-]*:.*\r?\n)*)([A-Za-z0-9+/=\s]*)-----END \1-----/gm;
 
 /**
  * Checks that the request is a PEM block with a PKCS#10 request (RFC 7468 §7). The signer checks what is in it.
  * @param request base64 of the PEM text
  */
 export function validateRequest(request: string | undefined, errors: FieldErrors): void {
-  const text = decodeBase64(request ?? "");
-  if (!REQUEST_BLOCK.test(text)) errors.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
+  const [first] = blocksOf(request ?? "");
+  if (first?.label !== "CERTIFICATE REQUEST") errors.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
 }
+
+/** Returns what is wrong with the PEM blocks of an issued certificate. */
+function certificateProblem(certificate: string): string | undefined {
+  const blocks = blocksOf(certificate);
+  for (const { label, headers, content } of blocks) {
+    if (label !== "CERTIFICATE") return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(label)}`;
+    if (headers) return "no PEM block headers are permitted";
+    if (!content) return "found CERTIFICATE PEM block containing 0 certificates";
+  }
+  return blocks.length === 0 ? "must contain at least one CERTIFICATE PEM block" : undefined;
+}
+
+const blocksOf = (base64: string) =>
+  [...decodeBase64(base64).matchAll(PEM_BLOCK)].map(([, label, headers, content]) => ({ label, headers, content: content?.trim() }));
 
 function decodeBase64(text: string): string {
   try {
@@ -66,7 +80,7 @@ export function validateConditions(csr: CertificateSigningRequest, errors: Field
     if (!status) errors.required(`${at}.status`);
     else if (!supported.includes(status)) errors.notSupported(`${at}.status`, status, supported);
     if (DECISIONS.includes(type) && DECISIONS.some((other) => other !== type && seen.has(other))) {
-      errors.invalid(`${at}.type`, type, "Approved and Denied conditions are mutually exclusive");
+      errors.invalid("status.conditions", type, "Approved and Denied conditions are mutually exclusive");
     }
     if (seen.has(type)) errors.duplicate(`${at}.type`, type);
     seen.add(type);
@@ -81,19 +95,13 @@ export function validateStatusChange(
   errors: FieldErrors,
 ): void {
   validateConditions(csr, errors);
+  const [before, after] = [old.status?.certificate ?? "", csr.status?.certificate ?? ""];
+  const problem = after && after !== before ? certificateProblem(after) : undefined;
+  if (problem) errors.invalid("status.certificate", "<certificate data>", problem);
   const of = (object: CertificateSigningRequest, type: string) => conditionsOf(object).filter((each) => each.type === type);
   const forbid = (what: string, type: string) =>
     errors.forbidden("status.conditions", `updates may not ${what} a condition of type ${JSON.stringify(type)}`);
   for (const type of ALWAYS_TRUE) if (of(csr, type).length < of(old, type).length) forbid("remove", type);
-  for (const type of may === "approve" ? [] : DECISIONS) {
-    const [before, after] = [of(old, type), of(csr, type)];
-    if (after.length > before.length) forbid("add", type);
-    else if (after.length === before.length && !jsonEqual(after, before)) forbid("modify", type);
-  }
-  const [before, after] = [old.status?.certificate, csr.status?.certificate];
-  if ((after ?? "") === (before ?? "")) return;
-  if (may === "approve") errors.forbidden("status.certificate", "updates may not set certificate content");
-  else if (before) errors.forbidden("status.certificate", "updates may not modify existing certificate content");
-  else if (after && !atob(after).includes("-----BEGIN CERTIFICATE-----"))
-    errors.invalid("status.certificate", "<certificate data>", "must contain at least one CERTIFICATE PEM block");
+  for (const type of may === "approve" ? [] : DECISIONS) if (of(csr, type).length > of(old, type).length) forbid("add", type);
+  if (before && after !== before) errors.forbidden("status.certificate", "updates may not modify existing certificate content");
 }

@@ -1,7 +1,7 @@
 /** Checks events. events.k8s.io has stricter rules for new events than core/v1 (KEP-383). */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
-import { qualifiedNameErrors } from "../../../names.ts";
+import { byteLength, qualifiedNameErrors } from "../../../names.ts";
 import { immutable, immutableStruct } from "../../../validation/common.ts";
 import type { Event } from "../types.ts";
 
@@ -30,12 +30,12 @@ export function validateEvent(event: Event, errors: FieldErrors, controllerField
   requireUpTo("reportingInstance", instance, INSTANCE_MAX, errors);
   requireUpTo("action", action, ACTION_MAX, errors);
   requireUpTo("reason", reason, REASON_MAX, errors);
-  if (message.length > NOTE_MAX) errors.invalid("message", "", `can have at most ${NOTE_MAX} characters`);
+  if (byteLength(message) > NOTE_MAX) errors.invalid("message", "", `can have at most ${NOTE_MAX} characters`);
 }
 
 function requireUpTo(field: string, text: string, max: number, errors: FieldErrors): void {
   if (text === "") errors.required(field);
-  if (text.length > max) errors.invalid(field, "", `can have at most ${max} characters`);
+  if (byteLength(text) > max) errors.invalid(field, "", `can have at most ${max} characters`);
 }
 
 /** Checks events that are created through events.k8s.io. They must not use the deprecated fields. */

@@ -2,10 +2,10 @@ import { parseCidr } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
-import { labelValueErrors, qualifiedNameErrors } from "../../../names.ts";
+import { byteLength, labelValueErrors, qualifiedNameErrors } from "../../../names.ts";
 import { oneOf } from "../../../validation/common.ts";
 import { cidrErrors } from "../../../validation/ip.ts";
-import { validateQuantity } from "../pod-spec/validation/resources.ts";
+import { validateAmount } from "../resource-quota/validation.ts";
 import type { Node } from "../types.ts";
 
 type NodeStatus = NonNullable<Node["status"]>;
@@ -13,6 +13,7 @@ type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
+const FEATURE_BYTES_MAX = 253;
 const FEATURE_FORM =
   "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes";
 
@@ -20,6 +21,9 @@ export function validateNode(node: Node, errors: FieldErrors): void {
   // Upstream's messages name metadata.taints, where taints were in early versions.
   validateTaints(node.spec?.taints ?? [], "metadata.taints", errors);
   validateResources(node.status ?? {}, errors);
+  const swap = node.status?.nodeInfo?.swap?.capacity;
+  // Upstream's message names a field that doesn't exist.
+  if (swap !== undefined && swap <= 0) errors.invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero");
   const cidrs = node.spec?.podCIDRs ?? [];
   cidrs.forEach((cidr, index) => {
     errors.invalidIfNew(`spec.podCIDRs[${index}]`, cidr, cidrErrors(cidr));
@@ -76,14 +80,16 @@ export function validateNodeStatus({ status = {} }: Node, _old: Node, errors: Fi
 
 function validateResources({ capacity = {}, allocatable = {}, declaredFeatures = [] }: NodeStatus, errors: FieldErrors): void {
   for (const [field, list] of Object.entries({ capacity, allocatable })) {
-    for (const [name, text] of Object.entries(list)) validateQuantity(name, text, `status.${field}.${name}`, errors);
+    for (const [name, text] of Object.entries(list)) validateAmount(name, text, `status.${field}.${name}`, errors);
   }
   for (const [index, name] of declaredFeatures.entries()) {
     const at = `status.declaredFeatures[${index}]`;
     const before = declaredFeatures[index - 1];
     if (before === name) errors.duplicate(at, name);
     else if (before !== undefined && before > name) errors.invalid(at, name, "list must be sorted alphabetically");
-    if (!FEATURE.test(name)) errors.invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${FEATURE_FORM}`);
+    const refuse = (why: string) => errors.invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${why}`);
+    if (byteLength(name) > FEATURE_BYTES_MAX) refuse(`must be no more than ${FEATURE_BYTES_MAX} characters`);
+    else if (!FEATURE.test(name)) refuse(FEATURE_FORM);
   }
 }
 

@@ -33,8 +33,11 @@ export const persistentVolumeClaims = defineResource(PersistentVolumeClaims, {
     },
     // The phase is a default.
     isCompletedByUpdate: () => true,
-    validate: validateClaim,
-    validateUpdate: validateClaimUpdate,
+    validateCreate: validateClaim,
+    validateUpdate(claim, old, errors) {
+      validateClaim(claim, errors, old);
+      validateClaimUpdate(claim, old, errors);
+    },
     warnings: claimWarnings,
   },
   selectableFields: { name: ({ metadata }) => metadata.name ?? "" },

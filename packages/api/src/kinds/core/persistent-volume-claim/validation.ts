@@ -4,7 +4,7 @@ import type { FieldErrors } from "../../../field-error.ts";
 import { internalDifference } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
-import { compareQuantity, parseQuantity, quantityValue } from "../../../quantity.ts";
+import { compareQuantity, parseQuantity, quantityValue, type ResourceList } from "../../../quantity.ts";
 import { copyAsSent, isSent } from "../../../schema/as-sent.ts";
 import { immutable, optionalOneOf, validateLabelSelector } from "../../../validation/common.ts";
 import type { PersistentVolumeClaim } from "../types.ts";
@@ -24,11 +24,15 @@ export function validateModes(modes: readonly string[], field: string, errors: F
   }
 }
 
-export function validateClaim({ spec }: PersistentVolumeClaim, errors: FieldErrors): void {
-  validateClaimSpec(spec ?? {}, "spec", errors);
+/** @param old the stored claim, in an update */
+export function validateClaim({ spec }: PersistentVolumeClaim, errors: FieldErrors, old?: PersistentVolumeClaim): void {
+  // Older servers didn't check the groups of data sources, and updates can't change them.
+  const hadGroup = (old?.spec?.dataSource?.apiGroup ?? old?.spec?.dataSourceRef?.apiGroup) !== undefined;
+  validateClaimSpec(spec ?? {}, "spec", errors, hadGroup);
 }
 
-export function validateClaimSpec(spec: ClaimSpec, field: string, errors: FieldErrors): void {
+/** @param allowsAnyGroup whether the API groups of the data sources may have any form */
+export function validateClaimSpec(spec: ClaimSpec, field: string, errors: FieldErrors, allowsAnyGroup = false): void {
   const { accessModes = [], storageClassName, dataSource, dataSourceRef } = spec;
   if (accessModes.length === 0) errors.required(`${field}.accessModes`, "at least 1 access mode is required");
   validateLabelSelector(spec.selector, `${field}.selector`, errors);
@@ -45,11 +49,12 @@ export function validateClaimSpec(spec: ClaimSpec, field: string, errors: FieldE
     if (!source.apiGroup && source.kind !== "PersistentVolumeClaim") {
       errors.invalid(`${field}.${name}`, source.kind ?? "", "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
     }
-    if (source.apiGroup) errors.invalidEach(`${field}.${name}.apiGroup`, source.apiGroup, dns1123SubdomainErrors(source.apiGroup));
+    if (source.apiGroup && !allowsAnyGroup)
+      errors.invalidEach(`${field}.${name}.apiGroup`, source.apiGroup, dns1123SubdomainErrors(source.apiGroup));
     const { namespace } = source as NonNullable<ClaimSpec["dataSourceRef"]>;
     if (namespace) errors.invalidEach(`${field}.${name}.namespace`, namespace, dns1123LabelErrors(namespace));
   }
-  const named = (source: ClaimSpec["dataSource"]) => [source?.apiGroup ?? "", source?.kind, source?.name];
+  const named = (source: ClaimSpec["dataSource"]) => [source?.apiGroup, source?.kind, source?.name];
   if (dataSource && dataSourceRef?.namespace) errors.invalid(field, {}, "may not be specified when dataSourceRef.namespace is specified");
   else if (dataSource && dataSourceRef && !jsonEqual(named(dataSource), named(dataSourceRef)))
     errors.invalid(field, {}, "must match dataSourceRef");
@@ -62,7 +67,10 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   const restored = copyAsSent(spec);
   // The name of the volume may be set once.
   const expected = before.volumeName ? before : { ...before, volumeName: spec.volumeName };
-  if (before.storageClassName === undefined) restored.storageClassName = before.storageClassName;
+  const [newClass, oldClass] = [claim, old].map(({ metadata }) => metadata.annotations?.[OLD_CLASS]);
+  // The class may be set once, too, unless the old annotation names another one.
+  const setsClass = before.storageClassName === undefined && (oldClass === undefined || oldClass === spec.storageClassName);
+  if (setsClass) restored.storageClassName = before.storageClassName;
   const [asked, had] = [spec.resources?.requests?.["storage"], before.resources?.requests?.["storage"]];
   if (claim.status?.phase === "Bound") {
     if (isSent(spec.resources, "requests") && had !== undefined) {
@@ -70,11 +78,10 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
     }
     restored.volumeAttributesClassName = before.volumeAttributesClassName;
   }
-  const [newClass, oldClass] = [claim, old].map(({ metadata }) => metadata.annotations?.[OLD_CLASS] ?? "");
   // The class may move from the old annotation to the field, if it stays the same.
-  const moved = oldClass !== "" && newClass === "" && before.storageClassName === undefined && spec.storageClassName === oldClass;
-  if (newClass !== oldClass && !moved) errors.invalid(`metadata.annotations.${OLD_CLASS}`, newClass, "field is immutable");
-  if (!jsonEqual(restored, expected))
+  const moved = setsClass && newClass === undefined;
+  if (!moved) immutable(`metadata.annotations.${OLD_CLASS}`, newClass ?? "", oldClass ?? "", errors);
+  if (!jsonEqual(withAmounts(restored), withAmounts(expected)))
     errors.forbidden("spec", `${CLAIM_MUTABLE}\n${internalDifference("core/v1.PersistentVolumeClaimSpec", expected, restored)}`);
   const capacity = old.status?.capacity?.["storage"] ?? "0";
   const smaller = (a: string, b: string) => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
@@ -90,6 +97,13 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   const none = attributes === undefined ? "nil" : "empty string";
   const why = `update to ${none} is forbidden when status.currentVolumeAttributesClassName is not nil`;
   errors.forbidden("spec.volumeAttributesClassName", why);
+}
+
+/** Returns a spec for comparisons, in which "1Gi" and "1073741824" are the same. */
+function withAmounts({ resources, ...spec }: ClaimSpec): object {
+  const amounts = (list: ResourceList = {}) =>
+    Object.fromEntries(Object.entries(list).map(([name, text]) => [name, parseQuantity(text).nanos]));
+  return { ...spec, requests: amounts(resources?.requests), limits: amounts(resources?.limits) };
 }
 
 const RESIZING = [

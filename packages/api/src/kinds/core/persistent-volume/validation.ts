@@ -23,6 +23,13 @@ const SOURCES = (
   "vsphereVolume photonPersistentDisk portworxVolume azureDisk scaleIO local storageos csi"
 ).split(" ");
 
+/** Had the mount options before spec.mountOptions existed. Only the sources that could be mounted with options then may have it. */
+export const OLD_MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
+const WITH_OLD_MOUNT_OPTIONS = (
+  "gcePersistentDisk awsElasticBlockStore glusterfs nfs rbd quobyte cephfs iscsi cinder azureFile vsphereVolume " +
+  "photonPersistentDisk azureDisk"
+).split(" ");
+
 /** Returns the names of the volume's sources, such as "hostPath" or "csi". */
 const sourcesOf = (spec: VolumeSpec): string[] => SOURCES.filter((name) => spec[name as keyof VolumeSpec] !== undefined);
 
@@ -45,6 +52,9 @@ export function validatePersistentVolume({ metadata, spec = {} }: PersistentVolu
     errors.invalidEach("spec.storageClassName", spec.storageClassName, dns1123SubdomainErrors(spec.storageClassName));
   optionalOneOf("spec.volumeMode", spec.volumeMode, VOLUME_MODES, errors);
   validateAttributesClass(spec, "spec", errors);
+  if (metadata.annotations?.[OLD_MOUNT_OPTIONS] !== undefined && !sourcesOf(spec).some((name) => WITH_OLD_MOUNT_OPTIONS.includes(name))) {
+    errors.forbidden(`metadata.annotations.${OLD_MOUNT_OPTIONS}`, "may not specify mount options for this volume type");
+  }
 }
 
 const INLINE = "in the context of inline volumes";
@@ -92,10 +102,19 @@ function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volum
     if (extra === "flexVolume") COMMON_SOURCES[extra]?.(spec.flexVolume, `${at}.${extra}`, errors);
     else errors.forbidden(`${at}.${extra === "cephfs" ? "cephFS" : extra}`, "may not specify more than 1 volume type");
   }
-  const root = /^\/[./]*$/.test(spec.hostPath?.path ?? "");
-  if (root && spec.persistentVolumeReclaimPolicy === "Recycle") {
+  if (isRoot(spec.hostPath?.path ?? "") && spec.persistentVolumeReclaimPolicy === "Recycle") {
     errors.forbidden(`${at}.persistentVolumeReclaimPolicy`, "may not be 'recycle' for a hostPath mount of '/'");
   }
+}
+
+/** Returns whether a path leads to "/", as "//" and "/a/.." do. */
+function isRoot(path: string): boolean {
+  const names: string[] = [];
+  for (const name of path.split("/")) {
+    if (name === "..") names.pop();
+    else if (name !== "" && name !== ".") names.push(name);
+  }
+  return path.startsWith("/") && names.length === 0;
 }
 
 /** Adds to the rules for a pod's volume that the secret must name its namespace. */
@@ -161,7 +180,7 @@ export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: 
   }
   immutable("volumeMode", spec?.volumeMode, old.spec?.volumeMode, errors);
   const affinity = old.spec?.nodeAffinity;
-  if (affinity && ![affinity, withoutBetaLabels(affinity)].some((allowed) => jsonEqual(spec?.nodeAffinity, allowed)))
+  if (affinity && !jsonEqual(spec?.nodeAffinity, withRenamedLabels(affinity, spec?.nodeAffinity)))
     errors.invalid(
       "nodeAffinity",
       internalForm("core/v1.VolumeNodeAffinity", spec?.nodeAffinity),
@@ -181,9 +200,18 @@ const BETA_LABELS = new Map([
   ["beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type"],
 ]);
 
-function withoutBetaLabels(affinity: NonNullable<VolumeSpec["nodeAffinity"]>): object {
-  const copy = cloneJson(affinity);
-  for (const { matchExpressions = [] } of copy.required?.nodeSelectorTerms ?? [])
-    for (const expression of matchExpressions) expression.key = BETA_LABELS.get(expression.key) ?? expression.key;
+type Affinity = NonNullable<VolumeSpec["nodeAffinity"]>;
+
+const expressionsOf = (affinity: Affinity | undefined) =>
+  (affinity?.required?.nodeSelectorTerms ?? []).flatMap(({ matchExpressions = [] }) => matchExpressions);
+
+/** Returns the old affinity with the new names of those beta labels that the update renames. It needn't rename all of them. */
+function withRenamedLabels(old: Affinity, updated: Affinity | undefined): Affinity {
+  const copy = cloneJson(old);
+  const wanted = expressionsOf(updated);
+  expressionsOf(copy).forEach((expression, index) => {
+    const renamed = BETA_LABELS.get(expression.key);
+    if (renamed !== undefined && renamed === wanted[index]?.key) expression.key = renamed;
+  });
   return copy;
 }

@@ -3,7 +3,7 @@ import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import type { Container, PodSpec } from "../types.ts";
 
-const PREFIX = "container.apparmor.security.beta.kubernetes.io/";
+export const APP_ARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 const LOCALHOST = "localhost/";
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
@@ -15,7 +15,7 @@ function profileOf(value: string): Profile | undefined {
   if (value === "unconfined") return { type: "Unconfined" };
   if (value === "runtime/default") return { type: "RuntimeDefault" };
   const path = value.startsWith(LOCALHOST) ? value.slice(LOCALHOST.length) : "";
-  return path.trim() === "" ? undefined : { type: "Localhost", localhostProfile: path };
+  return path === "" || path !== path.trim() ? undefined : { type: "Localhost", localhostProfile: path };
 }
 
 /** Whether a container's profile is only in an annotation, so that users should be told about the field. */
@@ -27,7 +27,7 @@ function isOutdated(value: string, container: Container, spec: PodSpec): boolean
 
 /** Tells if a container's annotation should be replaced by the field. @param root path of the template with a point behind it, or "" */
 export function appArmorWarnings(container: Container, spec: PodSpec, annotations: Annotations, root: string): string[] {
-  const key = PREFIX + container.name;
+  const key = APP_ARMOR_PREFIX + container.name;
   if (annotations[key] === undefined || !isOutdated(annotations[key], container, spec)) return [];
   return [`${root}metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`];
 }
@@ -38,7 +38,7 @@ export const containersOf = (spec: PodSpec): Container[] => LISTS.flatMap((list)
 export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations): void {
   if (spec.os?.name === "windows") return;
   for (const container of containersOf(spec)) {
-    const value = annotations[PREFIX + container.name];
+    const value = annotations[APP_ARMOR_PREFIX + container.name];
     const profile = value === undefined ? undefined : profileOf(value);
     if (profile && isOutdated(value!, container, spec)) {
       container.securityContext = { ...container.securityContext, appArmorProfile: profile };
@@ -47,46 +47,26 @@ export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations
 }
 
 /**
- * Checks the annotations of a pod or a template, and that they agree with the fields.
+ * Checks the annotations of a pod or a template.
  * @param place path of the annotations
- * @param field path of the spec
  */
-export function validateAppArmorAnnotations(
-  annotations: Annotations,
-  place: string,
-  spec: PodSpec,
-  field: string,
-  errors: FieldErrors,
-): void {
-  const keys = Object.keys(annotations).filter((key) => key.startsWith(PREFIX));
+export function validateAppArmorAnnotations(annotations: Annotations, place: string, spec: PodSpec, errors: FieldErrors): void {
+  const keys = Object.keys(annotations).filter((key) => key.startsWith(APP_ARMOR_PREFIX));
   if (keys.length === 0) return;
   const names = new Set(containersOf(spec).map(({ name }) => name));
   for (const key of keys) {
-    const [name, value] = [key.slice(PREFIX.length), annotations[key]!];
+    const [name, value] = [key.slice(APP_ARMOR_PREFIX.length), annotations[key]!];
     if (!names.has(name)) errors.invalid(`${place}[${key}]`, name, "container not found");
     if (value !== "" && value !== "runtime/default" && value !== "unconfined" && !value.startsWith(LOCALHOST)) {
       errors.invalid(`${place}[${key}]`, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`);
     }
-  }
-  if (spec.os?.name === "windows") return;
-  for (const list of LISTS) {
-    (spec[list] ?? []).forEach(({ name, securityContext }, index) => {
-      const own = securityContext?.appArmorProfile;
-      const named = profileOf(annotations[PREFIX + name] ?? "");
-      if (!own || !named) return;
-      const at = `${field}.${list}[${index}].securityContext.appArmorProfile`;
-      if (own.type !== named.type) errors.forbidden(`${at}.type`, "apparmor type in annotation and field must match");
-      else if (own.localhostProfile !== named.localhostProfile) {
-        errors.forbidden(`${at}.localhostProfile`, "apparmor profile in annotation and field must match");
-      }
-    });
   }
 }
 
 /** The annotations of a pod can't change, like the fields. */
 export function validateAppArmorUpdate(annotations: Annotations, before: Annotations, errors: FieldErrors): void {
   for (const key of new Set([...Object.keys(before), ...Object.keys(annotations)])) {
-    if (!key.startsWith(PREFIX) || annotations[key] === before[key]) continue;
+    if (!key.startsWith(APP_ARMOR_PREFIX) || annotations[key] === before[key]) continue;
     const what = before[key] === undefined ? "add" : "remove or update";
     errors.forbidden(`metadata.annotations[${key}]`, `may not ${what} AppArmor annotations`);
   }

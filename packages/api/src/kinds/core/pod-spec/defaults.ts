@@ -45,21 +45,23 @@ function defaultContainer(container: Container): void {
 
 const HOST = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
 const COMPONENT = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
+const DIGEST = "sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}";
 /** A name of an image: registry, path, tag and digest (distribution/reference). Upstream guesses no tag for anything else. */
 const IMAGE = new RegExp(
-  `^(?:${HOST}(?:\\.${HOST})*(?::\\d+)?/)?${COMPONENT}(?:/${COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@[\\w+.-]+:[0-9a-fA-F]{32,})?$`,
+  `^(?:(?:${HOST}(?:\\.${HOST})*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?/)?${COMPONENT}(?:/${COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@(?:${DIGEST}))?$`,
 );
 
 const NAME_MAX = 255;
 
 /**
  * Returns the default pull policy. "latest", or no tag at all, may name another image tomorrow, so such an image is always
- * pulled. A digest always names the same image.
+ * pulled. A digest without a tag always names the same image.
  */
 function pullPolicyOf(image = ""): "Always" | "IfNotPresent" {
   if (image.length > NAME_MAX || !IMAGE.test(image)) return "IfNotPresent";
-  const [, tag = "latest"] = image.slice(image.lastIndexOf("/") + 1).split(":");
-  return image.includes("@") || tag !== "latest" ? "IfNotPresent" : "Always";
+  const [name = "", digest] = image.split("@");
+  const [, tag] = name.slice(name.lastIndexOf("/") + 1).split(":");
+  return tag === "latest" || (tag === undefined && digest === undefined) ? "Always" : "IfNotPresent";
 }
 
 function defaultProbe(probe: Probe): void {
@@ -112,7 +114,11 @@ function defaultDownwardItems(items: DownwardItem[] | undefined): void {
 
 /** Fills in the resources of a pod as a whole. A missing request is what the containers ask for, or else the pod's limit. */
 function defaultPodResources(spec: PodSpec, resources: NonNullable<PodSpec["resources"]>): void {
-  const pages = Object.entries(containerResources(spec, "limits")).filter(([name]) => name.startsWith("hugepages-"));
+  if (Object.keys({ ...resources.requests, ...resources.limits }).length === 0) return;
+  // Huge pages that the pod requests itself don't get a limit from its containers.
+  const pages = Object.entries(containerResources(spec, "limits")).filter(
+    ([name]) => name.startsWith("hugepages-") && resources.requests?.[name] === undefined,
+  );
   const limits = { ...Object.fromEntries(pages), ...resources.limits };
   if (Object.keys(limits).length === 0) return;
   resources.limits = limits;

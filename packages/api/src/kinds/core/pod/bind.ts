@@ -18,13 +18,12 @@ export function boundPod(current: Pod, binding: Pick<KubeObject, "metadata">, no
   const { annotations, labels } = binding.metadata ?? {};
   if (annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...annotations };
   if (labels) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
-  const others = (pod.status?.conditions ?? []).filter(({ type }) => type !== "PodScheduled");
-  // Binding doesn't increase the pod's generation, since the user's specification stays the same.
-  const observedGeneration = pod.metadata.generation;
   // Upstream writes null for a time that was never set, but the type allows only strings.
   const times = { lastProbeTime: null as unknown as string, lastTransitionTime: rfc3339(now_ms) };
-  const condition = { type: "PodScheduled", status: "True", observedGeneration, ...times };
+  const condition = { type: "PodScheduled", status: "True", ...times };
   const { nominatedNodeName: _, ...status } = pod.status ?? {};
-  pod.status = { ...status, conditions: [...others, condition] };
+  const { conditions = [] } = status;
+  const at = conditions.findIndex(({ type }) => type === condition.type);
+  pod.status = { ...status, conditions: at < 0 ? [...conditions, condition] : conditions.with(at, condition) };
   return pod;
 }

@@ -43,7 +43,8 @@ export const pods = defineResource(Pods, {
         // Only the list of ephemeral containers may change.
         prepareForUpdate(pod, old) {
           const added = pod.spec?.ephemeralContainers;
-          pod.spec = { ...old.spec!, ...(added ? { ephemeralContainers: added } : {}) };
+          const { ephemeralContainers: _, ...others } = old.spec!;
+          pod.spec = { ...others, ...(added ? { ephemeralContainers: added } : {}) };
           pod.status = old.status;
           pod.metadata = { ...old.metadata, resourceVersion: pod.metadata.resourceVersion };
         },
@@ -62,14 +63,16 @@ export const pods = defineResource(Pods, {
       style: "object",
       strategy: { prepareForUpdate: keepAllButResources, validateUpdate: validatePodResize },
     },
-    statusSubresource("Pod", {
-      prepareForUpdate(pod, old) {
-        pod.metadata.ownerReferences = old.metadata.ownerReferences;
-        if (pod.status && old.status?.qosClass) pod.status.qosClass ||= old.status.qosClass;
-        keepObservedGenerations(pod, old);
-      },
-      validateUpdate: validatePodStatusUpdate,
-    }),
+    {
+      ...statusSubresource<Pod>("Pod", {
+        prepareForUpdate(pod, old) {
+          if (pod.status && old.status?.qosClass) pod.status.qosClass ||= old.status.qosClass;
+          keepObservedGenerations(pod, old);
+        },
+        validateUpdate: validatePodStatusUpdate,
+      }),
+      fixedMetadata: ["ownerReferences"],
+    },
   ],
   table: [
     nameColumn(),

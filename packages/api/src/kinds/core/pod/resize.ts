@@ -2,29 +2,40 @@
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import type { ResourceList } from "../../../quantity.ts";
-import { podQosClass } from "../pod-spec/resources.ts";
-import { validatePodResources } from "../pod-spec/validation/pod-resources.ts";
-import { type Requirements, validateRequirements } from "../pod-spec/validation/resources.ts";
-import type { Container, Pod } from "../types.ts";
+import { isSidecar, podQosClass } from "../pod-spec/resources.ts";
+import type { Requirements } from "../pod-spec/validation/resources.ts";
+import type { Container, Pod, PodSpec } from "../types.ts";
 import { isMirrorPod } from "./state.ts";
+import { validatePod } from "./validation.ts";
 
 const LISTS = ["containers", "initContainers"] as const;
 const RESIZABLE = ["cpu", "memory"];
+const ONLY_RESIZABLE = "only cpu and memory resources are mutable";
 
 /**
  * Replaces the new pod by the old one with the newly requested resources, so that nothing else changes. Lists with other containers, or
  * with the same ones in another order, stay as they are. `validatePodResize` then refuses them.
  */
 export function keepAllButResources(pod: Pod, old: Pod): void {
-  const spec = { ...old.spec! };
+  const spec: PodSpec = { ...old.spec! };
   for (const list of LISTS) {
     const [asked, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
     if (!haveSameNames(asked, before)) spec[list] = asked;
-    else if (before.length > 0) spec[list] = before.map((c, i) => ({ ...c, resources: asked[i]!.resources ?? c.resources }) as Container);
+    else if (before.length > 0) spec[list] = before.map((c, i) => withMembersOf(asked[i]!, c, ["resources", "resizePolicy"]));
   }
-  if (pod.spec?.resources) spec.resources = pod.spec.resources;
-  pod.spec = spec;
+  pod.spec = withMembersOf(pod.spec!, spec, ["resources"]);
+  pod.metadata = withMembersOf(old.metadata, pod.metadata, ["labels", "annotations", "finalizers", "ownerReferences"]);
   pod.status = old.status;
+}
+
+/** Returns a copy of `base` whose named members are those of `source`. They are missing if `source` doesn't have them. */
+function withMembersOf<T extends object>(source: T, base: T, names: readonly (keyof T)[]): T {
+  const copy = { ...base };
+  for (const name of names) {
+    if (source[name] === undefined) delete copy[name];
+    else copy[name] = source[name];
+  }
+  return copy;
 }
 
 const haveSameNames = (a: readonly Container[], b: readonly Container[]): boolean =>
@@ -44,41 +55,72 @@ function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
 }
 
 export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void {
-  if (isMirrorPod(old)) return errors.forbidden("", "static pods cannot be resized");
-  if (old.spec?.os?.name === "windows") return errors.forbidden("", "windows pods cannot be resized");
-  if (!isSupported(old)) return errors.forbidden("", "Pod running on node without support for resize");
-  if (pod.spec!.resources) validatePodResources(pod.spec!, "spec.resources", errors);
-  onlyResized(pod.spec!, old.spec!, "spec.resources", errors);
+  const [spec, before] = [pod.spec!, old.spec!];
+  if (isMirrorPod(old)) return errors.forbidden("[]", "static pods cannot be resized");
+  if (before.os?.name === "windows") return errors.forbidden("[]", "windows pods cannot be resized");
+  validatePod(pod, errors);
+  const qosClass = podQosClass(before);
+  if (podQosClass(spec) !== qosClass) errors.invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing");
+  if (!isSupported(old)) errors.forbidden("spec", "Pod running on node without support for resize");
+  checkPodLevel(spec, before, errors);
   if (!checkOrder(pod, old, errors)) return;
-  for (const list of LISTS) {
-    (pod.spec?.[list] ?? []).forEach((container, index) => {
-      const field = `spec.${list}[${index}].resources`;
-      validateRequirements(container.resources ?? {}, field, errors);
-      onlyResized(container, old.spec![list]![index]!, field, errors);
-    });
-  }
-  const qosClass = podQosClass(pod.spec!);
-  if (qosClass !== podQosClass(old.spec!)) errors.invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing");
+  for (const list of LISTS.toReversed())
+    for (const [index, container] of (spec[list] ?? []).entries())
+      checkNoneRemoved(container, before[list]![index]!, `spec.${list}[${index}].resources`, "resource", errors);
+  spec.containers.forEach((container, index) => {
+    if (!isOnlyResized(container, before.containers[index]!)) errors.forbidden("spec", ONLY_RESIZABLE);
+  });
+  spec.initContainers?.forEach((container, index) => {
+    checkInitContainer(container, before.initContainers![index]!, `spec.initContainers[${index}]`, errors);
+  });
 }
 
-/** Returns whether the pod's kubelet supports resizing. If it does, the status has the resources of each running container. */
+/** Returns whether the pod's kubelet supports resizing. If it does, the status of a running container has its resources. */
 function isSupported({ status }: Pod): boolean {
-  return (status?.containerStatuses ?? []).every((s) => !s.state?.running || s.resources !== undefined);
+  const running = status?.containerStatuses?.find(({ state }) => state?.running);
+  return !running || running.resources !== undefined;
 }
 
+function checkPodLevel(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
+  const isEmpty = ({ resources }: PodSpec) => Object.keys({ ...resources?.requests, ...resources?.limits }).length === 0;
+  if (isEmpty(spec) && isEmpty(before)) {
+    if (errors.empty && !jsonEqual(spec.resources, before.resources)) errors.forbidden("spec", ONLY_RESIZABLE);
+  } else if (!spec.resources) errors.forbidden("spec.resources", "pod-level resources cannot be removed");
+  else {
+    checkNoneRemoved(spec, before, "spec.resources", "pod-level resource", errors);
+    if (!isOnlyResized(spec, before)) errors.forbidden("spec", `${ONLY_RESIZABLE} at pod-level`);
+  }
+}
+
+function checkInitContainer(container: Container, old: Container, field: string, errors: FieldErrors): void {
+  if (!isOnlyResized(container, old)) errors.forbidden(field, "only cpu and memory resources for init or sidecar containers are mutable");
+  const restarts = container.resizePolicy?.some(({ restartPolicy }) => restartPolicy === "RestartContainer");
+  if (restarts && !isSidecar(container) && !jsonEqual(container, old))
+    errors.forbidden(field, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
+}
+
+/** A container, or the pod as a whole. */
 interface WithResources {
   resources?: Requirements;
+  resizePolicy?: Container["resizePolicy"];
 }
 
-/** Checks that only cpu and memory differ, in a container or in the pod as a whole. */
-function onlyResized({ resources: now = {} }: WithResources, old: WithResources, field: string, errors: FieldErrors): void {
-  const { resources: before = {} } = old;
+function checkNoneRemoved(now: WithResources, old: WithResources, field: string, what: string, errors: FieldErrors): void {
   for (const kind of ["requests", "limits"] as const) {
-    const removed = RESIZABLE.some((name) => before[kind]?.[name] !== undefined && now[kind]?.[name] === undefined);
-    if (removed) errors.forbidden(`${field}.${kind}`, `resource ${kind} cannot be removed`);
+    const removed = Object.keys(old.resources?.[kind] ?? {}).some((name) => now.resources?.[kind]?.[name] === undefined);
+    if (removed) errors.forbidden(`${field}.${kind}`, `${what} ${kind} cannot be removed`);
   }
-  const rest = ({ requests, limits, ...others }: Requirements) => [others, without(requests), without(limits)];
-  if (!jsonEqual(rest(now), rest(before))) errors.forbidden("spec", "only cpu and memory resources are mutable");
+}
+
+/** Returns whether only cpu and memory differ. */
+function isOnlyResized(now: WithResources, old: WithResources): boolean {
+  const rest = ({ resources: { requests, limits, ...others } = {}, resizePolicy = [] }: WithResources) => [
+    others,
+    without(requests),
+    without(limits),
+    resizePolicy,
+  ];
+  return jsonEqual(rest(now), rest(old));
 }
 
 const without = (list: ResourceList = {}): ResourceList =>

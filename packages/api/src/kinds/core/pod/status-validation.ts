@@ -7,13 +7,14 @@ import { ipErrors } from "../../../validation/ip.ts";
 import { validateId } from "../pod-spec/validation/security-context.ts";
 import type { Container, ContainerStatus, Pod } from "../types.ts";
 import { validateStateTransitions } from "./state-transitions.ts";
+import { validateAnnotationsUpdate } from "./validation.ts";
 
 const NOT_NEGATIVE = "must be a non-negative integer";
 /** Conditions of these types are always accepted. */
 const SYSTEM_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
 
 export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
-  immutable("metadata.ownerReferences", pod.metadata.ownerReferences, old.metadata.ownerReferences, errors);
+  validateAnnotationsUpdate(pod, old, errors);
   const { nominatedNodeName, observedGeneration = 0, podIPs = [], hostIP = "", hostIPs = [] } = pod.status ?? {};
   (pod.status?.conditions ?? []).forEach(({ type = "", observedGeneration: generation = 0 }, index) => {
     const at = `status.conditions[${index}]`;

@@ -119,11 +119,11 @@ const INVALID: [body: Tree, causes: string[]][] = [
       securityContext: {
         sysctls: [
           { name: "a.b", value: "1" },
-          { name: "a/b", value: "1" },
+          { name: "a.b", value: "1" },
         ],
       },
     }),
-    ['spec.securityContext.sysctls[1].name: Duplicate value: "a/b"'],
+    ['spec.securityContext.sysctls[1].name: Duplicate value: "a.b"'],
   ],
   [pod({ dnsPolicy: "None" }), ["spec.dnsConfig: Required value: must provide `dnsConfig` when `dnsPolicy` is None"]],
   [pod({ dnsConfig: { nameservers: ["dns"] } }), [`spec.dnsConfig.nameservers[0]: Invalid value: "dns": ${NOT_IP}`]],
@@ -173,7 +173,7 @@ test("counts that clients rely on are written even if they are zero", () => {
 });
 
 test("a resize changes cpu and memory, and refuses other changes with a reason", () => {
-  const of = (resources: Tree, status: Tree = {}) => ({ metadata: {}, ...pod({}, { resources }), status }) as never as Pod;
+  const of = (resources: Tree, status: Tree = {}) => make("Pod", { ...pod({}, { resources }), status }) as Pod;
   const causes = (before: Tree, now: Tree, status: Tree = {}): string[] => {
     const [old, next] = [of(before, status), of(now)];
     keepAllButResources(next, old);
@@ -194,16 +194,15 @@ test("a resize changes cpu and memory, and refuses other changes with a reason",
   ]);
   const exact = { requests: { cpu: "1", memory: "1Gi" }, limits: { cpu: "1", memory: "2Gi" } };
   assert.deepEqual(causes(exact, { ...exact, requests: exact.limits }), [
-    'spec: Invalid value: "Guaranteed": Pod QOS Class may not change as a result of resizing',
+    'spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing',
   ]);
   assert.deepEqual(causes(small, small, { containerStatuses: [{ state: { running: {} } }] }), [
-    ": Forbidden: Pod running on node without support for resize",
+    "spec: Forbidden: Pod running on node without support for resize",
   ]);
 });
 
 test("a resize refuses other containers, and the same ones in another order", () => {
-  const of = (...names: string[]) =>
-    ({ metadata: {}, spec: { containers: names.map((name) => ({ name, image: "i", resources: {} })) }, status: {} }) as never as Pod;
+  const of = (...names: string[]) => make("Pod", { spec: { containers: names.map((name) => ({ name, image: "i" })) } }) as Pod;
   const causes = (before: Pod, next: Pod): string[] => {
     keepAllButResources(next, before);
     const errors = new FieldErrors();

@@ -7,33 +7,25 @@ import { copyAsSent } from "../../../schema/as-sent.ts";
 import { structOf } from "../../../schema/schema.ts";
 import { dropUnset } from "../../../schema/unset.ts";
 import type { Int64 } from "../../../types.ts";
-import { validateAppArmorAnnotations, validateAppArmorUpdate } from "../pod-spec/app-armor.ts";
+import { validateAppArmorUpdate } from "../pod-spec/app-armor.ts";
+import { MIRROR_ANNOTATION, validatePodAnnotations, validateProfilesAgree } from "../pod-spec/validation/annotations.ts";
+import { validateImage } from "../pod-spec/validation/container.ts";
 import { validatePodSpec } from "../pod-spec/validation/index.ts";
-import { validateSeccompAnnotations } from "../pod-spec/validation/seccomp-annotations.ts";
 import { podTemplateWarnings } from "../pod-spec/warnings/index.ts";
 import type { Container, Pod, PodSpec } from "../types.ts";
 import { nameWarnings } from "../workload/name-warnings.ts";
 import { maskGated, validateGatesUpdate } from "./gated-update.ts";
+import { isMirrorPod } from "./state.ts";
 
 const INT32_MAX = 2_147_483_647;
-const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 const MUTABLE_TEXT =
   "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 
 export function validatePod(pod: Pod, errors: FieldErrors): void {
   const spec = pod.spec ?? { containers: [] };
-  validateSeccompAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", errors);
-  validateAppArmorAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", spec, "spec", errors);
-  validatePodSpec(spec, "spec", errors, pod.metadata.name);
-  (spec.volumes ?? []).forEach(({ name: _, image, ...others }, index) => {
-    // A volume with two types gets only an error about that.
-    if (image && !image.reference && Object.keys(others).length === 0) errors.required(`spec.volumes[${index}].image.reference`);
-  });
+  validatePodAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", spec, errors);
+  validatePodSpec(spec, "spec", errors, pod.metadata);
   if (!spec.serviceAccountName) forbidAccountTokens(spec, errors);
-  const mirrors = pod.metadata.annotations?.[MIRROR_ANNOTATION];
-  if (mirrors !== undefined && !spec.nodeName) {
-    errors.invalid(`metadata.annotations[${MIRROR_ANNOTATION}]`, mirrors, "must set spec.nodeName if mirror pod annotation is set");
-  }
 }
 
 /** Templates may have such volumes, because admission gives each pod an account later. */
@@ -47,19 +39,17 @@ function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): vo
 }
 
 /** Checks the rules for new pods. Stored pods may break them, for example by an image name with blanks around it. */
-export function validatePodCreate({ spec }: Pod, errors: FieldErrors): void {
+export function validatePodCreate({ metadata, spec }: Pod, errors: FieldErrors): void {
+  for (const list of ["containers", "initContainers"] as const) validateImages(spec, list, errors);
   if (spec?.ephemeralContainers?.length) errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
   if (spec?.nodeName && spec.schedulingGates?.length) {
     errors.forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared");
   }
-  for (const list of ["containers", "initContainers"] as const) validateImages(spec, list, errors);
+  if (spec) validateProfilesAgree(metadata.annotations ?? {}, spec, "spec", errors);
 }
 
-/** Templates may have such images, since programs put a blank where they will insert an image later. */
 function validateImages(spec: PodSpec | undefined, list: "containers" | "initContainers", errors: FieldErrors): void {
-  (spec?.[list] ?? []).forEach(({ image = "" }, index) => {
-    if (image !== image.trim()) errors.invalid(`spec.${list}[${index}].image`, image, "must not have leading or trailing whitespace");
-  });
+  for (const [index, container] of (spec?.[list] ?? []).entries()) validateImage(container, `spec.${list}[${index}]`, errors);
 }
 
 export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
@@ -92,6 +82,13 @@ function validateFixedAnnotations(pod: Pod, old: Pod, errors: FieldErrors): void
   if (annotations[MIRROR_ANNOTATION] === before[MIRROR_ANNOTATION]) return;
   const what = before[MIRROR_ANNOTATION] === undefined ? "add" : "remove or update";
   errors.forbidden(`metadata.annotations[${MIRROR_ANNOTATION}]`, `may not ${what} mirror pod annotation`);
+}
+
+/** An update of the status may change annotations, too, so it must follow their rules. */
+export function validateAnnotationsUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
+  if (jsonEqual(pod.metadata.annotations, old.metadata.annotations)) return;
+  validateFixedAnnotations(pod, old, errors);
+  validatePodAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", pod.spec!, errors);
 }
 
 /** Returns false if the deadline is wrong, so that upstream looks no further. */
@@ -136,6 +133,8 @@ function sameButSeconds(a: object, b: object): boolean {
 }
 
 export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
+  if (isMirrorPod(old)) return errors.forbidden("[]", "static pods do not support ephemeral containers");
+  validatePod(pod, errors);
   const added = pod.spec?.ephemeralContainers ?? [];
   (old.spec?.ephemeralContainers ?? []).forEach((container) => {
     const now = added.find((candidate) => candidate.name === container.name);
@@ -146,7 +145,6 @@ export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors)
       errors.forbidden("spec.ephemeralContainers", `${what} may not be changed\n${difference}`);
     }
   });
-  validatePodSpec(pod.spec!, "spec", errors);
 }
 
 /** Returns warnings about mistakes that upstream accepts. Updates get none, since mostly controllers and kubelets update pods. */

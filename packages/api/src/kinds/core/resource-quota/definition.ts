@@ -1,4 +1,5 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import { compareQuantity, parseQuantity } from "../../../quantity.ts";
 import { type ResourceQuota, ResourceQuotas } from "../types.ts";
 import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./validation.ts";
 
@@ -6,8 +7,20 @@ export const resourceQuotas = defineResource(ResourceQuotas, {
   shortNames: ["quota"],
   subresources: [statusSubresource<ResourceQuota>("ResourceQuota", { validateUpdate: validateQuotaStatus })],
   table: [nameColumn(), column("Request", (quota) => usage(quota, false)), column("Limit", (quota) => usage(quota, true)), ageColumn()],
-  strategy: { validate: validateQuota, validateUpdate: validateQuotaUpdate },
+  strategy: { validate: validateQuota, validateUpdate: validateQuotaUpdate, warnings: (quota, old) => (old ? [] : warnings(quota)) },
 });
+
+/** Warns about a quota that allows more requests than limits, since no pod can request more than its limit. */
+function warnings({ spec }: ResourceQuota): string[] {
+  const hard = spec?.hard ?? {};
+  return ["cpu", "memory", "ephemeral-storage"].flatMap((resource) => {
+    const isShort = resource !== "ephemeral-storage" && hard[`requests.${resource}`] === undefined;
+    const name = isShort ? resource : `requests.${resource}`;
+    const [request, limit] = [hard[name], hard[`limits.${resource}`]];
+    if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0) return [];
+    return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
+  });
+}
 
 /** Shows the usage, such as "pods: 1/10, requests.cpu: 100m/1". Limits have a column of their own. */
 function usage({ status }: ResourceQuota, limits: boolean): string {

@@ -3,6 +3,7 @@
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
+import { isExtendedResourceName, qualifiedNameErrors } from "../../../names.ts";
 import { parseQuantity, type ResourceList } from "../../../quantity.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { FIELD_IMMUTABLE, NON_NEGATIVE } from "../../../validation/common.ts";
@@ -16,6 +17,7 @@ const OBJECTS = ["pods", "resourcequotas", "services", "replicationcontrollers",
 const COMPUTE = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
 const STORAGE = ["ephemeral-storage", "requests.ephemeral-storage", "limits.ephemeral-storage", "requests.storage"];
 const STANDARD = new Set([...OBJECTS, ...COMPUTE, ...STORAGE]);
+const HUGE_PAGES = /^(requests\.)?hugepages-/;
 const POD_RESOURCES = new Set(["pods", ...COMPUTE]);
 const CLAIM_RESOURCES = new Set(["persistentvolumeclaims", "requests.storage"]);
 /** These scopes select objects by the name of a class. The other scopes have no values. */
@@ -46,25 +48,31 @@ export function validateQuotaStatus({ status = {} }: ResourceQuota, _old: Resour
 function validateList(list: ResourceList | undefined, field: string, errors: FieldErrors): void {
   for (const [name, text] of Object.entries(list ?? {})) {
     const at = `${field}[${name}]`;
-    validateResourceName(name, at, errors);
-    if (!isQuotaResource(name)) errors.invalid(at, name, "must be a standard resource for quota");
-    const { nanos } = parseQuantity(text);
-    if (nanos < 0n) errors.invalid(at, text, NON_NEGATIVE);
-    if (nanos % 1_000_000_000n !== 0n && isCounted(name)) errors.invalid(at, text, "must be an integer");
+    if (HUGE_PAGES.test(name)) errors.invalidEach(at, name, qualifiedNameErrors(name));
+    else validateResourceName(name, at, errors);
+    if (!name.includes("/") && !isStandard(name)) errors.invalid(at, name, "must be a standard resource for quota");
+    validateAmount(name, text, at, errors);
   }
 }
 
-const isQuotaResource = (name: string): boolean => name.includes("/") || STANDARD.has(name) || /^(requests\.)?hugepages-/.test(name);
+/** Checks how much of a resource a quota allows or a node has. */
+export function validateAmount(name: string, text: string, field: string, errors: FieldErrors): void {
+  const { nanos } = parseQuantity(text);
+  if (nanos < 0n) errors.invalid(field, text, NON_NEGATIVE);
+  if (nanos % 1_000_000_000n !== 0n && isCounted(name)) errors.invalid(field, text, "must be an integer");
+}
 
-/** Returns whether a quota must be a whole number. This is so for numbers of objects and for extended resources. */
+const isStandard = (name: string): boolean => STANDARD.has(name) || HUGE_PAGES.test(name);
+
+/** Returns whether an amount must be a whole number. This is so for numbers of objects and for extended resources. */
 const isCounted = (name: string): boolean =>
-  OBJECTS.includes(name) || name.startsWith("count/") || (name.includes("/") && !name.includes("kubernetes.io/"));
+  OBJECTS.includes(name) || (isExtendedResourceName(name) && qualifiedNameErrors(`requests.${name}`).length === 0);
 
 function validateScopes(scopes: readonly string[], hard: ResourceList, field: string, errors: FieldErrors): void {
   for (const scope of scopes) {
     if (!SCOPES.includes(scope)) errors.invalid(field, scopes, "unsupported scope");
     for (const name of Object.keys(hard)) {
-      if (STANDARD.has(name) && !appliesTo(scope, name)) errors.invalid(field, scopes, "unsupported scope applied to resource");
+      if (isStandard(name) && !appliesTo(scope, name)) errors.invalid(field, scopes, "unsupported scope applied to resource");
     }
   }
   for (const [a, b] of [
@@ -88,7 +96,7 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
     names.push(scopeName);
     if (!SCOPES.includes(scopeName)) errors.invalid(`${at}.scopeName`, scopeName, "unsupported scope");
     for (const name of Object.keys(hard)) {
-      if (STANDARD.has(name) && !appliesTo(scopeName, name)) {
+      if (isStandard(name) && !appliesTo(scopeName, name)) {
         errors.invalid(at, internalForm("core/v1.ScopeSelector", scopeSelector), "unsupported scope applied to resource");
       }
     }

@@ -60,6 +60,8 @@ export const services = defineResource(Services, {
       keepAllocated(spec, before);
       syncAddresses(spec, before);
       dropWhatTypeLost(spec, before);
+      // Only load balancers have addresses in their status.
+      if (spec.type !== "LoadBalancer") service.status = { ...service.status, loadBalancer: {} };
       refuseWrongAddresses(service, old);
     },
     finish({ spec }) {

@@ -15,7 +15,8 @@ export function keepAllocated(spec: Spec, before: Spec): void {
     spec.ipFamilyPolicy ??= before.ipFamilyPolicy as string;
     if (spec.ipFamilyPolicy === undefined) delete spec.ipFamilyPolicy;
   }
-  if (hasNodePorts(spec) && hasNodePorts(before)) keepNodePorts(spec, before);
+  // A load balancer that gets no node ports by itself gives back those that the client leaves out.
+  if (takesNodePorts(spec) && takesNodePorts(before)) keepNodePorts(spec, before);
   if (needsHealthCheck(spec) && needsHealthCheck(before) && !spec.healthCheckNodePort && before.healthCheckNodePort) {
     spec.healthCheckNodePort = before.healthCheckNodePort;
   }
@@ -56,7 +57,9 @@ export function dropWhatTypeLost(spec: Spec, before: Spec): void {
   }
   if (lost(takesAddress) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
   if (lost(takesAddress) && spec.ipFamilyPolicy === before.ipFamilyPolicy) delete spec.ipFamilyPolicy;
-  if (lost(takesNodePorts) && jsonEqual(nodePortsOf(spec), nodePortsOf(before))) for (const port of spec.ports ?? []) delete port.nodePort;
+  const held = nodePortsOf(before);
+  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => held.includes(port)))
+    for (const port of spec.ports ?? []) delete port.nodePort;
   if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) delete spec.healthCheckNodePort;
   if (lost(isBalanced)) {
     if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts) delete spec.allocateLoadBalancerNodePorts;
@@ -70,4 +73,4 @@ export function dropWhatTypeLost(spec: Spec, before: Spec): void {
 }
 
 const isBalanced = ({ type }: Spec): boolean => type === "LoadBalancer";
-const nodePortsOf = ({ ports }: Spec): number[] => (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []).sort();
+const nodePortsOf = ({ ports }: Spec): number[] => (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);

@@ -5,13 +5,14 @@ import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { validateLabels } from "../../../meta/validate.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, portNumberErrors, qualifiedNameErrors } from "../../../names.ts";
-import { oneOf } from "../../../validation/common.ts";
+import { FIELD_IMMUTABLE, oneOf } from "../../../validation/common.ts";
 import { ipErrors, specialIpErrors } from "../../../validation/ip.ts";
 import { validatePort } from "../pod-spec/validation/probe.ts";
 import type { Service } from "../types.ts";
 import { validateAddressesUpdate } from "./addresses.ts";
 import { validateClass, validateLoadBalancing } from "./load-balancer.ts";
 import { isExternallyAccessible, isHeadless, needsHealthCheck, routesInside } from "./traits.ts";
+import { HINTS, TOPOLOGY_MODE } from "./warnings.ts";
 
 export type ServiceSpec = NonNullable<Service["spec"]>;
 type ServicePort = NonNullable<ServiceSpec["ports"]>[number];
@@ -25,6 +26,10 @@ const AFFINITY_SECONDS_MAX = 86_400;
 export function validateService(service: Service, errors: FieldErrors): void {
   const spec = service.spec ?? {};
   const ports = spec.ports ?? [];
+  const { [HINTS]: hints, [TOPOLOGY_MODE]: mode } = service.metadata.annotations ?? {};
+  if (hints !== undefined && mode !== undefined && hints !== mode) {
+    errors.invalid(`metadata.annotations[${TOPOLOGY_MODE}]`, mode, `must match annotations[${HINTS}] when both are specified`);
+  }
   if (ports.length === 0 && !isHeadless(spec) && spec.type !== "ExternalName") errors.required("spec.ports");
   validateByType(spec, errors);
   const names = new Set<string>();
@@ -131,4 +136,7 @@ export function validateServiceUpdate(service: Service, old: Service, errors: Fi
   }
   // Upstream finds the other errors about this field twice, and shows them where they come first.
   validateClass(spec, errors);
+  if (needsHealthCheck(spec) && needsHealthCheck(before) && spec.healthCheckNodePort !== before.healthCheckNodePort) {
+    errors.forbidden("spec.healthCheckNodePort", FIELD_IMMUTABLE);
+  }
 }

@@ -1,15 +1,16 @@
 import { cidrWarnings, ipWarnings } from "../../../validation/ip-warnings.ts";
 import type { Service } from "../types.ts";
 
-const HINTS = "service.kubernetes.io/topology-aware-hints";
+/** The old and the new name of the annotation that keeps traffic in its zone. */
+export const HINTS = "service.kubernetes.io/topology-aware-hints";
+export const TOPOLOGY_MODE = "service.kubernetes.io/topology-mode";
 
 /** Returns warnings about deprecated fields, and about fields that have no effect for a service of this type. */
 export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
   const warnings: string[] = [];
   const { type, clusterIP, loadBalancerIP, externalIPs = [], externalName, sessionAffinity, trafficDistribution } = spec;
   const isHeadless = type === "ClusterIP" && clusterIP === "None";
-  if (metadata.annotations?.[HINTS] !== undefined)
-    warnings.push(`annotation ${HINTS} is deprecated, please use service.kubernetes.io/topology-mode instead`);
+  if (metadata.annotations?.[HINTS] !== undefined) warnings.push(`annotation ${HINTS} is deprecated, please use ${TOPOLOGY_MODE} instead`);
   warnings.push(...(spec.clusterIPs ?? []).flatMap((ip, index) => ipWarnings(ip, `spec.clusterIPs[${index}]`)));
   if (isHeadless) {
     if (loadBalancerIP) warnings.push("spec.loadBalancerIP is ignored for headless services");

@@ -1,13 +1,18 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../../define.ts";
 import { findCondition } from "../../../meta/conditions.ts";
 import { NONE } from "../../cells.ts";
-import { FlowSchemas } from "../types.ts";
+import { validateConditions } from "../conditions.ts";
+import { type FlowSchema, FlowSchemas } from "../types.ts";
 import { validateFlowSchema } from "./validation.ts";
 
 const PRECEDENCE = 1000;
 
 export const flowSchemas = defineResource(FlowSchemas, {
-  subresources: [statusSubresource("FlowSchema")],
+  subresources: [
+    statusOnlySubresource<FlowSchema>("FlowSchema", {
+      validateUpdate: ({ status }, _old, errors) => validateConditions(status?.conditions ?? [], errors),
+    }),
+  ],
   table: [
     nameColumn(),
     column("PriorityLevel", ({ spec }) => spec?.priorityLevelConfiguration?.name || NONE),

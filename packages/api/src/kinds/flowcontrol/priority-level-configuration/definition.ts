@@ -1,12 +1,17 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../../define.ts";
 import { NONE } from "../../cells.ts";
+import { validateConditions } from "../conditions.ts";
 import { type PriorityLevelConfiguration, PriorityLevelConfigurations } from "../types.ts";
 import { validatePriorityLevel } from "./validation.ts";
 
 const queuing = ({ spec }: PriorityLevelConfiguration) => spec?.limited?.limitResponse?.queuing;
 
 export const priorityLevelConfigurations = defineResource(PriorityLevelConfigurations, {
-  subresources: [statusSubresource("PriorityLevelConfiguration")],
+  subresources: [
+    statusOnlySubresource<PriorityLevelConfiguration>("PriorityLevelConfiguration", {
+      validateUpdate: ({ status }, _old, errors) => validateConditions(status?.conditions ?? [], errors),
+    }),
+  ],
   table: [
     nameColumn(),
     column("Type", ({ spec }) => spec?.type ?? ""),

@@ -9,8 +9,11 @@ type Limited = NonNullable<NonNullable<PriorityLevelConfiguration["spec"]>["limi
 
 const QUEUES_MAX = 10_000_000;
 const ENTROPY_BITS_MAX = 60;
+/** Only version v1beta3 had a use for this annotation. */
+const KEEPS_ZERO = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 
 export function validatePriorityLevel({ metadata, spec, status }: PriorityLevelConfiguration, errors: FieldErrors): void {
+  if (metadata.annotations?.[KEEPS_ZERO] !== undefined) errors.forbidden("metadata.annotations", `annotation '${KEEPS_ZERO}' is forbidden`);
   if ((metadata.name === "exempt") !== (spec?.type === "Exempt"))
     errors.invalid("spec.type", spec?.type ?? "", "must be 'Exempt' if and only if `name` is 'exempt'");
   if (spec?.type === "Exempt") {
@@ -90,8 +93,4 @@ function validateQueuing({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Que
  * Returns how many bits of a hash are needed to choose `hand` of `deck` queues. Shuffle sharding chooses them by a single
  * hash of 64 bits. If more bits were needed, some queues would never be chosen.
  */
-function entropyBits(deck: number, hand: number): number {
-  let bits = 0;
-  for (let dealt = 0; dealt < hand; dealt++) bits += Math.log2(deck - dealt);
-  return Math.ceil(bits);
-}
+const entropyBits = (deck: number, hand: number): number => Math.ceil(hand * Math.log2(deck));

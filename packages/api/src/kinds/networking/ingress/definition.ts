@@ -22,7 +22,7 @@ export const ingresses = defineResource(Ingresses, {
     validate: validateIngress,
     validateCreate: validateIngressCreate,
     warnings: (ingress, old) =>
-      !old && ingress.metadata.annotations?.[CLASS_ANNOTATION] !== undefined
+      !old && ingress.metadata.annotations?.[CLASS_ANNOTATION] !== undefined && ingress.spec?.ingressClassName === undefined
         ? [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`]
         : [],
   },

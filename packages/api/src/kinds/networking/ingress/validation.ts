@@ -1,7 +1,14 @@
 /** Checks ingresses and their classes (upstream: pkg/apis/networking/validation). */
 import { parseIp } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
-import { dns1123LabelErrors, dns1123SubdomainErrors, pathSegmentErrors, portNameErrors, portNumberErrors } from "../../../names.ts";
+import {
+  byteLength,
+  dns1123LabelErrors,
+  dns1123SubdomainErrors,
+  pathSegmentErrors,
+  portNameErrors,
+  portNumberErrors,
+} from "../../../names.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { validateDomainPath } from "../../../validation/common.ts";
 import { ipErrors } from "../../../validation/ip.ts";
@@ -17,6 +24,7 @@ const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const BAD_SEQUENCES = ["//", "/./", "/../", "%2f", "%2F"];
 const BAD_ENDS = ["/..", "/."];
 const CONTROLLER_BYTES_MAX = 250;
+const HOST_BYTES_MAX = 253;
 const WILDCARD = /^\*\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
 export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
@@ -67,6 +75,7 @@ function validateHost(host: string, field: string, errors: FieldErrors): void {
 
 function validateDnsHost(host: string, field: string, errors: FieldErrors): void {
   if (!host.includes("*")) return errors.invalidEach(field, host, dns1123SubdomainErrors(host));
+  if (byteLength(host) > HOST_BYTES_MAX) errors.invalid(field, host, `must be no more than ${HOST_BYTES_MAX} characters`);
   if (WILDCARD.test(host)) return;
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";

@@ -1,6 +1,7 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
 import { type IntOrString, isPercent } from "../../../int-or-string.ts";
 import { internalForm } from "../../../internal/form.ts";
+import { pathSegmentErrors } from "../../../names.ts";
 import { nonNegative, optionalOneOf, validateLabelSelector } from "../../../validation/common.ts";
 import { validateConditions } from "../../../validation/conditions.ts";
 import { countOrPercent } from "../../../validation/int-or-percent.ts";
@@ -28,6 +29,7 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
   strategy: {
     allowUnconditionalUpdate: false,
     checksMetadata: "last",
+    nameErrors: pathSegmentErrors,
     tracksGeneration: true,
     prepareForCreate(budget) {
       budget.status = { currentHealthy: 0, desiredHealthy: 0, disruptionsAllowed: 0, expectedPods: 0 };

@@ -35,7 +35,10 @@ export interface ContainerScope {
 export function validateContainer(container: Container, field: string, scope: ContainerScope, errors: FieldErrors): void {
   validateCommon(container, field, scope, errors);
   if (scope.kind === "init") validateInitRestartPolicy(container, field, errors);
+  if (scope.kind === "ephemeral") validateImage(container, field, errors);
   validateUniqueName(container.name ?? "", `${field}.name`, scope, errors);
+  // Init containers run one after another, so two of them may use the same host port. Upstream's message always has the index 0.
+  if (scope.kind === "init") uniqueHostPorts([container], field.slice(0, field.lastIndexOf("[")), errors);
   if (scope.kind === "main" || (scope.kind === "init" && isSidecar(container))) {
     validateHandlers(container, scope.grace_seconds, field, errors);
   } else if (scope.kind === "init") validateInit(container, field, errors);
@@ -91,4 +94,21 @@ function validatePorts(container: Container, field: string, errors: FieldErrors)
     if (port.hostPort) errors.invalidEach(`${at}.hostPort`, port.hostPort, portNumberErrors(port.hostPort));
     oneOf(`${at}.protocol`, port.protocol, PROTOCOLS, errors);
   });
+}
+
+export function uniqueHostPorts(containers: readonly Container[], field: string, errors: FieldErrors): void {
+  const taken = new Set<string>();
+  containers.forEach(({ ports = [] }, index) => {
+    ports.forEach(({ protocol, hostIP = "", hostPort }, at) => {
+      if (!hostPort) return;
+      const key = `${protocol}/${hostIP}/${hostPort}`;
+      if (taken.has(key)) errors.duplicate(`${field}[${index}].ports[${at}].hostPort`, key);
+      taken.add(key);
+    });
+  });
+}
+
+/** Templates may have such images, since programs put a blank where they will insert an image later. */
+export function validateImage({ image = "" }: Container, field: string, errors: FieldErrors): void {
+  if (image !== image.trim()) errors.invalid(`${field}.image`, image, "must not have leading or trailing whitespace");
 }

@@ -1,5 +1,6 @@
 /** Checks the environment variables of a container. */
 import type { FieldErrors } from "../../../../field-error.ts";
+import { subdomainName } from "../../../../meta/validate.ts";
 import { configKeyErrors, dns1123LabelErrors, dns1123SubdomainErrors, envVarNameErrors } from "../../../../names.ts";
 import type { Container, PodSpec } from "../../types.ts";
 import { ENV_FIELDS, validateFieldRef, validateResourceRef } from "./field-ref.ts";
@@ -24,7 +25,8 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
     for (const name of refs) {
       const ref = source[name]!.name;
       if (!ref) errors.required(`${at}.${name}.name`);
-      else errors.invalidEach(`${at}.${name}.name`, ref, dns1123SubdomainErrors(ref));
+      // Upstream checks the name as a prefix, so it may end in a hyphen.
+      else errors.invalidEach(`${at}.${name}.name`, ref, subdomainName(ref, ref !== "-"));
     }
     // Upstream's message names the list, without the index of the item.
     if (refs.length === 0) errors.invalid(`${field}.envFrom`, "", "must specify one of: `configMapRef` or `secretRef`");

@@ -1,7 +1,7 @@
 /** Checks references of the downward API, which gives containers the fields and resources of their pod as variables and files. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { qualifiedNameErrors } from "../../../../names.ts";
-import { compareQuantity, parseQuantity } from "../../../../quantity.ts";
+import { canonicalQuantity, parseQuantity } from "../../../../quantity.ts";
 
 const NAMES = ["metadata.name", "metadata.namespace", "metadata.uid"];
 export const ENV_FIELDS = [...NAMES, "spec.nodeName", "spec.serviceAccountName", "status.hostIP", "status.hostIPs"].concat([
@@ -15,7 +15,7 @@ const KNOWN = new Set([...ENV_FIELDS, ...FILE_FIELDS, "spec.restartPolicy", "spe
 const RESOURCES = ["limits", "requests"].flatMap((kind) => ["cpu", "ephemeral-storage", "memory"].map((name) => `${kind}.${name}`));
 const HUGE_PAGES = /^(limits|requests)\.hugepages-/;
 const BYTE_DIVISORS = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
-const SUBSCRIPTED = /^(.*)\['(.*)'\]$/;
+const SUBSCRIPTED = /^(?!\[')(.+?)\['(.*)'\]$/s;
 
 interface FieldRef {
   apiVersion?: string;
@@ -32,18 +32,20 @@ export function validateFieldRef(
   if (!fieldPath) return errors.required(`${field}.fieldPath`);
   if (apiVersion !== "v1")
     return errors.invalid(`${field}.fieldPath`, fieldPath, `error converting fieldPath: unsupported pod version: ${apiVersion}`);
-  const subscript = SUBSCRIPTED.exec(fieldPath);
+  const subscript = fieldPath.endsWith("']") && SUBSCRIPTED.exec(fieldPath);
   if (subscript) return validateSubscript(subscript[1]!, subscript[2]!, fieldPath, field, errors);
-  if (!KNOWN.has(fieldPath)) {
+  // "spec.host" is the name that spec.nodeName had before Kubernetes 1.0.
+  const path = fieldPath === "spec.host" ? "spec.nodeName" : fieldPath;
+  if (!KNOWN.has(path)) {
     return errors.invalid(`${field}.fieldPath`, fieldPath, `error converting fieldPath: field label not supported: ${fieldPath}`);
   }
-  if (!known.includes(fieldPath)) errors.notSupported(`${field}.fieldPath`, fieldPath, known);
+  if (!known.includes(path)) errors.notSupported(`${field}.fieldPath`, path, known);
 }
 
 function validateSubscript(path: string, key: string, whole: string, field: string, errors: FieldErrors): void {
-  if (path === "metadata.annotations") errors.invalidEach(field, key, qualifiedNameErrors(key.toLowerCase()));
+  if (path === "metadata.annotations") errors.invalidEach(field, key.toLowerCase(), qualifiedNameErrors(key.toLowerCase()));
   else if (path === "metadata.labels") errors.invalidEach(field, key, qualifiedNameErrors(key));
-  else errors.invalid(`${field}.fieldPath`, whole, "error converting fieldPath: field label does not support subscript");
+  else errors.invalid(`${field}.fieldPath`, whole, `error converting fieldPath: field label does not support subscript: ${whole}`);
 }
 
 interface ResourceRef {
@@ -63,8 +65,9 @@ export function validateResourceRef(ref: ResourceRef, inFile: boolean, field: st
 
 function validateDivisor(resource: string, divisor: string | undefined, field: string, errors: FieldErrors): void {
   if (divisor === undefined || parseQuantity(divisor).nanos === 0n) return;
-  const isOneOf = (values: readonly string[]): boolean =>
-    values.some((value) => compareQuantity(parseQuantity(value), parseQuantity(divisor)) === 0);
+  if (!RESOURCES.includes(resource) && !HUGE_PAGES.test(resource)) return;
+  // The text counts, not the value: 1Ki is allowed, but 1024 isn't.
+  const isOneOf = (values: readonly string[]): boolean => values.includes(canonicalQuantity(divisor));
   if (/\.cpu$/.test(resource)) {
     if (!isOneOf(["1m", "1"])) errors.invalid(field, resource, "only divisor's values 1m and 1 are supported with the cpu resource");
     return;

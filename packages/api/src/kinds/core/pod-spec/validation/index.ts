@@ -3,10 +3,10 @@ import type { FieldErrors } from "../../../../field-error.ts";
 import { validateAnnotations, validateLabels } from "../../../../meta/validate.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../../names.ts";
 import { oneOf } from "../../../../validation/common.ts";
-import type { Container, PodSpec, PodTemplateSpec } from "../../types.ts";
-import { validateAppArmorAnnotations } from "../app-armor.ts";
+import type { Container, Pod, PodSpec, PodTemplateSpec } from "../../types.ts";
 import { validateAffinity, validateSpread } from "./affinity.ts";
-import { type ContainerScope, validateContainer } from "./container.ts";
+import { MIRROR_ANNOTATION, validatePodAnnotations, validateProfilesAgree } from "./annotations.ts";
+import { type ContainerScope, uniqueHostPorts, validateContainer } from "./container.ts";
 import { validateDns, validateHostAliases, validateHostnameOverride } from "./dns.ts";
 import { validateFileVolumes } from "./env.ts";
 import { validateEphemeralFields } from "./ephemeral-container.ts";
@@ -14,7 +14,6 @@ import { validateOs } from "./os.ts";
 import { validatePodResources } from "./pod-resources.ts";
 import { validateResourceClaims } from "./resource-claims.ts";
 import { validateRequirements } from "./resources.ts";
-import { validateSeccompAnnotations } from "./seccomp-annotations.ts";
 import { validateHostNetwork, validateOwnUsers, validatePodSecurity } from "./security-context.ts";
 import { validateTolerations } from "./tolerations.ts";
 import { validateVolumes } from "./volumes.ts";
@@ -29,9 +28,10 @@ export function validatePodTemplate(template: PodTemplateSpec | undefined, field
   validateLabels(template?.metadata?.labels, `${field}.labels`, errors);
   validateAnnotations(template?.metadata?.annotations, `${field}.annotations`, errors);
   const spec = template?.spec ?? { containers: [] };
-  validateSeccompAnnotations(template?.metadata?.annotations ?? {}, `${field}.annotations`, errors);
-  validateAppArmorAnnotations(template?.metadata?.annotations ?? {}, `${field}.annotations`, spec, `${field}.spec`, errors);
+  const annotations = template?.metadata?.annotations ?? {};
+  validatePodAnnotations(annotations, `${field}.annotations`, spec, errors);
   validatePodSpec(spec, `${field}.spec`, errors);
+  validateProfilesAgree(annotations, spec, `${field}.spec`, errors);
   if ((template?.spec?.ephemeralContainers ?? []).length > 0) {
     errors.forbidden(`${field}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template");
   }
@@ -39,10 +39,10 @@ export function validatePodTemplate(template: PodTemplateSpec | undefined, field
 
 /**
  * Checks a pod spec and adds what is wrong to `errors`.
- * @param podName if known, the names of the claims for ephemeral volumes are checked as well, since they contain it
+ * @param pod the metadata if the spec is that of a pod, which has some more rules than a template
  */
-export function validatePodSpec(spec: PodSpec, field: string, errors: FieldErrors, podName?: string): void {
-  validateContainers(spec, podName, field, errors);
+export function validatePodSpec(spec: PodSpec, field: string, errors: FieldErrors, pod?: Pod["metadata"]): void {
+  validateContainers(spec, pod, field, errors);
   if (spec.resources) validatePodResources(spec, `${field}.resources`, errors);
   if (spec.hostNetwork) validateHostNetwork(spec.containers ?? [], `${field}.containers`, errors);
   oneOf(`${field}.restartPolicy`, spec.restartPolicy, RESTART_POLICIES, errors);
@@ -73,17 +73,16 @@ function validateSchedulingGates(gates: NonNullable<PodSpec["schedulingGates"]>,
   });
 }
 
-function validateContainers(spec: PodSpec, podName: string | undefined, field: string, errors: FieldErrors): void {
-  const volumes = validateVolumes(spec.volumes ?? [], podName, `${field}.volumes`, errors);
-  const claims = validateResourceClaims(spec.resourceClaims ?? [], `${field}.resourceClaims`, errors);
+function validateContainers(spec: PodSpec, pod: Pod["metadata"] | undefined, field: string, errors: FieldErrors): void {
+  const volumes = validateVolumes(spec.volumes ?? [], pod, `${field}.volumes`, errors);
+  const isMirror = pod?.annotations?.[MIRROR_ANNOTATION] !== undefined;
+  const claims = validateResourceClaims(spec.resourceClaims ?? [], isMirror, `${field}.resourceClaims`, errors);
   const { hostUsers, restartPolicy, terminationGracePeriodSeconds: grace_seconds } = spec;
   const scope = { volumes, claims, names: new Set<string>(), hostUsers, restartPolicy, grace_seconds };
   if ((spec.containers ?? []).length === 0) errors.required(`${field}.containers`);
   validateList(spec.containers ?? [], `${field}.containers`, { ...scope, kind: "main" }, errors);
   uniqueHostPorts(spec.containers ?? [], `${field}.containers`, errors);
   validateList(spec.initContainers ?? [], `${field}.initContainers`, { ...scope, kind: "init" }, errors);
-  // Init containers run one after another, so two of them may use the same host port.
-  for (const container of spec.initContainers ?? []) uniqueHostPorts([container], `${field}.initContainers`, errors);
   (spec.ephemeralContainers ?? []).forEach((container, index) => {
     const at = `${field}.ephemeralContainers[${index}]`;
     validateContainer(container as Container, at, { ...scope, kind: "ephemeral" }, errors);
@@ -94,18 +93,6 @@ function validateContainers(spec: PodSpec, podName: string | undefined, field: s
 function validateList(containers: readonly Container[], field: string, scope: ContainerScope, errors: FieldErrors): void {
   containers.forEach((container, index) => {
     validateContainer(container, `${field}[${index}]`, scope, errors);
-  });
-}
-
-function uniqueHostPorts(containers: readonly Container[], field: string, errors: FieldErrors): void {
-  const taken = new Set<string>();
-  containers.forEach(({ ports = [] }, index) => {
-    ports.forEach(({ protocol, hostIP = "", hostPort }, at) => {
-      if (!hostPort) return;
-      const key = `${protocol}/${hostIP}/${hostPort}`;
-      if (taken.has(key)) errors.duplicate(`${field}[${index}].ports[${at}].hostPort`, key);
-      taken.add(key);
-    });
   });
 }
 

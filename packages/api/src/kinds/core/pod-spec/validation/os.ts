@@ -1,5 +1,6 @@
 /** Checks `spec.os`, and that the pod has no settings of another operating system. */
 import type { FieldErrors } from "../../../../field-error.ts";
+import { isSent } from "../../../../schema/as-sent.ts";
 import type { PodSpec } from "../../types.ts";
 
 const SYSTEMS = ["linux", "windows"];
@@ -21,7 +22,8 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
     // hostPID and hostIPC can't be told from unset if they are false. All others count in any case.
     const isSet = (each: string) =>
       each.startsWith("host") && each !== "hostUsers" ? settings[each] === true : settings[each] !== undefined;
-    for (const each of names) if (isSet(each)) errors.forbidden(`${at}.${each}`, WHY[name]!);
+    for (const each of names)
+      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) errors.forbidden(`${at}.${each}`, WHY[name]!);
   };
   const isLinux = name === "linux";
   if (!isLinux) refuse(spec, NOT_IN_WINDOWS.spec, field);

@@ -4,11 +4,21 @@ import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../../names.ts
 import type { Container, PodSpec } from "../../types.ts";
 
 /** Checks the pod's claims to devices. Returns their names. */
-export function validateResourceClaims(claims: NonNullable<PodSpec["resourceClaims"]>, field: string, errors: FieldErrors): Set<string> {
+export function validateResourceClaims(
+  claims: NonNullable<PodSpec["resourceClaims"]>,
+  isMirror: boolean,
+  field: string,
+  errors: FieldErrors,
+): Set<string> {
   const names = new Set<string>();
   claims.forEach((claim, index) => {
     const at = `${field}[${index}]`;
     const { name, resourceClaimName: own, resourceClaimTemplateName: template } = claim;
+    if (isMirror) {
+      names.add(name);
+      errors.forbidden("[]", "static pods do not support resource claims");
+      return;
+    }
     if (!name) errors.required(`${at}.name`);
     else if (names.has(name)) errors.duplicate(`${at}.name`, name);
     else errors.invalidEach(`${at}.name`, name, dns1123LabelErrors(name));

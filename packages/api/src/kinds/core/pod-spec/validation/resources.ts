@@ -51,8 +51,9 @@ const isHugePages = (name: string): boolean => name.startsWith(HUGE_PAGES);
 /** Whether an amount consists of whole pages, whose size is in the name: "hugepages-2Mi". */
 function isWholePages(name: string, amount: string): boolean {
   try {
-    const page_bytes = quantityValue(name.slice(HUGE_PAGES.length));
-    return page_bytes > 0 && quantityValue(amount) % page_bytes === 0;
+    const size = name.slice(HUGE_PAGES.length);
+    const page_bytes = quantityValue(size);
+    return page_bytes > 0 && parseQuantity(size).nanos % 1_000_000_000n === 0n && quantityValue(amount) % page_bytes === 0;
   } catch {
     return false; // the name contains no size
   }

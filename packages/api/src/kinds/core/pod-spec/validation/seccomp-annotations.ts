@@ -2,15 +2,15 @@
 import type { FieldErrors } from "../../../../field-error.ts";
 import { descendingPath } from "./paths.ts";
 
-const POD = "seccomp.security.alpha.kubernetes.io/pod";
-const CONTAINER_PREFIX = "container.seccomp.security.alpha.kubernetes.io/";
+export const SECCOMP_OF_POD = "seccomp.security.alpha.kubernetes.io/pod";
+export const SECCOMP_CONTAINER_PREFIX = "container.seccomp.security.alpha.kubernetes.io/";
 const LOCALHOST = "localhost/";
 const PROFILES = ["runtime/default", "docker/default", "unconfined"];
 
 /** @param place path of the annotations */
 export function validateSeccompAnnotations(annotations: Readonly<Record<string, string>>, place: string, errors: FieldErrors): void {
-  const containers = Object.keys(annotations).filter((key) => key.startsWith(CONTAINER_PREFIX));
-  for (const key of [...(annotations[POD] === undefined ? [] : [POD]), ...containers]) {
+  const containers = Object.keys(annotations).filter((key) => key.startsWith(SECCOMP_CONTAINER_PREFIX));
+  for (const key of [...(annotations[SECCOMP_OF_POD] === undefined ? [] : [SECCOMP_OF_POD]), ...containers]) {
     const profile = annotations[key]!;
     if (profile.startsWith(LOCALHOST)) descendingPath(profile.slice(LOCALHOST.length), `${place}.${key}`, errors);
     else if (!PROFILES.includes(profile)) errors.invalid(`${place}.${key}`, profile, "must be a valid seccomp profile");

@@ -18,7 +18,8 @@ const SYSCTL_BYTES_MAX = 253;
 const SYSCTL_SEGMENT = "[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 const SYSCTL = `^(${SYSCTL_SEGMENT}[\\./])*${SYSCTL_SEGMENT}$`;
 const SYSCTL_RE = new RegExp(SYSCTL);
-const IPC_SYSCTL = /^(kernel\.(sem$|shm|msg)|fs\.mqueue\.)/;
+const IPC_SYSCTL = /^(kernel\.(sem|shm(all|max|mni|_rmid_forced)?|msg(max|mnb|mni)?)$|fs\.mqueue\.)/;
+const PROFILE_BYTES_MAX = 4095;
 
 export function validateId(field: string, id: number | undefined, errors: FieldErrors): void {
   if (id !== undefined && (id < 0 || id > ID_MAX)) errors.invalid(field, id, `must be between 0 and ${ID_MAX}, inclusive`);
@@ -77,13 +78,13 @@ function validateSysctls(
   const names = new Set<string>();
   sysctls.forEach(({ name }, index) => {
     const at = `${field}[${index}].name`;
-    // "net/ipv4/x" and "net.ipv4.x" name the same sysctl.
-    const normal = (name ?? "").replaceAll("/", ".");
+    // "net/ipv4/x" and "net.ipv4.x" name the same sysctl. The first separator tells which spelling is used.
+    const normal = /^[^.]*\//.test(name ?? "") ? name.replace(/[./]/g, (mark) => (mark === "." ? "/" : ".")) : (name ?? "");
     if (!name) errors.required(at);
     else if (byteLength(name) > SYSCTL_BYTES_MAX || !SYSCTL_RE.test(name)) {
       errors.invalid(at, name, `must have at most ${SYSCTL_BYTES_MAX} characters and match regex ${SYSCTL}`);
-    } else if (names.has(normal)) errors.duplicate(at, name);
-    names.add(normal);
+    } else if (names.has(name)) errors.duplicate(at, name);
+    names.add(name);
     // The pod would change these settings for the whole machine.
     if (hostNetwork && normal.startsWith("net.")) errors.invalidIfNew(at, name, ["may not be specified when 'hostNetwork' is true"]);
     if (hostIPC && IPC_SYSCTL.test(normal)) errors.invalidIfNew(at, name, ["may not be specified when 'hostIPC' is true"]);
@@ -116,7 +117,11 @@ function validateAppArmor(profile: AppArmorProfile | undefined, field: string, e
   else if (!SECCOMP_TYPES.includes(type)) errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
   else if (type !== "Localhost") {
     if (path !== undefined) errors.invalid(`${field}.localhostProfile`, path, "can only be set when AppArmor type is Localhost");
-  } else if (!path?.trim()) errors.required(`${field}.localhostProfile`, "must be set when AppArmor type is Localhost");
+  } else if (!path) errors.required(`${field}.localhostProfile`, "must be set when AppArmor type is Localhost");
+  else {
+    if (path !== path.trim()) errors.invalidIfNew(`${field}.localhostProfile`, path, ["must not be padded with whitespace"]);
+    if (byteLength(path) > PROFILE_BYTES_MAX) errors.tooLong(`${field}.localhostProfile`, PROFILE_BYTES_MAX);
+  }
 }
 
 export function validateContainerSecurity(

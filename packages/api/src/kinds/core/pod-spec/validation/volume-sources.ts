@@ -13,7 +13,7 @@ const LUN_RANGE = "must be between 0 and 255, inclusive";
 const DRIVER_BYTES_MAX = 63;
 const TENANT_LENGTH_MAX = 64;
 const HOST_PORTS = "must be a host:port pair or multiple pairs separated by commas";
-const INITIATOR = /^iqn\.\d{4}-\d{2}\.([A-Za-z0-9.-]+)(:[^,;*&$|\s]+)$|^eui\.[A-Fa-f0-9]{16}$|^naa\.[A-Fa-f0-9]{32}$/;
+const INITIATOR = /^iqn\.\d{4}-\d{2}\.[A-Za-z0-9.-]+:[^,;*&$|\s]+$|^eui.[A-Za-z0-9]{16}$|^naa.[A-Za-z0-9]{32}$/;
 
 function require(source: Source, names: readonly string[], field: string, errors: FieldErrors): void {
   for (const name of names) {

@@ -1,10 +1,11 @@
 /** Checks the volumes of a pod. Each needs a name and exactly one source. */
 import type { FieldErrors } from "../../../../field-error.ts";
-import { validateLabels } from "../../../../meta/validate.ts";
+import { validateAnnotations, validateLabels } from "../../../../meta/validate.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../../names.ts";
 import { parseQuantity } from "../../../../quantity.ts";
+import { isSent } from "../../../../schema/as-sent.ts";
 import { validateClaimSpec } from "../../persistent-volume-claim/validation.ts";
-import type { Volume } from "../../types.ts";
+import type { Pod, Volume } from "../../types.ts";
 import { type KeyToPath, validateItems, validateMode } from "./paths.ts";
 import { validateDownwardApi, validateProjected } from "./projected.ts";
 import { azureFileInPod, COMMON_SOURCES, csiDriverName, portalName, type SourceCheck } from "./volume-sources.ts";
@@ -46,16 +47,33 @@ const csi: SourceCheck = (source: NonNullable<Volume["csi"]>, field, errors) => 
   else errors.invalidEach(`${field}.name`, name, dns1123SubdomainErrors(name));
 };
 
+/** The metadata of a claim that its template can't set. In the second list, an empty value counts as set, too. */
+const FIXED_VALUES = [
+  "name",
+  "generateName",
+  "namespace",
+  "selfLink",
+  "uid",
+  "resourceVersion",
+  "generation",
+  "creationTimestamp",
+] as const;
+const FIXED_OPTIONS = ["deletionTimestamp", "deletionGracePeriodSeconds", "ownerReferences", "finalizers", "managedFields"];
+
 const ephemeral: SourceCheck = ({ volumeClaimTemplate: template }: NonNullable<Volume["ephemeral"]>, field, errors) => {
   const at = `${field}.volumeClaimTemplate`;
   if (!template) return errors.required(at);
-  validateLabels(template.metadata?.labels, `${at}.metadata.labels`, errors);
+  const { metadata } = template;
+  validateAnnotations(metadata?.annotations, `${at}.metadata.annotations`, errors);
+  validateLabels(metadata?.labels, `${at}.metadata.labels`, errors);
+  for (const name of [...FIXED_VALUES.filter((each) => metadata?.[each]), ...FIXED_OPTIONS.filter((each) => isSent(metadata, each))])
+    errors.forbidden(`${at}.metadata.${SPELLINGS[name] ?? name}`, "cannot be set");
   validateClaimSpec(template.spec ?? {}, `${at}.spec`, errors);
 };
 
 /**
  * Checks an image volume. A template may leave out the reference, which is filled in when a pod is made, so only
- * `validatePod` requires it.
+ * pods need it.
  */
 const image: SourceCheck = ({ pullPolicy }: { pullPolicy?: string }, field, errors) => {
   const policies = ["Always", "IfNotPresent", "Never"];
@@ -83,23 +101,25 @@ const ORDER = ["emptyDir", "hostPath", "gitRepo", "gcePersistentDisk", "awsElast
   ["scaleIO", "csi", "ephemeral", "image"],
 );
 
-/** Sources whose names upstream's messages spell differently. */
-const SPELLINGS: Readonly<Record<string, string>> = { cephfs: "cephFS", downwardAPI: "downwarAPI" };
+/** Fields whose names upstream's messages spell differently. */
+const SPELLINGS: Readonly<Record<string, string>> = { cephfs: "cephFS", downwardAPI: "downwarAPI", uid: "uID" };
 
 /** Checks the volumes, and returns by name those that containers may mount. */
 export function validateVolumes(
   volumes: readonly Volume[],
-  podName: string | undefined,
+  pod: Pod["metadata"] | undefined,
   field: string,
   errors: FieldErrors,
 ): Map<string, Volume> {
   const valid = new Map<string, Volume>();
+  const created = new Set(pod?.name ? volumes.filter((volume) => volume.ephemeral).map(({ name }) => `${pod.name}-${name}`) : []);
   volumes.forEach((volume, index) => {
     const at = `${field}[${index}]`;
     const before = errors.list.length;
     const source = validateSource(volume, at, errors);
-    if (source === "ephemeral" && podName && volume.name) {
-      const claimed = `${podName}-${volume.name}`;
+    if (source === "image" && pod && !volume.image!.reference) errors.required(`${at}.image.reference`);
+    if (source === "ephemeral" && pod?.name && volume.name) {
+      const claimed = `${pod.name}-${volume.name}`;
       const problems = dns1123SubdomainErrors(claimed).map((problem) => `PVC name ${JSON.stringify(claimed)}: ${problem}`);
       errors.invalidEach(`${at}.name`, volume.name, problems);
     }
@@ -110,6 +130,11 @@ export function validateVolumes(
     }
     // A volume with errors is left out, so that its mounts are reported as "not found", as upstream does.
     if (errors.list.length === before) valid.set(volume.name, volume);
+    const { claimName = "" } = volume.persistentVolumeClaim ?? {};
+    if (created.has(claimName)) {
+      const problem = "must not reference a PVC that gets created for an ephemeral volume";
+      errors.invalidIfNew(`${at}.persistentVolumeClaim.claimName`, claimName, [problem]);
+    }
   });
   return valid;
 }

@@ -9,7 +9,8 @@ const SPEC_KIB_MAX = 64;
 const DOMAIN_BYTES_MAX = 256;
 const USER_BYTES_MAX = 104;
 const LONG_USER = `runAsUserName's User length must not be longer than ${USER_BYTES_MAX} characters`;
-const NET_BIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
+const NET_BIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/u;
+const DNS_LABEL = /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/;
 
 export function validateWindowsOptions(options: WindowsOptions, field: string, errors: FieldErrors): void {
   const { gmsaCredentialSpecName: name, gmsaCredentialSpec: spec, runAsUserName: user } = options ?? {};
@@ -44,7 +45,7 @@ export function validateHostProcesses(spec: PodSpec, field: string, errors: Fiel
 /** @param name a user of the machine, such as "ContainerUser", or of a domain, such as "EXAMPLE\\jane" */
 function userNameErrors(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
-  if (/\p{Cc}/u.test(name)) return ["runAsUserName cannot contain control characters"];
+  if (/(?=\p{ASCII})\p{Cc}/u.test(name)) return ["runAsUserName cannot contain control characters"];
   const parts = name.split("\\");
   if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
   const user = parts.at(-1)!;
@@ -52,7 +53,7 @@ function userNameErrors(name: string): string[] {
   const errors: string[] = [];
   if (domain !== undefined) {
     if (byteLength(domain) >= DOMAIN_BYTES_MAX) errors.push(`runAsUserName's Domain length must be under ${DOMAIN_BYTES_MAX} characters`);
-    if (!NET_BIOS.test(domain) && dns1123SubdomainErrors(domain.toLowerCase()).length > 0)
+    if (!NET_BIOS.test(domain) && !domain.split(".").every((label) => DNS_LABEL.test(label)))
       errors.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
   }
   if (user === "") errors.push("runAsUserName's User cannot be empty");
