@@ -88,11 +88,20 @@ export class Hearing {
     const end = performance.now() + (shrinks ? SHRINKING_MS_MAX : 0);
     for (const [group, { count, example, verdict }] of this.sorted) {
       const isLate = performance.now() >= end;
-      const found = isLate ? { small: example, verdict } : await shrink(this.court, example, this.resourceOf(example.create));
-      if (!found) continue;
+      const first = { small: example, verdict };
+      const shrunk = isLate ? first : await shrink(this.court, example, this.resourceOf(example.create));
+      if (!shrunk) console.log(`did not happen again, so it probably depends on the time: ${group}`);
+      const found = shrunk ?? first;
       const { kind: difference, differences, upstream, flotilla } = found.verdict;
       const answers = { upstream: shown(upstream), flotilla: shown(flotilla), differences };
-      cases.set(JSON.stringify(found.small), { difference, count, group, ...found.small, ...answers });
+      cases.set(JSON.stringify(found.small), {
+        difference,
+        count,
+        group,
+        ...(shrunk ? {} : { happenedAgain: false }),
+        ...found.small,
+        ...answers,
+      });
     }
     writeFileSync(file, `[\n${[...cases.values()].map((each) => JSON.stringify(each)).join(",\n")}\n]\n`);
     console.log(`${cases.size} cases of ${this.groups.size} groups are in ${file}`);

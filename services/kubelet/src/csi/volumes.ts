@@ -80,7 +80,7 @@ export class CsiVolumes {
    */
   mount(pod: Pod, use: CsiUse, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; takesGroup: boolean }> {
     return this.inLine(use, async () => {
-      const driver = this.driver(use.driver);
+      const driver = this.driver(use.driver, "mounter.SetUpAt failed to get CSI client: ");
       const told = await sources.objects.csiDriver(use.driver);
       const path = join(this.folder(pod.metadata.uid!, use.name), "mount");
       const key = `${pod.metadata.uid}/${use.name}`;
@@ -226,10 +226,11 @@ export class CsiVolumes {
     throw new Error(why ? `volume is not attached: ${why}` : `waiting for the volume ${use.name} to be attached to node ${this.nodeName}`);
   }
 
-  private driver(name: string): CsiDriver {
+  /** @param step begins the error message */
+  private driver(name: string, step = ""): CsiDriver {
     const driver = this.ports.driver(name);
     if (driver) return driver;
-    throw new Error(`kubernetes.io/csi: driver name ${name} not found in the list of registered CSI drivers`);
+    throw new Error(`kubernetes.io/csi: ${step}driver name ${name} not found in the list of registered CSI drivers`);
   }
 
   /** Returns the other pods of this node that use the volume. */
