@@ -1,5 +1,4 @@
 /** Puts the members of an object into the order in which Go writes them, for upstream's messages that show a whole object. */
-import { type FieldSet, inOrder } from "../apply/field-set.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, type StructType, structOf } from "../schema/schema.ts";
 import { unsetNulls } from "../schema/unset.ts";
@@ -23,7 +22,7 @@ function member(field: Field, value: unknown): unknown {
 }
 
 function element(field: Field, value: unknown): unknown {
-  if (field.scalar === "fields") return isObject(value) ? inOrder(value as FieldSet) : value;
+  if (field.scalar === "fields") return deeplySorted(value);
   return field.ref !== undefined && isObject(value) ? inGoOrder(structOf(field.ref), value) : value;
 }
 

@@ -104,7 +104,8 @@ test("invalid objects are refused with upstream's messages", async () => {
       `[${[
         'spec.port: Invalid value: "number": spec.port in body must be of type integer,string: "number"',
         '<nil>: Invalid value: "": "spec.port" must validate at least one schema (anyOf)',
-        'spec.port: Invalid value: "number": spec.port in body must be of type string: "number"',
+        'spec.port: Invalid value: "number": spec.port in body must be of type integer: "number"',
+        '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec.port',
         unchecked,
       ].join(", ")}]`,
     ],
