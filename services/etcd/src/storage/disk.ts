@@ -19,7 +19,7 @@ export interface DiskFile {
   sync(): Promise<void>;
   /**
    * Appends data, and resolves when this data is on the disk. What was appended before is not synced by it. A disk only has this method
-   * if it is faster than `append` followed by `sync`. Until the file is closed, zeros may follow the data, as after an incomplete write.
+   * if it is faster than `append` followed by `sync`.
    */
   appendSynced?: ((data: Buffer) => Promise<void>) | undefined;
   /** Closes the file after everything that was begun. Nothing may be written afterwards. */

@@ -11,7 +11,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  writev,
+  write,
 } from "node:fs";
 import { platform } from "node:os";
 import { dirname } from "node:path";
@@ -22,21 +22,12 @@ const openFile = promisify(open);
 const truncate = promisify(ftruncate);
 const syncAll = promisify(fsync);
 const syncData = promisify(fdatasync);
-const writeAt = promisify(writev);
 
 /**
  * On Linux, a write to a file that was opened with O_DSYNC is as safe as a write followed by fdatasync, see open(2). Node then waits for
  * its thread pool once instead of twice. On macOS such a write may stay in the disk's own cache.
  */
 const hasSyncingWrites = () => platform() === "linux";
-
-/**
- * A synced write that makes a file longer also has to wait for the file system's own records, which takes as long as the data. So a small
- * write at the end is followed by these zeros, and the next writes overwrite them. PostgreSQL fills its log with zeros for the same reason.
- */
-const ZEROS = Buffer.alloc(256 << 10);
-/** For larger writes, writing every byte twice would cost more than it saves. */
-const SMALL_BYTES_MAX = 64 << 10;
 
 export function nodeDisk(): Disk {
   return {
@@ -72,8 +63,6 @@ export function nodeDisk(): Disk {
  */
 function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): DiskFile {
   let position = from_bytes;
-  /** The file has zeros from `position` up to here. */
-  let length = from_bytes;
   let closed = false;
   const running = new Set<Promise<void>>();
   const use = (work: () => Promise<void>): Promise<void> => {
@@ -84,30 +73,28 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
     result.then(done, done);
     return result;
   };
-  /** It is no error if the disk has no room for all of the `padding`. */
-  const append = async (to: number, data: Buffer, padding: Buffer[] = []) => {
-    for (let rest = data; rest.length > 0; ) {
-      const { bytesWritten } = await writeAt(to, [rest, ...padding], position);
-      length = Math.max(length, position + bytesWritten);
-      position += Math.min(bytesWritten, rest.length);
-      rest = rest.subarray(bytesWritten);
-    }
-  };
-  const paddingOf = (data: Buffer) => (data.length <= SMALL_BYTES_MAX && position + data.length > length ? [ZEROS] : []);
+  const append = (to: number, data: Buffer) =>
+    new Promise<void>((resolve, reject) => {
+      const next = (offset: number) => {
+        write(to, data, offset, data.length - offset, position, (error, written) => {
+          if (error) return reject(error);
+          position += written;
+          if (offset + written < data.length) next(offset + written);
+          else resolve();
+        });
+      };
+      next(0);
+    });
   return {
     append: (data) => use(() => append(fd, data)),
-    appendSynced: syncing === undefined ? undefined : (data) => use(() => append(syncing, data, paddingOf(data))),
+    appendSynced: syncing === undefined ? undefined : (data) => use(() => append(syncing, data)),
     sync: () => use(() => syncData(fd)),
     async close() {
       if (closed) return;
       closed = true;
       await Promise.allSettled(running);
-      try {
-        if (length > position) await truncate(fd, position).then(() => syncAll(fd));
-      } finally {
-        closeSync(fd);
-        if (syncing !== undefined) closeSync(syncing);
-      }
+      closeSync(fd);
+      if (syncing !== undefined) closeSync(syncing);
     },
   };
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -133,19 +133,6 @@ test("an incomplete end of any length is removed, and nothing before it is lost"
     const read = await reopen(options);
     assert.ok(read.contents.entries.length >= 2, `cut to ${length} bytes`);
   }
-});
-
-test("the zeros behind small writes are gone when the log is closed, and do no harm if the process is killed before", async () => {
-  const [options, copy] = [fresh(), fresh()];
-  const wal = await createWal({ ...options, meta }, 1, undefined);
-  for (let i = 1; i <= 3; i++) await write(wal, { entries: [entry(i)] });
-  cpSync(options.folder, copy.folder, { recursive: true });
-  await wal.close();
-  const [closed, killed] = [options, copy].map(({ folder }) => readFileSync(lastFile(folder))) as [Buffer, Buffer];
-  assert.equal(killed.length > closed.length, process.platform === "linux");
-  assert.deepEqual(killed, Buffer.concat([closed], killed.length));
-  assert.equal((await reopen(copy)).contents.entries.length, 3);
-  assert.deepEqual(readFileSync(lastFile(copy.folder)), closed);
 });
 
 test("new entries can be appended after an incomplete end was removed", async () => {
