@@ -19,7 +19,7 @@ export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unk
   return merged;
 }
 
-/** Fields that Go writes as null count, too. */
+/** Returns whether an object has members. Unset fields count as members if Go writes them as null. */
 const hasMembers = (shape: Shape, value: unknown): boolean => isObject(value) && (!isEmpty(value) || unsetNulls(shape).length > 0);
 
 const asList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);

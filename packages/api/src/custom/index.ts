@@ -1,4 +1,5 @@
 export * from "./definition.ts";
+export { oldItem } from "./ratchet.ts";
 export { compilePattern } from "./regex.ts";
 export { ruleFieldPath } from "./rule-field-path.ts";
 export { schemaPaths } from "./schema-paths.ts";

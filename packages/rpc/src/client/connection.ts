@@ -13,7 +13,7 @@ import { ClientStream, type Connection, type ConnectionEvents, type Dial, type O
 const STREAM_ID_MAX = 0x7fffffff;
 /** If at most this many streams are open, data is sent almost at once, because little other data could share the write. */
 const LONE_STREAMS = 2;
-/** So many calls don't wait for the end of the event loop's turn. The peer can then work on them while this process makes the next. */
+/** When this many new calls have collected, they are sent at once. The peer can then work on them while this process makes the next. */
 const STREAMS_PER_WRITE = 16;
 
 /**

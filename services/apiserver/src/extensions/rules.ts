@@ -4,6 +4,7 @@ import {
   isObject,
   jsonEqual,
   type KubeObject,
+  oldItem,
   type Rule,
   type RuleCheck,
   ruleFieldPath,
@@ -175,9 +176,8 @@ class Run {
       if (!this.over && (!isSame || rule.comparesOld)) this.rule(place.schema, rule, value, old ?? undefined, path);
     if (Array.isArray(value)) {
       if (!place.items) return;
-      const before = Array.isArray(old) ? old : [];
       for (const [index, item] of value.entries())
-        this.place(place.items, item, correlated(place.schema, item, before), `${path}[${index}]`, isSame);
+        this.place(place.items, item, oldItem(place.schema.source, item, old), `${path}[${index}]`, isSame);
     } else if (isObject(value)) {
       const before = isObject(old) ? old : {};
       for (const [name, inner] of Object.entries(value)) {
@@ -246,10 +246,4 @@ const fieldAt = (path: string): string => path.replace(/^\./, "") || "<nil>";
 
 function optional(old: unknown, schema: Structural): Optional {
   return old === undefined ? Optional.none : new Optional(fromJson(old, typeOf(schema)));
-}
-
-/** Finds the previous version of a list's item. Only items of lists with listType "map" can be found, by their keys. */
-function correlated({ listType, mapKeys }: Structural, item: unknown, before: readonly unknown[]): unknown {
-  if (listType !== "map" || !isObject(item)) return undefined;
-  return before.find((other) => isObject(other) && mapKeys.every((key) => jsonEqual(other[key], item[key])));
 }

@@ -24,6 +24,8 @@ const ADMIN_ACCESS = "resource.kubernetes.io/admin-access";
 
 /** Upstream checks these fields before the selectors beside them, and all others after them. */
 const BEFORE_SELECTORS = ["metadata", "name", "deviceClassName"];
+/** Each selector searches the errors so far, and a claim may have thousands of selectors. With this many errors, the rest is skipped. */
+const ERRORS_MAX = 100;
 
 export interface DevicePorts {
   namespaceOf(name: string): Namespace | undefined;
@@ -110,7 +112,7 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     if (!cel) return;
     const { expression = "" } = cel;
     const at = `${field}[${index}].cel.expression`;
-    if (errors.list.some((error) => refusesWhole(error, at))) return;
+    if (errors.list.length >= ERRORS_MAX || errors.list.some((error) => refusesWhole(error, at))) return;
     const compiled = compileDeviceSelector(expression);
     if (!("error" in compiled)) return;
     const found = new FieldErrors();
