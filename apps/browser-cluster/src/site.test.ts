@@ -20,6 +20,18 @@ const LIMIT_BYTES = 1_000_000;
 /** On a busy machine, a browser may take long for each step. */
 const LIMIT_MS = 180_000;
 
+const REQUEST_PEM = `-----BEGIN CERTIFICATE REQUEST-----
+MIGNMEECAQAwDjEMMAoGA1UEAwwDYWRhMCowBQYDK2VwAyEAdvZvcUH/HyI8CPOC
+gL/w7e01wmSi7sBXNty8Z3U9GYqgADAFBgMrZXADQQCPkzUKNrnYOUGc4k6jvLhf
+QiShWmhfIXvKxAM4bggp7YMyxMwxB1YeH+JZwjeVJRh7MoXEvwDH2Yt0wF2W9GgF
+-----END CERTIFICATE REQUEST-----`;
+const SIGNING_REQUEST = {
+  apiVersion: "certificates.k8s.io/v1",
+  kind: "CertificateSigningRequest",
+  metadata: { name: "ada" },
+  spec: { request: btoa(REQUEST_PEM), signerName: "example.com/users", usages: ["client auth"] },
+};
+
 const folder = mkdtempSync(join(tmpdir(), "flotilla-site-"));
 let site: Awaited<ReturnType<typeof serveFolder>>;
 let browser: Browser;
@@ -98,6 +110,9 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
   await shows(page, ".xterm-rows", /\$ /);
   await page.keyboard.type("kubectl get pods\n");
   await shows(page, ".xterm-rows", /web-\w+-\w+ +1\/1 +Running/);
+  // A real API server checks this kind with Node's cryptography, which a browser doesn't have.
+  await page.keyboard.type(`echo '${JSON.stringify(SIGNING_REQUEST)}' | kubectl create -f -\n`);
+  await shows(page, ".xterm-rows", /certificatesigningrequest\S+\/ada created/);
   assert.deepEqual(complaints, []);
   await page.context().close();
 });

@@ -1,3 +1,5 @@
+import { X509Certificate } from "node:crypto";
+import { parseCsr } from "@flotilla/pki";
 import type { Component, MainPorts } from "@flotilla/process";
 import type { Config } from "./config.ts";
 import { createCore } from "./core.ts";
@@ -15,7 +17,8 @@ export interface ApiServer extends Component {
 /** Starts an API server. It listens at once, but answers with 503 until it is ready (see `bootstrapped`). */
 export async function createApiServer(ports: MainPorts, config: Config): Promise<ApiServer> {
   const certificates = new Certificates(ports, config.tls.files, config.tls.texts);
-  const core = createCore({ ...ports, certificates }, config);
+  const cryptography = { parseRequest: parseCsr, parseCertificate: (pem: string) => new X509Certificate(pem) };
+  const core = createCore({ ...ports, certificates, cryptography }, config);
   const { handle } = core;
   const front = { ...ports, metrics: core.metrics };
   const { bindAddress: host, securePort, requestTimeout_ms, goawayChance } = config;

@@ -32,6 +32,7 @@ import { registerStorageMetrics } from "./storage/metrics.ts";
 import { KubeletClient, type KubeletConfig } from "./streams/kubelet-client.ts";
 import type { Certificates } from "./tls/certificates.ts";
 import { UsageCollector } from "./usage/collector.ts";
+import type { Cryptography } from "./validation/certificate-checks.ts";
 
 export interface CorePorts extends MainPorts {
   /** Opens connections to the store. By default they use real sockets. */
@@ -40,6 +41,8 @@ export interface CorePorts extends MainPorts {
   kubelets?: (store: EtcdStore, config: KubeletConfig) => KubeletClient;
   /** Knows which authorities the listening sockets trust. They are published in the cluster. */
   certificates: Pick<Certificates, "current" | "onRenewed">;
+  /** Reads signing requests and certificates. A browser has none that answers at once, so there only their PEM blocks are checked. */
+  cryptography?: Cryptography;
 }
 
 /** A complete API server, except for its listening sockets. */
@@ -66,7 +69,7 @@ export function createCore(ports: CorePorts, config: Config): Core {
   const storage = createStorage(ports, config);
   const { store } = storage;
   const authorizer = createAuthorizer(store, config.authorizationModes);
-  const definitions = checkedDefinitions(config, { store, authorizer });
+  const definitions = checkedDefinitions(config, { store, authorizer, cryptography: ports.cryptography });
   const requestMetrics = new RequestMetrics(clock, servedBy(definitions));
   const metrics = requestMetrics.registry;
   registerProcessMetrics(metrics);

@@ -7,7 +7,7 @@ import { familiesOf, withIpFamilies } from "./network/ip-families.ts";
 import { withSctpWarning } from "./network/sctp.ts";
 import { cachedNamespace } from "./storage/cached.ts";
 import type { EtcdStore } from "./storage/etcd-store.ts";
-import { withCertificateChecks } from "./validation/certificate-checks.ts";
+import { type Cryptography, withCertificateChecks } from "./validation/certificate-checks.ts";
 import { withDeviceChecks } from "./validation/device-checks.ts";
 import { withoutPrivileged } from "./validation/privileged.ts";
 
@@ -17,7 +17,7 @@ import { withoutPrivileged } from "./validation/privileged.ts";
  */
 export function checkedDefinitions(
   { serviceCidrs, privileged }: Pick<Config, "serviceCidrs" | "privileged">,
-  { store, authorizer }: { store: EtcdStore; authorizer: Authorizer },
+  { store, authorizer, cryptography }: { store: EtcdStore; authorizer: Authorizer; cryptography: Cryptography | undefined },
 ): Definitions {
   const withFamilies = withIpFamilies(familiesOf(serviceCidrs));
   const devices = {
@@ -26,7 +26,7 @@ export function checkedDefinitions(
   };
   return builtinDefinitions((definition) => {
     const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(definition))));
-    const complete = withDeviceChecks(withCertificateChecks(checked), devices);
+    const complete = withDeviceChecks(cryptography ? withCertificateChecks(checked, cryptography) : checked, devices);
     return privileged ? complete : withoutPrivileged(complete);
   });
 }

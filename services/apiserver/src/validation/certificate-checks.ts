@@ -1,42 +1,50 @@
 /** Checks for CertificateSigningRequests that need cryptography. The kind's own validation only looks at the PEM blocks. */
-import { X509Certificate } from "node:crypto";
 import type { CertificateSigningRequest, FieldErrors, ResourceDefinition, UpdateStrategy } from "@flotilla/api";
-import { parseCsr } from "@flotilla/pki";
+
+/** Each function takes a PEM block, and throws if its content is malformed. */
+export interface Cryptography {
+  /** Also throws if the request isn't signed by its own key. */
+  parseRequest(pem: string): unknown;
+  parseCertificate(pem: string): unknown;
+}
 
 const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
 /** Adds these checks to CertificateSigningRequests. Other kinds are returned unchanged. */
-export function withCertificateChecks(definition: ResourceDefinition): ResourceDefinition {
+export function withCertificateChecks(definition: ResourceDefinition, cryptography: Cryptography): ResourceDefinition {
   if (definition.group !== "certificates.k8s.io" || definition.kind !== "CertificateSigningRequest") return definition;
   const { strategy, subresources } = definition;
   return {
     ...definition,
-    subresources: subresources.map((one) => ({ ...one, strategy: withCertificateCheck(one.strategy) })),
+    subresources: subresources.map((one) => ({ ...one, strategy: withCertificateCheck(one.strategy, cryptography) })),
     strategy: {
       ...strategy,
       validateCreate(csr: CertificateSigningRequest, errors: FieldErrors) {
         strategy.validateCreate?.(csr, errors);
-        if (errors.empty) checkRequest(csr.spec.request, errors);
+        if (errors.empty) checkRequest(csr.spec.request, cryptography, errors);
       },
     },
   };
 }
 
-const withCertificateCheck = (strategy: UpdateStrategy | undefined): UpdateStrategy<CertificateSigningRequest> => ({
+const withCertificateCheck = (
+  strategy: UpdateStrategy | undefined,
+  cryptography: Cryptography,
+): UpdateStrategy<CertificateSigningRequest> => ({
   ...strategy,
   validateUpdate(csr, old, errors, context) {
     strategy?.validateUpdate?.(csr, old, errors, context);
     const { certificate } = csr.status ?? {};
-    if (errors.empty && certificate && certificate !== old.status?.certificate) checkCertificates(certificate, errors);
+    if (errors.empty && certificate && certificate !== old.status?.certificate) checkCertificates(certificate, cryptography, errors);
   },
 });
 
 const decoded = (base64: string): string => Buffer.from(base64, "base64").toString();
 
 /** A request must be signed by its own key, which proves that its author has that key. */
-function checkRequest(request: string, errors: FieldErrors): void {
+function checkRequest(request: string, cryptography: Cryptography, errors: FieldErrors): void {
   try {
-    parseCsr(decoded(request));
+    cryptography.parseRequest(decoded(request));
   } catch (error) {
     const { message } = error as Error;
     // Other signers may know algorithms that ours doesn't.
@@ -44,9 +52,9 @@ function checkRequest(request: string, errors: FieldErrors): void {
   }
 }
 
-function checkCertificates(certificate: string, errors: FieldErrors): void {
+function checkCertificates(certificate: string, cryptography: Cryptography, errors: FieldErrors): void {
   try {
-    for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? []) new X509Certificate(block);
+    for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? []) cryptography.parseCertificate(block);
   } catch {
     errors.invalid("status.certificate", "<certificate data>", "x509: malformed certificate");
   }
