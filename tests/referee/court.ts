@@ -1,5 +1,6 @@
 // Sends the requests of a case to upstream's kube-apiserver and to ours, and compares the answers.
-import { ALLOWED } from "../../services/apiserver/src/integration/differential/allowed.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ALLOWED, CRASHES, UNSTEADY } from "../../services/apiserver/src/integration/differential/allowed.ts";
 import { type Case, judge, stepsOf, urlsOf, type Verdict } from "../../services/apiserver/src/integration/differential/cases.ts";
 import type { Client } from "../../services/apiserver/src/integration/differential/client.ts";
 import { Dialogue } from "../../services/apiserver/src/integration/differential/dialogue.ts";
@@ -17,6 +18,12 @@ export const ANSWERS_MAX = 8;
  * watch may end before it has shown anything. A moment later, the same watch shows everything.
  */
 export const mayBeLate = ({ path }: Step): boolean => path.includes("watch=1");
+
+/**
+ * How long the referee waits before each request when it repeats a case. Without a pause, all requests usually arrive within the same
+ * second of upstream's clock. With a pause, each arrives in a second of its own, and upstream's caches know the requests before it.
+ */
+const PAUSES_MS = [0, 1_000];
 
 const accepted = ({ status }: Verdict["upstream"]) => status < 400;
 
@@ -60,14 +67,38 @@ export class Court {
         if (step.method === "POST" && !accepted(verdict.upstream)) break;
       }
     } finally {
-      if (!tried.dryRun) await this.remove(urlsOf(tried, resource, name));
+      if (!tried.dryRun) await this.remove(urlsOf(tried, resource, name), this.upstream ? [this.upstream, this.flotilla] : [this.flotilla]);
     }
     return verdicts;
   }
 
-  private async remove(urls: readonly string[]): Promise<void> {
+  /**
+   * Like `try`, but a case with differences is repeated on upstream's server. If that gives our answer to a request this time, the
+   * difference is allowed. Our server is never asked twice, so an answer that upstream never gives stays a difference, however rare it is.
+   */
+  async tryPatiently(tried: Case, resource: Resource): Promise<Verdict[]> {
+    const name = `x${this.names++}`;
+    const verdicts = await this.try(tried, resource, name);
+    if (!this.upstream || !this.allowances.some((allowed) => allowed.name === UNSTEADY)) return verdicts;
+    for (const pause_ms of PAUSES_MS) {
+      const steps = stepsOf(tried, resource, name).slice(0, verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1);
+      if (steps.length === 0) break;
+      const upstream = new Dialogue(this.upstream);
+      for (const [index, step] of steps.entries()) {
+        await sleep(pause_ms);
+        const verdict = judge(await upstream.ask(step), verdicts[index]!.flotilla, this.allowances);
+        const isExplained = verdicts[index]!.kind !== undefined && verdict.kind === undefined && !verdict.allowed.includes(CRASHES);
+        if (isExplained) verdicts[index] = { ...verdict, allowed: [...verdict.allowed, UNSTEADY] };
+        // If the object can't be created again, for example because a finalizer has kept the first one, this is another case.
+        if (index === 0 && verdict.upstream.status === 409) break;
+      }
+      if (!tried.dryRun) await this.remove(urlsOf(tried, resource, name), [this.upstream]);
+    }
+    return verdicts;
+  }
+
+  private async remove(urls: readonly string[], servers: readonly Server[]): Promise<void> {
     const requests = urls.map((url): Step => ({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` }));
-    const servers = this.upstream ? [this.upstream, this.flotilla] : [this.flotilla];
     await Promise.all(servers.flatMap((server) => requests.map((request) => server.ask(request))));
   }
 

@@ -36,7 +36,7 @@ export class Hearing {
   }
 
   async tryAll(cases: Iterable<NamedCase>): Promise<void> {
-    await forAll(cases, async (tried) => this.countAll(tried, await this.court.try(tried, this.resourceOf(tried.create))));
+    await forAll(cases, async (tried) => this.countAll(tried, await this.court.tryPatiently(tried, this.resourceOf(tried.create))));
   }
 
   /** Compares our answers with those in a file of `transcribe`. */

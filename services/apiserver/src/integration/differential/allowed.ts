@@ -1,8 +1,8 @@
 export interface AllowedDifference {
   /** What the referee's summary calls it. */
   name: string;
-  /** Matches a line of `differences` in compare.ts. */
-  difference: RegExp;
+  /** Matches a line of `differences` in compare.ts. It is missing if the lines don't tell whether a difference is of this kind. */
+  difference?: RegExp;
   why: string;
 }
 
@@ -12,10 +12,14 @@ export const DESCRIPTIONS = "descriptions of table columns";
 /** Upstream's server closes the connection without an answer. Ours says what is wrong. */
 export const CRASHES = "requests that make upstream's server panic";
 
+/** Upstream's answers depend on its clock and on how far its caches are. The referee finds this out by repeating the whole case. */
+export const UNSTEADY = "answers that upstream also gives when the case is repeated";
+
 /** Differences that are meant to be, with their reasons. The referee counts them, but does not report them. */
 export const ALLOWED: readonly AllowedDifference[] = [
   { name: DESCRIPTIONS, difference: /columnDefinitions\[\d+\]\.description: /, why: "descriptions are in our own words" },
   { name: CRASHES, difference: /^\.body: theirs="no answer"/, why: "our server says what is wrong with the object" },
+  { name: UNSTEADY, why: "our answer is one of those that upstream gives to the same requests" },
   {
     name: "a last update of pods that are removed",
     // Other changes of the pod may come first. The update in question is the last one before the pod is gone.

@@ -77,7 +77,7 @@ export function judge(upstream: Answer, flotilla: Answer, allowances = ALLOWED):
   const left: string[] = [];
   const allowed = new Set<string>();
   for (const line of differences(upstream, flotilla)) {
-    const reason = allowances.find(({ difference }) => difference.test(line));
+    const reason = allowances.find(({ difference }) => difference?.test(line));
     if (reason) allowed.add(reason.name);
     else left.push(line);
   }
