@@ -6,8 +6,8 @@ type Asked = Pick<AdmissionAttributes, "operation" | "definition" | "namespace" 
 
 /** Returns what plug-ins get to know about a request, in the same form for every operation. */
 export function admissionAttributes(
-  { user, warnings, annotations }: Pick<Call, "user" | "warnings" | "annotations">,
+  { user, query, warnings, annotations }: Pick<Call, "user" | "warnings" | "annotations"> & Partial<Pick<Call, "query">>,
   { operation, definition, namespace, name, requestedName = "", subresource = "", dryRun, reservation }: Asked,
 ): AdmissionAttributes {
-  return { operation, definition, namespace, name, requestedName, subresource, user, dryRun, warnings, reservation, annotations };
+  return { operation, definition, namespace, name, requestedName, subresource, query, user, dryRun, warnings, reservation, annotations };
 }

@@ -1,5 +1,6 @@
-import type { KubeObject, ResourceDefinition } from "@flotilla/api";
+import type { ApiError, KubeObject, ResourceDefinition } from "@flotilla/api";
 import type { User } from "../request/call.ts";
+import { forbidden } from "../request/errors.ts";
 import type { MutationRounds } from "./reinvocation.ts";
 import type { Reservation } from "./reservation.ts";
 
@@ -13,6 +14,8 @@ export interface AdmissionAttributes {
   readonly subresource: string;
   /** Kind of the objects that plug-ins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
   readonly shown?: ResourceDefinition;
+  /** The request's query, which has the options of a create or update. */
+  readonly query?: URLSearchParams | undefined;
   readonly user: User;
   readonly dryRun: boolean;
   readonly warnings: string[];
@@ -35,6 +38,10 @@ export interface AdmissionPlugin {
   /** Checks the final object, which is undefined for DELETE. */
   validate?(attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined): Promise<void> | void;
 }
+
+/** Returns the error with which a plug-in refuses an object. A generated name isn't known during mutation, so its prefix stands for it. */
+export const refusalOf = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
+  forbidden(definition, name || object?.metadata?.name || object?.metadata?.generateName || "Unknown", why);
 
 export const isPod = ({ definition, subresource }: AdmissionAttributes): boolean =>
   definition.group === "" && definition.resource === "pods" && subresource === "";

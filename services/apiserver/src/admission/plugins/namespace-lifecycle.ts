@@ -1,6 +1,6 @@
 import { forbidden, notFound } from "../../request/errors.ts";
 import { type CacheReader, cachedNamespace } from "../../storage/cached.ts";
-import type { AdmissionPlugin } from "../plugin.ts";
+import { type AdmissionPlugin, refusalOf } from "../plugin.ts";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
@@ -16,7 +16,8 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
         throw forbidden(definition, name, "this namespace may not be deleted");
       }
     },
-    async mutate({ operation, definition, namespace, name }) {
+    async mutate(attributes, object) {
+      const { operation, namespace } = attributes;
       if (operation !== "CREATE" || namespace === "") return;
       let found = cachedNamespace(store, namespace);
       if (!found) {
@@ -27,7 +28,7 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
       if (!found) throw notFound(NAMESPACES, namespace);
       if (!found.metadata.deletionTimestamp && found.status?.phase !== "Terminating") return;
       const why = `unable to create new content in namespace ${namespace} because it is being terminated`;
-      const error = forbidden(definition, name, why);
+      const error = refusalOf(attributes, object, why);
       error.status.details = {
         ...error.status.details,
         causes: [{ reason: "NamespaceTerminating", message: `namespace ${namespace} is being terminated`, field: "metadata.namespace" }],

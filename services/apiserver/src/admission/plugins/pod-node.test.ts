@@ -33,3 +33,13 @@ test("a resize to more than the node has is refused", async () => {
   assert.equal(await admit(plugin, resize, of("2"), of("1")), "");
   assert.match(await admit(plugin, resize, of("3"), of("1")), /enough allocatable resources: cpu, requested: 3000, allocatable: 2000/);
 });
+
+test("a resize is refused on a node with another system than Linux, but not on one that names no system", async () => {
+  const of = (cpu: string) => pod({ containers: [{ name: "c", resources: resources(cpu) }] });
+  const on = (labels: object) => {
+    const node = { metadata: { name: "n1", labels: { ...labels } }, status: { allocatable: { cpu: "2" } } };
+    return admit(podResizeValidator({ store: new MemoryStore().seed("nodes", node) }), resize, of("2"), of("1"));
+  };
+  assert.equal(await on({}), "");
+  assert.match(await on({ "kubernetes.io/os": "windows" }), /only supported on linux nodes/);
+});

@@ -71,15 +71,14 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
     (subresource) => subresource === "resize",
     ({ pod, node, refuse }) => {
       const { metadata, status } = node();
+      const os = metadata.labels?.["kubernetes.io/os"] ?? "linux";
+      const why = `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(os)}`;
+      if (os !== "linux") refuse(why, "UnsupportedPlatform");
       const requests = podRequests(pod.spec!);
       const short = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
         const [requested, allocatable] = [amount(requests[name]), amount(status?.allocatable?.[name])];
         return requested > allocatable ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`] : [];
       });
       if (short.length > 0) refuse(`node didn't have enough allocatable resources: ${short.join("; ")}`, "NodeCapacity");
-      const os = metadata.labels?.["kubernetes.io/os"] ?? "";
-      if (os === "linux") return;
-      const why = `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(os)}`;
-      refuse(why, "UnsupportedPlatform");
     },
   );

@@ -19,7 +19,8 @@ export function podTopologyLabels({ store }: { store: CacheReader }): AdmissionP
       const { definition, subresource, operation } = attributes;
       if (operation !== "CREATE" || definition.group !== "" || definition.resource !== "pods") return;
       // When a pod is bound to a node, it gets the labels of the binding.
-      if (subresource === "binding") return copy((object["target"] as { name?: string } | undefined)?.name, object);
+      const target = object["target"] as { kind?: string; name?: string } | undefined;
+      if (subresource === "binding" && target?.kind === "Node") return copy(target.name, object);
       if (isPod(attributes)) return copy((object as Pod).spec?.nodeName, object);
     },
   };

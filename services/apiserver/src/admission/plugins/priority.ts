@@ -1,7 +1,7 @@
 import type { Pod, PriorityClass } from "@flotilla/api";
 import { forbidden } from "../../request/errors.ts";
 import { type CacheReader, cachedObject, cachedObjects } from "../../storage/cached.ts";
-import { type AdmissionPlugin, isPod } from "../plugin.ts";
+import { type AdmissionPlugin, isPod, refusalOf } from "../plugin.ts";
 
 type PodSpec = NonNullable<Pod["spec"]>;
 
@@ -25,7 +25,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       if (spec.priorityClassName) {
         found = cachedObject(store, "priorityclasses", "", spec.priorityClassName);
         if (!found && !SYSTEM.has(spec.priorityClassName))
-          throw forbidden(attributes.definition, attributes.name, `no PriorityClass with name ${spec.priorityClassName} was found`);
+          throw refusalOf(attributes, object, `no PriorityClass with name ${spec.priorityClassName} was found`);
       } else {
         // Two default classes may have been created at the same moment. Then the one with the lowest value counts.
         found = defaults().sort((a, b) => a.value! - b.value!)[0];
@@ -35,7 +35,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       const refuseOther = (what: string, given: unknown, computed: unknown) => {
         if (given === undefined || given === computed) return;
         const plea = `priority admission controller computed ${computed} from the given PriorityClass name`;
-        throw forbidden(attributes.definition, attributes.name, `the ${what} (${given}) must not be provided in pod spec; ${plea}`);
+        throw refusalOf(attributes, object, `the ${what} (${given}) must not be provided in pod spec; ${plea}`);
       };
       refuseOther("integer value of priority", spec.priority, value);
       spec.priority = value;
@@ -48,7 +48,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       if (operation === "DELETE" && SYSTEM.has(name))
         throw forbidden(definition, name, "this is a system priority class and cannot be deleted");
       if ((operation !== "CREATE" && operation !== "UPDATE") || !(object as PriorityClass | undefined)?.globalDefault) return;
-      const other = defaults().find(({ metadata }) => metadata.name !== object!.metadata.name);
+      const other = defaults().find(({ metadata }) => operation === "CREATE" || metadata.name !== object!.metadata.name);
       const why = `PriorityClass ${other?.metadata.name} is already marked as default. Only one default can exist`;
       if (other) throw forbidden(definition, name, why);
     },

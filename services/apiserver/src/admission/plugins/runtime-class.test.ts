@@ -18,3 +18,12 @@ test("a pod that is admitted twice gets the tolerations of its runtime class onc
   assert.match(await admit(plugin, PODS, podOf({ runtimeClassName: "light", overhead: { cpu: "1" } })), /Pod Overhead set without/);
   assert.match(await admit(plugin, PODS, podOf({ overhead: {} })), /Pod Overhead set without/, "upstream refuses an empty one, too");
 });
+
+test("an overhead is compared by its amounts, and needless tolerations are dropped", async () => {
+  const wide = { key: "a", operator: "Exists" };
+  const own = { metadata: { name: "r" }, overhead: { podFixed: { memory: "1Ki" } }, scheduling: { tolerations: [wide] } };
+  const plugin = runtimeClass({ store: new MemoryStore().seed("runtimeclasses", own) });
+  const tolerations = [{ key: "a", operator: "Equal", value: "x" }, { key: "b" }, { key: "b" }];
+  const spec = await filledPod(plugin, { runtimeClassName: "r", overhead: { memory: "1024" }, tolerations });
+  assert.deepEqual(spec["tolerations"], [{ key: "b" }, wide]);
+});

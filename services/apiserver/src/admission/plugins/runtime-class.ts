@@ -1,12 +1,20 @@
-import { errorWithoutReason, isSent, jsonEqual, type Pod, pathSegmentErrors } from "@flotilla/api";
-import { forbidden, invalidName } from "../../request/errors.ts";
+import {
+  errorWithoutReason,
+  isSent,
+  type Pod,
+  type PodSpec,
+  parseQuantity,
+  pathSegmentErrors,
+  type ResourceList,
+  type RuntimeClass,
+} from "@flotilla/api";
+import { invalidName } from "../../request/errors.ts";
 import { type CacheReader, cachedObject } from "../../storage/cached.ts";
-import { type AdmissionPlugin, isPod } from "../plugin.ts";
+import { type AdmissionPlugin, isPod, refusalOf } from "../plugin.ts";
+import { mergeTolerations } from "./merge-tolerations.ts";
 
 const NO_OVERHEAD = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
-
-/** An empty overhead is replaced by that of the class, as if there were none. */
-const asksOverhead = ({ overhead = {} }: NonNullable<Pod["spec"]>): boolean => Object.keys(overhead).length > 0;
+const OTHER_OVERHEAD = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
 /** Checks that a pod's RuntimeClass exists, and copies the overhead, node selector and tolerations of the class to the pod. */
 export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin {
@@ -17,43 +25,46 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const { spec } = object as Pod;
       const name = spec?.runtimeClassName;
-      const refuse = (why: string) => forbidden(attributes.definition, attributes.name, why);
       if (!spec || name === undefined) return;
       if (name === "") throw errorWithoutReason("resource name may not be empty");
       const problems = pathSegmentErrors(name);
       if (problems.length > 0) throw errorWithoutReason(invalidName(name, problems));
-      let found = find(name);
-      if (!found) {
-        await store.fresh();
-        found = find(name);
-      }
-      if (!found) throw forbidden(attributes.definition, attributes.name, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
-      const overhead = found.overhead?.podFixed;
-      if (overhead && asksOverhead(spec) && !jsonEqual(spec.overhead, overhead))
-        throw refuse("pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
-      if (overhead) spec.overhead = { ...overhead };
-      if (found.scheduling?.nodeSelector) {
-        for (const [key, value] of Object.entries(found.scheduling.nodeSelector)) {
-          if ((spec.nodeSelector?.[key] ?? value) !== value) {
-            throw forbidden(
-              attributes.definition,
-              attributes.name,
-              `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${spec.nodeSelector![key]}`,
-            );
-          }
-          spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
-        }
-      }
-      // The plug-in may run a second time for the same pod. Tolerations that the pod has already aren't added again.
-      const tolerations = spec.tolerations ?? [];
-      const more = (found.scheduling?.tolerations ?? []).filter((one) => !tolerations.some((known) => jsonEqual(known, one)));
-      if (more.length > 0) spec.tolerations = [...tolerations, ...more.map((one) => ({ ...one }))];
+      if (!find(name)) await store.fresh();
+      const found = find(name);
+      if (!found) throw refusalOf(attributes, object, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
+      const conflict = conflictOf(spec, found);
+      if (conflict) throw refusalOf(attributes, object, conflict);
+      copyClass(spec, found);
     },
     validate(attributes, object) {
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const spec = (object as Pod).spec!;
-      const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead?.podFixed : undefined;
-      if (isSent(spec, "overhead") && !overhead) throw forbidden(attributes.definition, attributes.name, NO_OVERHEAD);
+      const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead : undefined;
+      if (overhead && !sameAmounts(spec.overhead, overhead.podFixed)) throw refusalOf(attributes, object, OTHER_OVERHEAD);
+      if (!overhead && isSent(spec, "overhead")) throw refusalOf(attributes, object, NO_OVERHEAD);
     },
   };
 }
+
+/** Returns what the pod says against its class. An empty overhead counts as none. */
+function conflictOf({ overhead: own = {}, nodeSelector = {} }: PodSpec, { overhead, scheduling }: RuntimeClass): string | undefined {
+  if (overhead && Object.keys(own).length > 0 && !sameAmounts(own, overhead.podFixed)) return OTHER_OVERHEAD;
+  for (const [key, value] of Object.entries(scheduling?.nodeSelector ?? {})) {
+    if (!Object.hasOwn(nodeSelector, key) || nodeSelector[key] === value) continue;
+    return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${nodeSelector[key]}`;
+  }
+  return undefined;
+}
+
+function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void {
+  if (overhead?.podFixed) spec.overhead = { ...overhead.podFixed };
+  if (!scheduling) return;
+  if (scheduling.nodeSelector) spec.nodeSelector = { ...spec.nodeSelector, ...scheduling.nodeSelector };
+  const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
+  if (tolerations.length > 0) spec.tolerations = tolerations;
+}
+
+/** Compares the amounts and not their texts, so that "1Ki" is the same as "1024". */
+const sameAmounts = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
+  Object.keys(a).length === Object.keys(b).length &&
+  Object.entries(a).every(([name, amount]) => Object.hasOwn(b, name) && parseQuantity(amount).nanos === parseQuantity(b[name]!).nanos);

@@ -20,7 +20,7 @@ test("a container that was added later uses the existing token volume; a mirror 
   assert.match(await mirror({ secret: { secretName: "s" } }), /a mirror pod may not reference secrets/);
   assert.match(
     await mirror({ projected: { sources: [{ serviceAccountToken: { path: "t" } }] } }),
-    /may not use service account token volume projections/,
+    /may not use ServiceAccountToken volume projections/,
   );
   assert.equal(await mirror({ emptyDir: {} }), "");
 });

@@ -1,9 +1,9 @@
-import { type Container, type Pod, pathSegmentErrors, secretNamesOf } from "@flotilla/api";
+import { type Container, type Pod, pathSegmentErrors, type ServiceAccount, secretNamesOf } from "@flotilla/api";
 import { type Random, randomName } from "@flotilla/base";
-import { forbidden, invalidName } from "../../request/errors.ts";
+import { invalidName } from "../../request/errors.ts";
 import { cachedObject } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import { type AdmissionAttributes, type AdmissionPlugin, isPod } from "../plugin.ts";
+import { type AdmissionAttributes, type AdmissionPlugin, isPod, refusalOf } from "../plugin.ts";
 import { unlistedSecret } from "./mountable-secrets.ts";
 
 const VOLUME_PREFIX = "kube-api-access-";
@@ -21,18 +21,17 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
     await store.fresh();
     return get();
   };
-  const accountOf = async (attributes: AdmissionAttributes, name: string) => {
+  const accountOf = async (attributes: AdmissionAttributes, pod: Pod, name: string) => {
     const account = await find(attributes.namespace, name);
     if (account) return account;
     const problems = pathSegmentErrors(name);
     const why = problems.length > 0 ? invalidName(name, problems) : `serviceaccount ${JSON.stringify(name)} not found`;
-    throw forbidden(attributes.definition, attributes.name, `error looking up service account ${attributes.namespace}/${name}: ${why}`);
+    throw refusalOf(attributes, pod, `error looking up service account ${attributes.namespace}/${name}: ${why}`);
   };
-  const checkSecrets = async (attributes: AdmissionAttributes, { metadata, spec }: Pod, ephemeral: boolean) => {
-    const refuse = (why: string) => forbidden(attributes.definition, attributes.name, why);
-    if (!spec?.serviceAccountName) throw refuse(`no service account specified for pod ${attributes.namespace}/${metadata.name}`);
-    const problem = unlistedSecret(await accountOf(attributes, spec.serviceAccountName), spec, ephemeral);
-    if (problem) throw refuse(problem);
+  const checkAccount = async (attributes: AdmissionAttributes, pod: Pod, ephemeral: boolean) => {
+    const name = pod.spec?.serviceAccountName;
+    if (!name) throw refusalOf(attributes, pod, `no service account specified for pod ${attributes.namespace}/${pod.metadata.name}`);
+    checkSecrets(attributes, pod, await accountOf(attributes, pod, name), ephemeral);
   };
   return {
     name: "ServiceAccount",
@@ -44,30 +43,36 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
       const name = pod.spec.serviceAccountName || pod.spec.serviceAccount || "default";
       pod.spec.serviceAccountName = name;
       pod.spec.serviceAccount = name;
-      const account = await accountOf(attributes, name);
+      const account = await accountOf(attributes, pod, name);
       if (pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) mountToken(pod, random);
       if ((pod.spec.imagePullSecrets ?? []).length === 0 && account.imagePullSecrets?.length) {
         pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }));
       }
+      checkSecrets(attributes, pod, account, false);
     },
     validate(attributes, object) {
       const { definition, operation, subresource } = attributes;
       if (definition.group !== "" || definition.resource !== "pods") return;
       const pod = object as Pod;
-      if (operation === "UPDATE" && subresource === "ephemeralcontainers") return checkSecrets(attributes, pod, true);
+      if (operation === "UPDATE" && subresource === "ephemeralcontainers") return checkAccount(attributes, pod, true);
       if (operation !== "CREATE" || subresource !== "") return;
       // A webhook may have changed the pod after `mutate` has seen it.
-      return pod.metadata.annotations?.[MIRROR] === undefined ? checkSecrets(attributes, pod, false) : checkMirror(attributes, pod);
+      return pod.metadata.annotations?.[MIRROR] === undefined ? checkAccount(attributes, pod, false) : checkMirror(attributes, pod);
     },
   };
 }
 
-function checkMirror({ definition, name }: AdmissionAttributes, pod: Pod): void {
-  if (pod.spec?.serviceAccountName) throw forbidden(definition, name, "a mirror pod may not reference service accounts");
+function checkSecrets(attributes: AdmissionAttributes, pod: Pod, account: ServiceAccount, ephemeral: boolean): void {
+  const problem = unlistedSecret(account, pod.spec!, ephemeral);
+  if (problem) throw refusalOf(attributes, pod, problem);
+}
+
+function checkMirror(attributes: AdmissionAttributes, pod: Pod): void {
+  const refuse = (what: string) => refusalOf(attributes, pod, `a mirror pod may not ${what}`);
+  if (pod.spec?.serviceAccountName) throw refuse("reference service accounts");
+  if (pod.spec && secretNamesOf(pod.spec).length > 0) throw refuse("reference secrets");
   const sources = (pod.spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
-  const tokens = sources.some(({ serviceAccountToken }) => serviceAccountToken);
-  if (tokens) throw forbidden(definition, name, "a mirror pod may not use service account token volume projections");
-  if (pod.spec && secretNamesOf(pod.spec).length > 0) throw forbidden(definition, name, "a mirror pod may not reference secrets");
+  if (sources.some(({ serviceAccountToken }) => serviceAccountToken)) throw refuse("use ServiceAccountToken volume projections");
 }
 
 function mountToken(pod: Pod, random: Random): void {

@@ -86,9 +86,8 @@ function dueOf(
     if (!names) continue;
     const missing = missingRequirements(names, target, object);
     if (missing) throw forbidden(definition, name, `failed quota: ${quota.metadata.name}: ${missing}`);
-    const unknown = names.filter((one) => quota.status?.used?.[one] === undefined);
-    if (unknown.length > 0)
-      throw forbidden(definition, name, `status unknown for quota: ${quota.metadata.name}, resources: ${unknown.join(",")}`);
+    if (names.some((one) => quota.status?.used?.[one] === undefined))
+      throw forbidden(definition, name, `status unknown for quota: ${quota.metadata.name}, resources: ${names.join(",")}`);
     concerned.push({ quota, names });
   }
   if (concerned.length === 0) return [];

@@ -1,0 +1,31 @@
+import type { PodSpec } from "@flotilla/api";
+
+type Toleration = NonNullable<PodSpec["tolerations"]>[number];
+
+/** Each toleration is compared with all others. That would take too long for a huge list, which therefore only loses its repetitions. */
+const COMPARED_MAX = 500;
+
+/** Joins two lists, and leaves out each toleration that another one makes needless. */
+export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
+  const byText = new Map([...first, ...second].map((one) => [textOf(one), { ...one }]));
+  const all = [...byText.values()];
+  if (all.length > COMPARED_MAX) return all;
+  const kept: Toleration[] = [];
+  for (const [index, one] of all.entries()) {
+    if (![...kept, ...all.slice(index + 1)].some((other) => includes(other, one))) kept.push(one);
+  }
+  return kept;
+}
+
+const textOf = ({ key = "", operator = "", value = "", effect = "", tolerationSeconds }: Toleration): string =>
+  JSON.stringify([key, operator, value, effect, String(tolerationSeconds)]);
+
+/** Whether `wide` tolerates every taint that `narrow` does, and for at least as long. */
+function includes(wide: Toleration, narrow: Toleration): boolean {
+  const anyValue = wide.operator === "Exists";
+  if ((wide.key ?? "") !== (narrow.key ?? "") && !(anyValue && !wide.key)) return false;
+  if (wide.effect && wide.effect !== narrow.effect) return false;
+  if (wide.effect === "NoExecute" && (narrow.tolerationSeconds ?? Infinity) > (wide.tolerationSeconds ?? Infinity)) return false;
+  if (anyValue) return true;
+  return (wide.operator || "Equal") === "Equal" && narrow.operator === "Equal" && (wide.value ?? "") === (narrow.value ?? "");
+}
