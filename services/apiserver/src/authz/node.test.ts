@@ -150,7 +150,7 @@ for (const [request, expected] of TABLE) test(`node n1: ${request}`, () => asser
 
 test("the authorizer has no opinion on users that aren't nodes, or are nodes without a name", () => {
   assert.equal(verdict("GET /api/v1/nodes/n1", { name: "system:node:n1", groups: [] }), "no opinion");
-  assert.equal(verdict("GET /api/v1/nodes/n1", { name: "system:node:", groups: ["system:nodes"] }), "no opinion");
+  assert.equal(verdict("GET /api/v1/nodes/n1", { name: "system:node:", groups: ["system:nodes"] }), 'unknown node for user "system:node:"');
 });
 
 test("a node loses its access when the pod that needed it is deleted", () => {

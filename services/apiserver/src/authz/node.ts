@@ -28,6 +28,7 @@ export class NodeAuthorizer implements Authorizer {
 
   authorize(a: Attributes): Decision {
     const node = nodeOf(a.user);
+    if (node === "") return no(`unknown node for user ${JSON.stringify(a.user.name)}`);
     if (node === undefined || !a.isResource) return NO_OPINION;
     const judge = JUDGES.get(`${a.group}/${a.resource}`);
     if (judge) return judge(node, a, this.relations);
@@ -156,5 +157,5 @@ const selects = ({ fieldSelector }: Attributes, node: string): boolean =>
 
 function nodeOf(user: User): string | undefined {
   if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return undefined;
-  return user.name.slice(NODE_USER.length) || undefined;
+  return user.name.slice(NODE_USER.length);
 }

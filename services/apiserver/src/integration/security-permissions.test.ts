@@ -206,7 +206,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       }),
     );
     assert.deepEqual(expanded.json.status, { phase: "Bound", capacity: { storage: "2Gi" } });
-    await refused(403, node.merge(`${claims}/mine/status`, { status: { phase: "Lost" } }), /other than status.capacity/);
+    await refused(403, node.merge(`${claims}/mine/status`, { status: { phase: "Lost" } }), /other than status.quantity/);
     await refused(403, node.merge(`${claims}/theirs/status`, { status: { capacity: { storage: "2Gi" } } }), /no relationship found/);
     const mirror = pod("mirror", "w1", "theirs");
     Object.assign(mirror.metadata, { annotations: { "kubernetes.io/config.mirror": "x" } });

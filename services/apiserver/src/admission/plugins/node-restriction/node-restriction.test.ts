@@ -56,7 +56,7 @@ check("status of its pod", { ...PODS, operation: "UPDATE", subresource: "status"
 const STATUS: What = { ...PODS, operation: "UPDATE", subresource: "status" };
 const statusOf = (status: object) => ({ ...pod("w1"), status });
 const claimed = { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "theirs" }] };
-check("a device claim in the status of its pod", STATUS, statusOf(claimed), statusOf({}), /cannot update resource claim statuses/);
+check("a device claim in the status of its pod", STATUS, statusOf(claimed), statusOf({}), /cannot update resource claim statues/);
 check("status of its pod with a claim", STATUS, statusOf({ ...claimed, phase: "Running" }), statusOf(claimed), "");
 const extended = { extendedResourceClaimStatus: { resourceClaimName: "theirs", requestMappings: [] } };
 check(
@@ -86,7 +86,7 @@ const claim = (storage: string, phase = "Bound", version = "1") => ({
   status: { phase, capacity: { storage } },
 });
 check("the size of a claim", CLAIM, claim("2Gi", "Bound", "2"), claim("1Gi"), "");
-check("the phase of a claim", CLAIM, claim("1Gi", "Lost"), claim("1Gi"), /fields other than status.capacity and status.conditions/);
+check("the phase of a claim", CLAIM, claim("1Gi", "Lost"), claim("1Gi"), /fields other than status.quantity and status.conditions/);
 check("a claim itself", { ...CLAIM, subresource: "" }, claim("1Gi"), claim("1Gi"), /may only update PVC status/);
 
 const node = (labels: Record<string, string>, taints?: object[]) => ({
@@ -158,7 +158,13 @@ const request = (node: string, signer = "kube-apiserver-client-kubelet") => {
 check("its certificate", CERTIFICATES, request("w1"), undefined, "");
 check("another's certificate", CERTIFICATES, request("w2"), undefined, /can only create a node CSR with CN=system:node:w1/);
 check("another's certificate for serving", CERTIFICATES, request("w2", "kubelet-serving"), undefined, /can only create a node CSR/);
-check("a request that can't be read", CERTIFICATES, { metadata: {}, spec: { ...request("w1").spec, request: "x" } }, undefined, /node CSR/);
+check(
+  "a request that can't be read",
+  CERTIFICATES,
+  { metadata: {}, spec: { ...request("w1").spec, request: "x" } },
+  undefined,
+  /unable to parse csr/,
+);
 check("a certificate of another signer", CERTIFICATES, request("w2", "x"), undefined, "");
 
 const LEASES: What = { group: "coordination.k8s.io", resource: "leases", namespace: "kube-node-lease" };
@@ -171,3 +177,9 @@ check(
   undefined,
   "",
 );
+
+const OWN_NODE: What = { resource: "nodes", name: "w1" };
+const configured = { metadata: { name: "w1" }, spec: { configSource: { configMap: { name: "c", namespace: "ns" } } } };
+check("a new node with a configSource", OWN_NODE, configured, undefined, /non-nil configSource/);
+check("a new configSource", { ...OWN_NODE, operation: "UPDATE" }, configured, { metadata: { name: "w1" } }, /non-nil configSource/);
+check("an unchanged configSource", { ...OWN_NODE, operation: "UPDATE" }, configured, configured, "");

@@ -8,9 +8,8 @@ import {
 } from "@flotilla/api";
 import { parseCsr } from "@flotilla/pki";
 import type { Authorizer } from "../../../authz/authorizer.ts";
-import { forbidden } from "../../../request/errors.ts";
 import type { CacheReader } from "../../../storage/cached.ts";
-import type { AdmissionPlugin } from "../../plugin.ts";
+import { type AdmissionAttributes, type AdmissionPlugin, refusalOf } from "../../plugin.ts";
 import { labelsBeyond } from "./labels.ts";
 import { checkPod } from "./pods.ts";
 import { checkToken } from "./tokens.ts";
@@ -20,21 +19,23 @@ const NODE_USER = "system:node:";
 
 /**
  * Lets a kubelet write only its own node and the pods on it. The Node authorizer can't check that, as it doesn't see the objects.
+ * The plug-in changes nothing, but runs with those that do. So it sees what the kubelet has sent, before validation drops or refuses it.
  */
 export function nodeRestriction({ store, authorizer }: { store: CacheReader; authorizer: Pick<Authorizer, "authorize"> }): AdmissionPlugin {
+  const restrict = (attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined) => {
+    const { user, definition } = attributes;
+    if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return;
+    const node = user.name.slice(NODE_USER.length);
+    const refuse = (why: string): never => {
+      throw refusalOf(attributes, object, why);
+    };
+    if (node === "") refuse(`could not determine node from user ${JSON.stringify(user.name)}`);
+    return CHECKS[`${definition.group}/${definition.resource}`]?.({ attributes, object, old, node, store, authorizer, refuse });
+  };
   return {
     name: "NodeRestriction",
-    async validate(attributes, object, old) {
-      const { user, definition } = attributes;
-      if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return;
-      const node = user.name.slice(NODE_USER.length);
-      const refuse = (why: string): never => {
-        throw forbidden(definition, attributes.name, why);
-      };
-      if (node === "") refuse(`could not determine node from user ${JSON.stringify(user.name)}`);
-      const check = CHECKS[`${definition.group}/${definition.resource}`];
-      if (check) await check({ attributes, object, old, node, store, authorizer, refuse });
-    },
+    mutate: restrict,
+    validate: (attributes, object, old) => (attributes.operation === "DELETE" ? restrict(attributes, object, old) : undefined),
   };
 }
 
@@ -60,19 +61,23 @@ function checkNode({ attributes, object, old, node, refuse }: NodeWrite): void {
   const target = name || object?.metadata.name || "";
   if (target !== node) refuse(`${who} is not allowed to modify node ${JSON.stringify(target)}`);
   if (operation === "DELETE") refuse(`${who} is not allowed to delete nodes`);
+  const source = (object as Node).spec?.configSource;
   if (operation === "CREATE") {
+    if (source) refuse(`${who} is not allowed to create pods with a non-nil configSource`);
     const labels = labelsBeyond(object?.metadata.labels, undefined, true);
     if (labels.length > 0) refuse(`${who} is not allowed to set the following labels: ${labels.join(", ")}`);
     return;
   }
-  const labels = labelsBeyond(object?.metadata.labels, old?.metadata.labels, false);
-  if (labels.length > 0) refuse(`${who} is not allowed to modify labels: ${labels.join(", ")}`);
+  if (source && !jsonEqual(source, (old as Node).spec?.configSource))
+    refuse(`${who} is not allowed to update configSource to a new non-nil configSource`);
   const taints = (one: KubeObject | undefined) => (one as Node | undefined)?.spec?.taints ?? [];
   if (!jsonEqual(taints(object), taints(old))) refuse(`${who} is not allowed to modify taints`);
   // With an owner that doesn't exist, the garbage collector would delete the node, and the kubelet could register it again with
   // other labels (CVE-2025-5187).
   const owners = (one: KubeObject | undefined) => one?.metadata.ownerReferences ?? [];
   if (!jsonEqual(owners(object), owners(old))) refuse(`${who} is not allowed to modify ownerReferences`);
+  const labels = labelsBeyond(object?.metadata.labels, old?.metadata.labels, false);
+  if (labels.length > 0) refuse(`is not allowed to modify labels: ${labels.join(", ")}`);
 }
 
 /** A kubelet may only write the size in a claim's status, which it does after it has expanded the volume. */
@@ -81,7 +86,7 @@ function checkClaim({ attributes, object, old, node, refuse }: NodeWrite): void 
   if (subresource !== "status") refuse("may only update PVC status");
   if (operation !== "UPDATE") refuse(`unexpected operation ${JSON.stringify(operation)}`);
   if (jsonEqual(besidesSize(object as PersistentVolumeClaim), besidesSize(old as PersistentVolumeClaim))) return;
-  refuse(`node ${JSON.stringify(node)} is not allowed to update fields other than status.capacity and status.conditions`);
+  refuse(`node ${JSON.stringify(node)} is not allowed to update fields other than status.quantity and status.conditions`);
 }
 
 function besidesSize(claim: PersistentVolumeClaim): object {
@@ -105,14 +110,15 @@ const KUBELET_SIGNERS = ["kubernetes.io/kubelet-serving", "kubernetes.io/kube-ap
 function checkCertificateRequest({ attributes, object, node, refuse }: NodeWrite): void {
   const { signerName, request } = (object as CertificateSigningRequest | undefined)?.spec ?? {};
   if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName)) return;
-  if (commonNameOf(request ?? "") !== NODE_USER + node) refuse(`can only create a node CSR with CN=${NODE_USER}${node}`);
+  const pem = Buffer.from(request ?? "", "base64").toString();
+  if (commonNameOf(pem, refuse) !== NODE_USER + node) refuse(`can only create a node CSR with CN=${NODE_USER}${node}`);
 }
 
-/** Returns undefined if the request can't be read. */
-function commonNameOf(request: string): string | undefined {
+function commonNameOf(pem: string, refuse: NodeWrite["refuse"]): string | undefined {
+  if (!pem.includes("-----BEGIN CERTIFICATE REQUEST-----")) refuse("unable to parse csr: PEM block type must be CERTIFICATE REQUEST");
   try {
-    return parseCsr(Buffer.from(request, "base64").toString()).subject.commonName;
-  } catch {
-    return undefined;
+    return parseCsr(pem).subject.commonName;
+  } catch (error) {
+    return refuse(`unable to parse csr: ${(error as Error).message}`);
   }
 }

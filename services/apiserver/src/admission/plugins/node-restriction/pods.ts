@@ -1,4 +1,5 @@
 import { jsonEqual, type Pod, referencesOfStaticPod } from "@flotilla/api";
+import { notFound } from "../../../request/errors.ts";
 import { cachedObject } from "../../../storage/cached.ts";
 import type { NodeWrite } from "./write.ts";
 
@@ -25,24 +26,25 @@ function checkStatus({ attributes, object, old, node, refuse }: NodeWrite, who: 
   if (!jsonEqual(pod.metadata.labels ?? {}, before.metadata.labels ?? {})) refuse(`${who} cannot update labels through pod status`);
   // The Node authorizer lets a kubelet read the claims that the status names. So the kubelet must not choose them.
   const claims = ({ status }: Pod) => status?.resourceClaimStatuses ?? [];
-  if (!jsonEqual(claims(pod), claims(before))) refuse(`${who} cannot update resource claim statuses`);
+  // The misspelled word is upstream's.
+  if (!jsonEqual(claims(pod), claims(before))) refuse(`${who} cannot update resource claim statues`);
   const extended = ({ status }: Pod) => status?.extendedResourceClaimStatus ?? null;
   if (!jsonEqual(extended(pod), extended(before))) refuse(`${who} cannot update extended resource claim status`);
 }
 
-function checkMirror(write: NodeWrite, who: string): void {
+async function checkMirror(write: NodeWrite, who: string): Promise<void> {
   const { object, node, refuse } = write;
   const pod = object as Pod;
   if (pod.metadata.annotations?.[MIRROR] === undefined)
     refuse(`pod does not have ${JSON.stringify(MIRROR)} annotation, ${who} can only create mirror pods`);
   if (pod.spec?.nodeName !== node) refuse(`${who} can only create pods with spec.nodeName set to itself`);
-  checkOwner(write, pod, who);
+  await checkOwner(write, pod, who);
   const reference = referencesOfStaticPod(pod);
   if (reference) refuse(`${who} can not create pods that reference ${reference}`);
 }
 
 /** The only owner of a mirror pod is its node. With other owners, a kubelet could have the garbage collector delete pods. */
-function checkOwner({ node, store, refuse }: NodeWrite, pod: Pod, who: string): void {
+async function checkOwner({ node, store, refuse }: NodeWrite, pod: Pod, who: string): Promise<void> {
   const owners = pod.metadata.ownerReferences ?? [];
   if (owners.length > 1) refuse(`${who} can only create pods with a single owner reference set to itself`);
   const [owner] = owners;
@@ -50,13 +52,18 @@ function checkOwner({ node, store, refuse }: NodeWrite, pod: Pod, who: string): 
     return refuse(`${who} can only create pods with an owner reference set to itself`);
   if (owner.controller !== true) refuse(`${who} can only create pods with a controller owner reference set to itself`);
   if (owner.blockOwnerDeletion) refuse(`${who} must not set blockOwnerDeletion on an owner reference`);
-  const uid = cachedObject(store, "nodes", "", node)?.metadata.uid;
-  if (uid !== owner.uid) refuse(`node ${node} UID mismatch: expected ${owner.uid} got ${uid ?? "none"}`);
+  const find = () => cachedObject(store, "nodes", "", node);
+  if (!find()) await store.fresh();
+  const found = find();
+  if (!found) throw notFound({ group: "", resource: "node" }, node);
+  const { uid } = found.metadata;
+  if (uid !== owner.uid) refuse(`node ${node} UID mismatch: expected ${owner.uid} got ${uid}`);
 }
 
 async function checkEviction({ attributes, node, store, refuse }: NodeWrite): Promise<void> {
   const find = () => cachedObject(store, "pods", attributes.namespace, attributes.name);
   if (!find()) await store.fresh();
   const pod = find();
-  if (pod && pod.spec?.nodeName !== node) refuse(`node ${node} can only evict pods with spec.nodeName set to itself`);
+  if (!pod) throw notFound({ group: "", resource: "pod" }, attributes.name);
+  if (pod.spec?.nodeName !== node) refuse(`node ${node} can only evict pods with spec.nodeName set to itself`);
 }

@@ -1,5 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import { checkOf } from "../../../authz/attributes.ts";
+import { notFound } from "../../../request/errors.ts";
 import { type CacheReader, cachedObject } from "../../../storage/cached.ts";
 import type { NodeWrite } from "./write.ts";
 
@@ -22,7 +23,7 @@ export async function checkToken(write: NodeWrite): Promise<void> {
   const find = () => cachedObject(store, "pods", attributes.namespace, reference.name!);
   if (find()?.metadata.uid !== reference.uid) await store.fresh();
   const pod = find();
-  if (!pod) return refuse(`pod ${JSON.stringify(reference.name)} not found`);
+  if (!pod) throw notFound({ group: "", resource: "pod" }, reference.name);
   if (pod.metadata.uid !== reference.uid) {
     const problem = `the UID in the bound object reference (${reference.uid}) does not match the UID in record`;
     refuse(`${problem}. The object might have been deleted and then recreated`);
