@@ -63,7 +63,8 @@ export class RbacAuthorizer implements Authorizer {
 
   problemsOf(user: User, namespace: string): string[] {
     this.refresh();
-    return [...this.grants(user, namespace)].filter(({ broken }) => broken).map(({ reason }) => reason);
+    const broken = [...this.grants(user, namespace)].filter((grant) => grant.broken);
+    return [...new Set(broken.map(({ reason }) => reason))];
   }
 
   private decide(a: Attributes): Decision {

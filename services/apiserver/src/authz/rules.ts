@@ -26,10 +26,12 @@ export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyR
   return wanted.flatMap(split).filter((one) => !owned.some((rule) => covers(rule, one)));
 }
 
-/** Combines the verbs of rules that apply to the same kind or path, for messages. */
+/** Combines the verbs of rules that apply to the same kind, for messages. Each verb for a path stays a rule of its own. */
 export function compact(rules: readonly PolicyRule[]): PolicyRule[] {
-  const groups = Map.groupBy(rules, ({ verbs: _, ...what }) => JSON.stringify(what));
-  return [...groups.values()].map((same) => ({ ...same[0], verbs: same.flatMap(({ verbs }) => verbs ?? []) }));
+  const groups = Map.groupBy(rules, ({ verbs, ...what }) => JSON.stringify([what, what.nonResourceURLs && verbs]));
+  return [...groups.values()].map((same) =>
+    same[0]!.nonResourceURLs ? same[0]! : { ...same[0], verbs: same.flatMap(({ verbs }) => verbs ?? []) },
+  );
 }
 
 /** Splits a rule into rules with one verb, group, resource and name each. */

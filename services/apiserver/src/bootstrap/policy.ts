@@ -174,15 +174,12 @@ export const ROLES: BootstrapRole[] = [
   {
     name: "system::leader-locking-kube-controller-manager",
     namespace: "kube-system",
-    rules: [
-      rule(["watch"], CORE, ["configmaps"]),
-      { ...rule(["get", "update"], CORE, ["configmaps"]), resourceNames: ["kube-controller-manager"] },
-    ],
+    rules: [rule([...READ, "create", "update"], "coordination.k8s.io", ["leases", "leasecandidates"])],
   },
   {
     name: "system::leader-locking-kube-scheduler",
     namespace: "kube-system",
-    rules: [rule(["watch"], CORE, ["configmaps"]), { ...rule(["get", "update"], CORE, ["configmaps"]), resourceNames: ["kube-scheduler"] }],
+    rules: [rule([...READ, "create", "update"], "coordination.k8s.io", ["leases", "leasecandidates"])],
   },
   {
     name: "system:controller:bootstrap-signer",
@@ -246,7 +243,7 @@ export const BINDINGS: BootstrapBinding[] = [
     namespace: "kube-system",
     role: "system::leader-locking-kube-controller-manager",
     localRole: true,
-    subjects: [...user("system:kube-controller-manager"), ...account("kube-controller-manager")],
+    subjects: [...user("system:kube-controller-manager"), ...account("kube-controller-manager"), ...account("leader-election-controller")],
   },
   {
     name: "system::leader-locking-kube-scheduler",

@@ -1,9 +1,10 @@
 import { type ClusterRole, jsonEqual, type KubeObject, type RoleBinding } from "@flotilla/api";
 import { checkOf } from "../../authz/attributes.ts";
 import { ALL_RULES, type Authorizer, type PolicyRule } from "../../authz/authorizer.ts";
+import { NO_LIST } from "../../authz/node.ts";
 import { effectiveRules } from "../../authz/rbac.ts";
 import { compact, uncovered } from "../../authz/rules.ts";
-import { forbidden, notFound } from "../../request/errors.ts";
+import { aggregate, forbidden, notFound } from "../../request/errors.ts";
 import { cachedObject, cachedObjects } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
@@ -64,7 +65,8 @@ async function checkBinding(
   // The role may have been created a moment ago through another server.
   if (!find()) await store.fresh();
   const role = find();
-  if (!role) throw notFound({ group: GROUP, resource }, name);
+  // Upstream names the missing role together with the resource of the binding.
+  if (!role) throw notFound(attributes.definition, name);
   // The rules of an aggregated role count even before a controller has written them into it, since the authorizer grants them
   // already.
   const all = gathers(role) ? cachedObjects(store, "clusterroles", "") : [];
@@ -85,8 +87,15 @@ function checkCovered(authorizer: Authorizer, attributes: AdmissionAttributes, w
   throw forbidden(
     definition,
     name,
-    `user ${JSON.stringify(user.name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${compact(missing).map(show).sort().join("\n")}`,
+    `user ${JSON.stringify(user.name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${compact(missing).map(show).sort().join("\n")}${missingRoles(authorizer, attributes)}`,
   );
+}
+
+/** Names the roles that are bound to the user but don't exist. Unlike the authorizer's reasons, this message has the kinds in the plural. */
+function missingRoles(authorizer: Authorizer, { user, namespace }: AdmissionAttributes): string {
+  const problems = (authorizer.problemsOf?.(user, namespace) ?? []).filter((problem) => problem !== NO_LIST);
+  if (problems.length === 0) return "";
+  return `; resolution errors: [${aggregate(problems.map((problem) => problem.replace(`.${GROUP}`, `s.${GROUP}`)))}]`;
 }
 
 function show(rule: PolicyRule): string {
