@@ -49,17 +49,15 @@ export const BASELINE: Check[] = [
       const containers = containersWhere(spec, (context) => bad(context?.appArmorProfile));
       const annotations = Object.entries(metadata.annotations ?? {})
         .filter(([key, value]) => key.startsWith(APPARMOR_ANNOTATION) && value !== "" && value !== "runtime/default")
-        .filter(([, value]) => !value.startsWith("localhost/"));
-      const values = sorted([
+        .filter(([, value]) => !value.startsWith("localhost/"))
+        .map(([key, value]) => `${key}=${JSON.stringify(value)}`);
+      const types = sorted([
         ...(bad(podProfile) ? [podProfile!.type] : []),
         ...containers.map(({ securityContext }) => securityContext!.appArmorProfile!.type),
-        ...annotations.map(([, value]) => value),
       ]);
+      const values = [...types, ...sorted(annotations)];
       if (values.length === 0) return undefined;
-      const who = [
-        setters(bad(podProfile), containers),
-        annotations.length > 0 ? sorted(annotations.map(([key, value]) => `${key}=${JSON.stringify(value)}`)).join(", ") : undefined,
-      ];
+      const who = [setters(bad(podProfile), containers), annotations.length > 0 ? plural(annotations.length, "annotation") : undefined];
       return {
         reason: plural(values.length, "forbidden AppArmor profile"),
         detail: `${who.filter((one) => one !== undefined).join(" and ")} must not set AppArmor profile type to ${quoted(values)}`,

@@ -29,7 +29,8 @@ export function containersOf({ initContainers = [], containers = [], ephemeralCo
 }
 
 export const plural = (count: number, one: string, many = `${one}s`): string => (count === 1 ? one : many);
-export const quoted = (names: Iterable<string>): string => Array.from(names, (name) => JSON.stringify(name)).join(", ");
+/** As in upstream, quotes inside of a name aren't escaped. */
+export const quoted = (names: Iterable<string>): string => Array.from(names, (name) => `"${name}"`).join(", ");
 export const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
 /** Names containers in a message, such as `container "a"` or `containers "a", "b"`. */

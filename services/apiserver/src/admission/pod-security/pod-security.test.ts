@@ -174,3 +174,11 @@ test("pods of an exempt runtime class aren't named in these warnings, and exempt
   await admit(plugin, what, namespace({ enforce: "baseline" }), namespace({}));
   assert.deepEqual(warnings.slice(1), ["b: privileged"]);
 });
+
+test("the labels of an exempt namespace bring a warning that they are ignored", async () => {
+  const exemptions = { ...NO_SETTINGS.exemptions, namespaces: ["ns"] };
+  const plugin = podSecurity({ store: new MemoryStore(), settings: { podSecurity: { ...NO_SETTINGS, exemptions } } });
+  const warnings: string[] = [];
+  await admit(plugin, { resource: "namespaces", name: "ns", warnings }, namespace({ enforce: "restricted" }));
+  assert.deepEqual(warnings, ['namespace "ns" is exempt from Pod Security, and the policy (enforce=restricted:latest) will be ignored']);
+});

@@ -1,11 +1,11 @@
-import { invalidError, type Namespace, type Pod } from "@flotilla/api";
+import { invalidError, jsonEqual, type Namespace, type Pod } from "@flotilla/api";
 import { forbidden } from "../../request/errors.ts";
 import { type CacheReader, cachedNamespace, cachedObjects } from "../../storage/cached.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
-import type { Finding, Subject } from "./check.ts";
+import { containersOf, type Finding, type Subject } from "./check.ts";
 import { detailsOf, findViolations, reasonsOf } from "./evaluate.ts";
-import { LEVELS, type LevelVersion, type Policy, policyOf, sameLevel, showLevel } from "./policy.ts";
-import { exemptionOf, NO_SETTINGS, type PodSecuritySettings } from "./settings.ts";
+import { LEVELS, type LevelVersion, type Policy, policyOf, showLevel } from "./policy.ts";
+import { exemptionOf, ignoredLabels, NO_SETTINGS, type PodSecuritySettings } from "./settings.ts";
 import { templateOf, templatePath } from "./templates.ts";
 
 /** Subresources of pods that don't change the pod's spec. */
@@ -57,6 +57,8 @@ export function podSecurity({
  */
 function judge(attributes: AdmissionAttributes, policy: Policy, subject: Subject, enforced: boolean): void {
   const { enforce, audit, warn } = policy;
+  const { annotations } = attributes;
+  if (enforced) annotations[`${AUDIT}enforce-policy`] = showLevel(enforce);
   if ([enforce, audit, warn].every(({ level }) => level === "privileged")) return;
   const known = new Map<string, Finding[]>();
   const findings = (wanted: LevelVersion): Finding[] => {
@@ -66,26 +68,15 @@ function judge(attributes: AdmissionAttributes, policy: Policy, subject: Subject
     return found;
   };
   const violates = (wanted: LevelVersion) => `PodSecurity ${JSON.stringify(showLevel(wanted))}: ${detailsOf(findings(wanted))}`;
-  const { annotations } = attributes;
-  if (enforced) annotations[`${AUDIT}enforce-policy`] = showLevel(enforce);
   if (findings(audit).length > 0) annotations[`${AUDIT}audit-violations`] = `would violate ${violates(audit)}`;
   if (enforced && findings(enforce).length > 0) throw forbidden(attributes.definition, attributes.name, `violates ${violates(enforce)}`);
   if (findings(warn).length > 0) attributes.warnings.push(`would violate ${violates(warn)}`);
 }
 
-/**
- * Whether an update can matter to a check. Of the fields that can change at all, these are images, ephemeral containers, and
- * annotations for seccomp and AppArmor.
- */
+/** Whether an update changes an image or adds a container. Other updates of a running pod are allowed under any level. */
 function significant(pod: Pod, old: Pod): boolean {
-  const view = ({ metadata, spec }: Pod) => {
-    const profiles = Object.entries(metadata.annotations ?? {}).filter(([key]) =>
-      /^(container\.)?(seccomp|apparmor)\.security\./.test(key),
-    );
-    const images = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ image }) => image);
-    return JSON.stringify([profiles.sort(), images, spec?.ephemeralContainers ?? []]);
-  };
-  return view(pod) !== view(old);
+  const images = ({ spec }: Pod) => (spec ? containersOf(spec).map(({ image }) => image) : []);
+  return !jsonEqual(images(pod), images(old));
 }
 
 function checkNamespace(
@@ -101,12 +92,14 @@ function checkNamespace(
   if (!errors.empty && (!before || texts(errors) !== texts(before.errors))) {
     throw invalidError("", "Namespace", attributes.name, errors);
   }
-  if (!before || settings.exemptions.namespaces.includes(attributes.name)) return;
-  const [now, then] = [policy.enforce, before.policy.enforce];
-  const relaxed = now.minor === then.minor && LEVELS.indexOf(now.level) <= LEVELS.indexOf(then.level);
-  if (sameLevel(now, then) || now.level === "privileged" || relaxed) return;
-  attributes.warnings.push(...existingViolations(store, settings, attributes.name, now));
+  if (before && !mayRefuseMore(policy.enforce, before.policy.enforce)) return;
+  const { name, warnings } = attributes;
+  if (settings.exemptions.namespaces.includes(name)) warnings.push(...ignoredLabels(settings, name, policy, namespace.metadata.labels));
+  else if (before) warnings.push(...existingViolations(store, settings, name, policy.enforce));
 }
+
+const mayRefuseMore = (now: LevelVersion, then: LevelVersion): boolean =>
+  now.level !== "privileged" && (now.minor !== then.minor || LEVELS.indexOf(now.level) > LEVELS.indexOf(then.level));
 
 /** Returns warnings about existing pods that violate the new level. Pods with the same violations share a line. */
 function existingViolations(store: CacheReader, { exemptions }: PodSecuritySettings, namespace: string, level: LevelVersion): string[] {

@@ -13,7 +13,7 @@ export interface LevelVersion {
 export const MODES = ["enforce", "audit", "warn"] as const;
 export type Policy = Record<(typeof MODES)[number], LevelVersion>;
 
-const LABEL = "pod-security.kubernetes.io/";
+export const LABEL = "pod-security.kubernetes.io/";
 const VERSION = /^v1\.(0|[1-9][0-9]*)$/;
 
 export const minorOf = ({ minor }: LevelVersion): number => (minor === "latest" ? Number(KUBERNETES_MINOR) : minor);
@@ -33,8 +33,8 @@ export const levelVersionOf = (level: string, version: string): LevelVersion => 
 });
 
 /**
- * Reads the policy from a namespace's labels. Missing ones have the values of `defaults`. An unknown level counts as "restricted" and
- * is reported as an error.
+ * Reads the policy from a namespace's labels. Missing ones have the values of `defaults`. An unknown level is reported as an
+ * error. It counts as "restricted" for `enforce`, and as "privileged" for the other modes. A wrong version counts as "latest".
  */
 export function policyOf(labels: Record<string, string> = {}, defaults: Policy): { policy: Policy; errors: FieldErrors } {
   const errors = new FieldErrors();
@@ -46,20 +46,20 @@ export function policyOf(labels: Record<string, string> = {}, defaults: Policy):
       if ((LEVELS as readonly string[]).includes(level)) out.level = level as Level;
       else {
         errors.invalid(`metadata.labels[${key}]`, level, `must be one of ${LEVELS.join(", ")}`);
-        out.level = "restricted";
+        out.level = mode === "enforce" ? "restricted" : "privileged";
       }
     }
     if (version !== undefined) {
-      const isValid = version === "latest" || VERSION.test(version);
-      if (isValid) out.minor = levelVersionOf(out.level, version).minor;
-      else errors.invalid(`metadata.labels[${key}-version]`, version, 'must be "latest" or "v1.x"');
+      const isValid = version === "latest" || (VERSION.test(version) && BigInt(version.slice("v1.".length)) < 2n ** 63n);
+      out.minor = isValid ? levelVersionOf(out.level, version).minor : "latest";
+      if (!isValid) errors.invalid(`metadata.labels[${key}-version]`, version, 'must be "latest" or "v1.x"');
     }
     return out;
   };
   const [enforce, audit, warn] = [read("enforce"), read("audit"), read("warn")];
   // A Deployment is never refused, only its pods are. So `enforce` alone must already warn the user who creates the Deployment.
   const isStricter = LEVELS.indexOf(enforce.level) > LEVELS.indexOf(warn.level);
-  if (labels[`${LABEL}warn`] === undefined && errors.empty && isStricter) {
+  if (labels[`${LABEL}warn`] === undefined && labels[`${LABEL}enforce`] === enforce.level && isStricter) {
     warn.level = enforce.level;
     if (labels[`${LABEL}warn-version`] === undefined) warn.minor = enforce.minor;
   }

@@ -1,6 +1,6 @@
 import type { AdmissionAttributes } from "../plugin.ts";
 import type { Subject } from "./check.ts";
-import { type Policy, PRIVILEGED } from "./policy.ts";
+import { LABEL, MODES, type Policy, PRIVILEGED, sameLevel, showLevel } from "./policy.ts";
 
 /** What the file of --admission-control-config-file says about the plug-in PodSecurity. */
 export interface PodSecuritySettings {
@@ -25,4 +25,20 @@ export function exemptionOf(
   if (exemptions.usernames.includes(user.name)) return "user";
   const runtimeClass = subject?.spec?.runtimeClassName;
   return runtimeClass && exemptions.runtimeClasses.includes(runtimeClass) ? "runtimeClass" : undefined;
+}
+
+/** Returns a warning if the labels of an exempt namespace ask for another policy than the default one, since they have no effect. */
+export function ignoredLabels(
+  { defaults }: PodSecuritySettings,
+  name: string,
+  policy: Policy,
+  labels: Record<string, string> = {},
+): string[] {
+  const checking = MODES.filter((mode) => policy[mode].level !== "privileged");
+  const isDefault = (mode: keyof Policy) =>
+    checking.includes(mode) ? sameLevel(policy[mode], defaults[mode]) : defaults[mode].level === "privileged";
+  if (checking.length === 0 || MODES.every(isDefault)) return [];
+  const labelled = checking.filter((mode) => LABEL + mode in labels || `${LABEL}${mode}-version` in labels);
+  const shown = labelled.map((mode) => `${mode}=${showLevel(policy[mode])}`).join(", ");
+  return [`namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${shown}) will be ignored`];
 }
