@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceDefinition, ScaleView } from "@flotilla/api";
+import { apiError, type KubeObject, type ResourceDefinition, type ScaleView } from "@flotilla/api";
 import type { AdmissionAttributes, AdmissionPlugin } from "./plugin.ts";
 import { MutationRounds } from "./reinvocation.ts";
 
@@ -26,6 +26,7 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
       if (!rounds.again) return;
       rounds.round = 1;
       await mutateOnce(scoped, object, old);
+      checkNamespace(attributes, object);
     },
     async validate(attributes, object, old) {
       for (const plugin of validating) {
@@ -34,6 +35,12 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
       }
     },
   };
+}
+
+/** A webhook or policy can't move an object into another namespace. */
+function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject): void {
+  if (namespace !== "" && (object.metadata?.namespace || namespace) !== namespace)
+    throw apiError("BadRequest", "the namespace of the provided object does not match the namespace sent on the request");
 }
 
 /**

@@ -70,6 +70,9 @@ describe("admission webhooks of a running server", () => {
     assert.equal((await admin.post("/api/v1/namespaces/default/configmaps", configMap("c", { data: { forbidden: "1" } }))).status, 201);
 
     assert.equal((await admin.post(`${path}/configmaps`, configMap("gone"))).status, 201);
+    const patched = await admin.delete(`${path}/configmaps/gone`);
+    assert.match(patched.json.message, /attempted to modify the object, which is not supported for this operation/);
+    hooks.answers.set("/label", () => ({ allowed: true }));
     assert.equal((await admin.delete(`${path}/configmaps/gone`)).status, 200);
     const deletion = hooks.asked.findLast(({ path }) => path === "/check")!.request;
     assert.deepEqual([deletion.operation, deletion.object, deletion.oldObject.metadata.name], ["DELETE", null, "gone"]);

@@ -172,10 +172,34 @@ function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
 
 /** Returns upstream's error message for an answer that isn't a success. */
 function rejection(status: number, text: string): string {
-  if (status === 404) return "the server could not find the requested resource";
-  if (status >= 500)
-    return `an error on the server (${JSON.stringify(text.slice(0, 200).trim())}) has prevented the request from succeeding`;
-  return `the server rejected our request for an unknown reason (status ${status})`;
+  const own = statusMessage(text) ?? REJECTIONS[status];
+  if (own !== undefined) return own;
+  const shown = text.slice(0, 200).trim();
+  if (status === 403) return shown;
+  if (status >= 500) return `an error on the server (${JSON.stringify(shown)}) has prevented the request from succeeding`;
+  return `the server responded with the status code ${status} but did not return more information`;
+}
+
+const REJECTIONS: Record<number, string> = {
+  400: "the server rejected our request for an unknown reason",
+  401: "the server has asked for the client to provide credentials",
+  404: "the server could not find the requested resource",
+  405: "the server does not allow this method on the requested resource",
+  409: "the server reported a conflict",
+  422: "the server rejected our request due to an error in our request",
+  429: "the server has received too many requests and has asked us to try again later",
+  503: "the server is currently unable to handle the request",
+  504: "the server was unable to return a response in the time allotted, but may still be processing the request",
+};
+
+/** Returns the message of an answer that is a Status. */
+function statusMessage(text: string): string | undefined {
+  try {
+    const { kind, status, message } = readJson(text) as Record<string, unknown>;
+    return kind === "Status" && status === "Failure" && typeof message === "string" ? message : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Formats a duration as Go's Duration.String(), for whole seconds below a minute, and for milliseconds below a second. */

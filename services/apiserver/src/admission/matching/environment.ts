@@ -2,12 +2,13 @@ import { type Access, AuthorizerValue, ResourceCheck } from "@flotilla/kube-cel"
 import type { Authorizer } from "../../authz/authorizer.ts";
 import type { User } from "../../request/call.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
-import { admissionRequest } from "./request.ts";
+import { admissionRequest, requestNamespace } from "./request.ts";
 import type { Shown } from "./shown.ts";
 
 /** Returns the values of the names that expressions of both webhooks and policies can use. */
 export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, shown: Shown): Record<string, unknown> {
-  const { definition, subresource, namespace, name, user } = attributes;
+  const { definition, subresource, name, user } = attributes;
+  const namespace = requestNamespace(attributes);
   const access = accessOf(authorizer, user);
   const { group, version, resource } = definition;
   return {

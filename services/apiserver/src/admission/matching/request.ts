@@ -8,7 +8,8 @@ const OPTIONS: Record<string, string> = { CREATE: "CreateOptions", UPDATE: "Upda
  * Creates an AdmissionRequest (admission.k8s.io/v1) without its uid. Webhooks get it, and CEL expressions see it as `request`.
  */
 export function admissionRequest(attributes: AdmissionAttributes, { view, object, old }: Shown): Record<string, unknown> {
-  const { definition, subresource, user, operation, name, namespace, dryRun } = attributes;
+  const { definition, subresource, user, operation, name, dryRun } = attributes;
+  const namespace = requestNamespace(attributes);
   const sub = subresource === "" ? {} : { subResource: subresource, requestSubResource: subresource };
   return {
     kind: kindOf(view, subresource),
@@ -28,8 +29,23 @@ export function admissionRequest(attributes: AdmissionAttributes, { view, object
     object: object ?? null,
     oldObject: old ?? null,
     dryRun,
-    options: OPTIONS[operation] ? { kind: OPTIONS[operation], apiVersion: "meta.k8s.io/v1", ...(dryRun ? { dryRun: ["All"] } : {}) } : null,
+    options: optionsOf(attributes),
   };
+}
+
+/** Returns the namespace that webhooks and policies are told. For a Namespace, it is its own name. */
+export const requestNamespace = ({ definition, namespace, name }: AdmissionAttributes): string =>
+  definition.group === "" && definition.resource === "namespaces" ? name : namespace;
+
+function optionsOf({ operation, dryRun, query }: AdmissionAttributes): object | null {
+  const kind = OPTIONS[operation];
+  if (!kind) return null;
+  const options: Record<string, unknown> = { kind, apiVersion: "meta.k8s.io/v1", ...(dryRun ? { dryRun: ["All"] } : {}) };
+  for (const name of operation === "DELETE" ? [] : ["fieldManager", "fieldValidation"]) {
+    const value = query?.get(name);
+    if (value) options[name] = value;
+  }
+  return options;
 }
 
 /** Returns the kind of the request's body. Some subresources have a kind of their own, such as Eviction. */

@@ -1,10 +1,10 @@
-import { apiError, type Definitions } from "@flotilla/api";
+import { type ApiError, apiError, type Definitions } from "@flotilla/api";
 import { type Clock, type Logger, type Random, uuid } from "@flotilla/base";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { type WebhookClient, WebhookError } from "../../network/webhook-client.ts";
-import { forbidden } from "../../request/errors.ts";
 import type { CacheReader } from "../../storage/cached.ts";
 import { admissionRequest } from "../matching/request.ts";
+import { refusalOf } from "../plugin.ts";
 import type { Hook, Selection, Subject } from "./hooks.ts";
 import type { HookType, WebhookMetrics } from "./metrics.ts";
 import { deniedBy, type ReviewAnswer, type ReviewVersion, readReview, reviewBody } from "./review.ts";
@@ -22,6 +22,9 @@ export interface WebhookPorts {
 
 const TIMEOUT_DEFAULT_SECONDS = 10;
 
+export const internalError = (message: string): ApiError =>
+  apiError("InternalError", `Internal error occurred: ${message}`, { causes: [{ message }] });
+
 /**
  * Calls a webhook. Returns undefined if the call failed and the webhook's failurePolicy is Ignore.
  * @throws ApiError with the webhook's refusal, or InternalError if the call failed and the failurePolicy is Fail.
@@ -31,7 +34,7 @@ export async function consult(
   type: HookType,
   hook: Hook,
   { shown, verdict }: Selection,
-  { attributes }: Subject,
+  { attributes, object }: Subject,
 ): Promise<ReviewAnswer | undefined> {
   const { clock, webhookMetrics: metrics } = ports;
   const { name, webhook } = hook;
@@ -39,7 +42,7 @@ export async function consult(
   const ignore = webhook.failurePolicy === "Ignore";
   if (verdict !== "match") {
     if (ignore) return undefined;
-    throw forbidden(attributes.definition, attributes.name, verdict.error);
+    throw refusalOf(attributes, object, verdict.error);
   }
   if (attributes.dryRun && webhook.sideEffects !== "None" && webhook.sideEffects !== "NoneOnDryRun") {
     throw apiError("BadRequest", `admission webhook ${JSON.stringify(name)} does not support dry run`);
@@ -59,7 +62,7 @@ export async function consult(
       return undefined;
     }
     metrics.reject(name, type, operation, "calling_webhook_error", 500);
-    throw apiError("InternalError", `Internal error occurred: ${failure}`, { causes: [{ message: failure }] });
+    throw internalError(failure);
   }
   metrics.observe(name, type, operation, !answer.allowed, (clock.monotonic() - started_ms) / 1000);
   attributes.warnings.push(...answer.warnings);

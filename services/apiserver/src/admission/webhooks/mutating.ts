@@ -1,8 +1,8 @@
-import { apiError, applyOperations, JsonPatchError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { changeAs } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
-import { consult, type WebhookPorts } from "./consult.ts";
+import { consult, internalError, type WebhookPorts } from "./consult.ts";
 import { type Hook, Hooks, selects } from "./hooks.ts";
 
 /**
@@ -23,7 +23,11 @@ export function mutatingWebhooks(ports: WebhookPorts): AdmissionPlugin {
       for (const hook of hooks.list()) {
         const subject = { attributes, object, old };
         const selection = await selects(ports, hook, subject);
-        if (selection) await consult(ports, "admit", hook, selection, subject);
+        const answer = selection && (await consult(ports, "admit", hook, selection, subject));
+        if (answer?.patch)
+          throw internalError(
+            `admission webhook ${JSON.stringify(hook.name)} attempted to modify the object, which is not supported for this operation`,
+          );
       }
     },
   };
@@ -61,6 +65,6 @@ async function patchInPlace(
     return await changeAs(shown ?? definition, shown ?? view, object, (seen) => applyOperations(shown ?? view, seen, patch));
   } catch (error) {
     if (!(error instanceof JsonPatchError)) throw error;
-    throw apiError("InternalError", `Internal error occurred: ${error.message}`);
+    throw internalError(error.message);
   }
 }

@@ -11,11 +11,13 @@ const answer = (response: unknown, more: object = {}) => ({
 const patch = Buffer.from('[{"op":"add","path":"/a","value":1}]').toString("base64");
 
 function refused(what: string, given: unknown, mutating: boolean, expected: string): void {
-  test(what, () => assert.throws(() => readReview("v1", "u", mutating, given), { message: expected }));
+  test(what, () =>
+    assert.throws(() => readReview("v1", "u", mutating, given), { message: `received invalid webhook response: ${expected}` }),
+  );
 }
 
-refused("a review without a response", answer(undefined), true, "webhook response did not contain a response");
-refused("an empty answer", null, true, "expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got , Kind=");
+refused("a review without a response", answer(undefined), true, "webhook response was absent");
+refused("an empty answer", null, true, "webhook response was absent");
 refused("the answer to another request", answer({ uid: "x", allowed: true }), true, 'expected response.uid="u", got "x"');
 refused(
   "another kind",
@@ -24,12 +26,6 @@ refused(
   "expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got admission.k8s.io/v1, Kind=Pod",
 );
 refused("a patch without type", answer({ uid: "u", patch }), true, "webhook returned response.patch but not response.patchType");
-refused(
-  "a patch of another type",
-  answer({ uid: "u", patch, patchType: "Merge" }),
-  true,
-  'webhook returned invalid response.patchType of "Merge"',
-);
 refused(
   "a validating webhook that patches",
   answer({ uid: "u", patch, patchType: "JSONPatch" }),
@@ -41,7 +37,7 @@ test("the patch is decoded; only `allowed: true` allows the request", () => {
   const read = readReview("v1", "u", true, answer({ uid: "u", allowed: true, patch, patchType: "JSONPatch", warnings: ["w"] }));
   assert.deepEqual([read.allowed, read.patch, read.warnings], [true, [{ op: "add", path: "/a", value: 1 }], ["w"]]);
   assert.equal(readReview("v1", "u", true, answer({ uid: "u", allowed: "yes" })).allowed, false);
-  assert.deepEqual(readReview("v1beta1", "u", true, { response: { patch } }).patch, [{ op: "add", path: "/a", value: 1 }]);
+  assert.deepEqual(readReview("v1beta1", "u", true, { response: { allowed: true, patch } }).patch, [{ op: "add", path: "/a", value: 1 }]);
 });
 
 test("a refusal always has an error code, even if the webhook's status is a success", () => {
@@ -55,4 +51,12 @@ test("a refusal always has an error code, even if the webhook's status is a succ
     const { status: shown } = deniedBy("w", status);
     assert.deepEqual([shown.message, shown.code, shown.status], [message, code, "Failure"]);
   }
+});
+
+test("a patch is only read if the webhook allows the request, and may be null", () => {
+  const read = (response: object) => readReview("v1", "u", true, answer({ uid: "u", allowed: true, patchType: "JSONPatch", ...response }));
+  assert.throws(() => read({ patch, patchType: "Merge" }), { message: 'unsupported patch type "Merge"' });
+  assert.equal(read({ patch: btoa("null") }).patch, undefined);
+  assert.equal(read({ patch: btoa("x"), allowed: false }).allowed, false);
+  assert.deepEqual(read({ patch, warnings: ["", "a\nb", "c"] }).warnings, ["c"]);
 });

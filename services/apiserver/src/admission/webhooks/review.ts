@@ -1,4 +1,4 @@
-import { ApiError, REASON_CODES, type Status, type StatusReason } from "@flotilla/api";
+import { ApiError, isObject, type Status } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 
 /** A webhook's answer, after its form has been checked. */
@@ -21,6 +21,12 @@ interface RawResponse {
   status?: Partial<Status>;
 }
 
+interface RawReview {
+  kind?: string;
+  apiVersion?: string;
+  response?: RawResponse;
+}
+
 /** Versions of AdmissionReview. Answers in v1beta1 may leave out uid and patchType. */
 export type ReviewVersion = "v1" | "v1beta1";
 
@@ -33,43 +39,53 @@ export function reviewBody(version: ReviewVersion, uid: string, request: Record<
  * @throws Error with upstream's message if the answer is malformed or belongs to another review.
  */
 export function readReview(version: ReviewVersion, uid: string, mutating: boolean, answer: unknown): ReviewAnswer {
-  const { kind, apiVersion, response } = (answer ?? {}) as { kind?: string; apiVersion?: string; response?: RawResponse };
-  const wanted = `admission.k8s.io/${version}`;
-  if (version === "v1" && (kind !== "AdmissionReview" || apiVersion !== wanted)) {
-    throw new Error(`expected webhook response of ${wanted}, Kind=AdmissionReview, got ${apiVersion ?? ""}, Kind=${kind ?? ""}`);
-  }
-  if (typeof response !== "object" || response === null) throw new Error("webhook response did not contain a response");
-  if (version === "v1" && response.uid !== uid) {
-    throw new Error(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? "")}`);
-  }
+  const review = (answer ?? {}) as RawReview;
+  const problem = problemOf(version, uid, mutating, review);
+  if (problem) throw new Error(`received invalid webhook response: ${problem}`);
+  const response = review.response!;
+  const allowed = response.allowed === true;
   return {
-    allowed: response.allowed === true,
-    patch: patchOf(version, mutating, response),
-    warnings: (response.warnings ?? []).map(String),
+    allowed,
+    patch: allowed && mutating ? patchOf(version, response) : undefined,
+    // A header can't have control characters.
+    warnings: (response.warnings ?? []).map(String).filter((warning) => /^\P{Cc}+$/u.test(warning)),
     auditAnnotations: response.auditAnnotations ?? {},
-    status: response.status,
+    status: response.status ?? undefined,
   };
 }
 
-function patchOf(version: ReviewVersion, mutating: boolean, { patch, patchType }: RawResponse): unknown[] | undefined {
-  if (patch && !mutating) throw new Error("validating webhook may not return response.patch");
-  if (!patch) {
-    if (patchType && version === "v1")
-      throw new Error(
-        mutating ? "webhook returned response.patchType but not response.patch" : "validating webhook may not return response.patchType",
-      );
-    return undefined;
+function problemOf(version: ReviewVersion, uid: string, mutating: boolean, { kind, apiVersion, response }: RawReview): string | undefined {
+  if (typeof response !== "object" || response === null) return "webhook response was absent";
+  if (version === "v1beta1") return undefined;
+  if (response.uid !== uid) return `expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? "")}`;
+  if (kind !== "AdmissionReview" || apiVersion !== "admission.k8s.io/v1") {
+    const group = String(apiVersion).includes("/") ? apiVersion : `/${apiVersion ?? ""}`;
+    return `expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got ${group}, Kind=${kind ?? ""}`;
   }
-  const type = patchType ?? (version === "v1beta1" ? "JSONPatch" : undefined);
-  if (!type) throw new Error("webhook returned response.patch but not response.patchType");
-  if (type !== "JSONPatch") throw new Error(`webhook returned invalid response.patchType of ${JSON.stringify(type)}`);
+  const { patch, patchType } = response;
+  const hasType = typeof patchType === "string";
+  if (!mutating) return patch || hasType ? `validating webhook may not return response.${patch ? "patch" : "patchType"}` : undefined;
+  if (patch && !hasType) return "webhook returned response.patch but not response.patchType";
+  if (!patch && hasType) return "webhook returned response.patchType but not response.patch";
+  return patchType === "" ? 'webhook returned invalid response.patchType of ""' : undefined;
+}
+
+/** Returns undefined if the patch has no operations. Go programs write such a patch as `null`. */
+function patchOf(version: ReviewVersion, { patch, patchType }: RawResponse): unknown[] | undefined {
+  if (!patch) return undefined;
+  const undecodable = (why: string) => new Error(`received undecodable patch in webhook response: ${why}`);
   let operations: unknown;
   try {
-    operations = readJson(Buffer.from(patch, "base64").toString());
+    operations = readJson(Buffer.from(patch, "base64").toString()) ?? [];
   } catch (error) {
-    throw new Error(`received invalid patch: ${(error as Error).message}`);
+    throw undecodable((error as Error).message);
   }
-  if (!Array.isArray(operations)) throw new Error("received invalid patch: no list");
+  if (!Array.isArray(operations))
+    throw undecodable(
+      `json: cannot unmarshal ${isObject(operations) ? "object" : typeof operations} into Go value of type jsonpatch.Patch`,
+    );
+  if (operations.length === 0) return undefined;
+  if (version === "v1" && patchType !== "JSONPatch") throw new Error(`unsupported patch type ${JSON.stringify(patchType)}`);
   return operations;
 }
 
@@ -78,14 +94,13 @@ export function deniedBy(name: string, status: Partial<Status> = {}): ApiError {
   const by = `admission webhook ${JSON.stringify(name)} denied the request`;
   const why = status.message || status.reason;
   const code = typeof status.code === "number" && status.code >= 400 ? status.code : 400;
-  const known = status.reason && status.reason in REASON_CODES ? { reason: status.reason as StatusReason } : {};
   return new ApiError({
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
     status: "Failure",
     message: why ? `${by}: ${why}` : `${by} without explanation`,
-    ...known,
+    ...(status.reason ? { reason: status.reason } : {}),
     ...(status.details ? { details: status.details } : {}),
     code,
   });
