@@ -12,11 +12,11 @@ import type { Authorizer } from "../../authz/authorizer.ts";
 import { cachedNamespace } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { bindingsOf } from "../matching/environment.ts";
-import { matchedView, namespaceMatches, objectMatches, ruleMatches } from "../matching/rules.ts";
+import { matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
 import { shownAs } from "../matching/shown.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 import { type CompiledMatch, type Constraints, constraintsOf } from "./compiled.ts";
-import { paramsOf } from "./params.ts";
+import { paramDefinition, paramsOf } from "./params.ts";
 
 export interface PolicyPorts {
   store: EtcdStore;
@@ -46,7 +46,8 @@ export interface Application<P extends Policy, B extends Binding, C extends Comp
 /** A policy that should apply to a request, but can't because of an error in its configuration. */
 export interface Misconfigured<P extends Policy, B extends Binding> {
   policy: P;
-  binding: B;
+  /** Undefined if the error is in the policy itself. */
+  binding: B | undefined;
   error: string;
 }
 
@@ -72,11 +73,16 @@ export async function applicationsOf<P extends Policy, B extends Binding, C exte
     const compiled = compile(policy);
     const view = viewOfMatch(ports, compiled.constraints, request);
     if (!view) continue;
+    const kind = policy.spec?.paramKind && paramDefinition(ports.definitions, policy.spec.paramKind);
+    if (typeof kind === "string") {
+      found.push({ policy, binding: undefined, error: `failed to configure policy: ${kind}` });
+      continue;
+    }
     for (const binding of bound) {
       const resources = binding.spec?.matchResources;
       if (resources && !viewOfMatch(ports, constraintsOf(resources), request)) continue;
       try {
-        const params = await paramsOf(ports, policy.spec?.paramKind, binding.spec?.paramRef, request.attributes);
+        const params = await paramsOf(ports.store, kind, binding.spec?.paramRef, request.attributes);
         found.push(...params.map((param) => ({ policy, binding, compiled, view, param })));
       } catch (error) {
         found.push({ policy, binding, error: `failed to configure binding: ${(error as Error).message}` });
@@ -96,7 +102,7 @@ function viewOfMatch(
   { attributes, object, old }: PolicyRequest,
 ): ResourceDefinition | undefined {
   const { rules, excluded, matchPolicy, namespaceSelector, objectSelector } = constraints;
-  if (excluded.some((rule) => ruleMatches(rule, attributes, attributes.definition))) return undefined;
+  if (excluded.length > 0 && matchedView(ports.definitions, excluded, matchPolicy, attributes)) return undefined;
   const view = rules.length === 0 ? attributes.definition : matchedView(ports.definitions, rules, matchPolicy, attributes);
   if (!view || !objectMatches(objectSelector, object, old)) return undefined;
   return namespaceMatches(namespaceSelector, attributes, namespaceOf(ports, attributes), object, old) ? view : undefined;

@@ -5,6 +5,7 @@ import type { CompiledMatch, CompiledValidation, Validation } from "./compiled.t
 /** Highest cost of a policy's expressions for one object and one parameter (upstream's RuntimeCELCostBudget). */
 const POLICY_COST_MAX = 10_000_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
+const ANNOTATION_LENGTH_MAX = 10 * 1024;
 
 /** A validation that is false, or couldn't be evaluated. */
 export interface Failure {
@@ -13,6 +14,8 @@ export interface Failure {
   reason: string | undefined;
   /** Whether the expression ended with an error instead of `false`. Then the failurePolicy decides about the request. */
   errored: boolean;
+  /** Set for errors outside of the validations. They refuse the request even if the binding only warns or audits. */
+  denies?: true;
 }
 
 export interface Findings {
@@ -61,10 +64,10 @@ function findingsOf(policy: CompiledValidation, names: Record<string, unknown>, 
   for (const { key, value } of policy.auditAnnotations) {
     try {
       const found = run(value, bindings, budget);
-      if (typeof found === "string" && found.trim() !== "") annotations.push({ key, value: found });
+      if (typeof found === "string" && found.trim() !== "") annotations.push({ key, value: found.trim().slice(0, ANNOTATION_LENGTH_MAX) });
     } catch (error) {
       if (error instanceof BudgetSpent) throw error;
-      failures.push({ index: -1, message: failed(value, error), reason: undefined, errored: true });
+      failures.push({ index: -1, message: failed(value, error), reason: undefined, errored: true, denies: true });
     }
   }
   return { failures, annotations };
@@ -106,8 +109,9 @@ const failed = ({ expression }: Compiled, error: unknown): string =>
 function messageOf({ check, message, messageExpression }: Validation, bindings: Record<string, unknown>, budget: Budget): string {
   if (messageExpression) {
     try {
-      const text = run(messageExpression, bindings, budget);
-      if (typeof text === "string" && text.trim() !== "" && !text.includes("\n") && text.length <= MESSAGE_BYTES_MAX) return text.trim();
+      const result = run(messageExpression, bindings, budget);
+      const text = typeof result === "string" ? result.trim() : "";
+      if (text !== "" && !text.includes("\n") && text.length <= MESSAGE_BYTES_MAX) return text;
     } catch {
       // An error in messageExpression isn't reported to the client, as in upstream. The next best message is used.
     }

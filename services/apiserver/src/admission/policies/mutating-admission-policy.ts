@@ -1,9 +1,8 @@
 import { ApiError, type KubeObject, type MutatingAdmissionPolicy, type MutatingAdmissionPolicyBinding } from "@flotilla/api";
-import { forbidden } from "../../request/errors.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { changeAs } from "../matching/change.ts";
 import { isExempt } from "../matching/rules.ts";
-import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
+import { type AdmissionPlugin, refusalOf } from "../plugin.ts";
 import { MutationRounds, type Reinvocation } from "../reinvocation.ts";
 import { applicationsOf, compiledOnce, namesFor, type PolicyPorts, type PolicyRequest } from "./applications.ts";
 import { type CompiledMutation, compileMutation, type Mutation } from "./compiled.ts";
@@ -39,12 +38,12 @@ async function mutateAll(
     const { policy, binding } = application;
     const found = await mutate(ports, application, request, reinvocation);
     if (policy.spec?.failurePolicy === "Ignore") continue;
-    const by = `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'`;
+    const by = binding ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'` : `policy "${policy.metadata.name}"`;
     problems.push(...found.map(({ message, reason }) => ({ message: `${by} denied request: ${message}`, reason })));
   }
   reinvocation.end(object);
   const [first, ...others] = problems;
-  if (first) throw refusal(attributes, [first, ...others]);
+  if (first) throw refusal(request, [first, ...others]);
 }
 
 type Applied = Awaited<
@@ -98,9 +97,9 @@ async function applyMutation(
 }
 
 /** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */
-function refusal({ definition, name }: AdmissionAttributes, problems: readonly [Problem, ...Problem[]]): ApiError {
+function refusal({ attributes, object }: PolicyRequest, problems: readonly [Problem, ...Problem[]]): ApiError {
   const [{ message, reason }] = problems;
-  const { status } = forbidden(definition, name, "");
+  const { status } = refusalOf(attributes, object, "");
   return new ApiError({
     ...status,
     message,

@@ -9,10 +9,22 @@ import {
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { cacheOf, keyOf, keyPrefix } from "../../storage/keys.ts";
 import { viewsOf } from "../../storage/views.ts";
+import { requestNamespace } from "../matching/request.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
 type ParamKind = NonNullable<ValidatingAdmissionPolicy["spec"]>["paramKind"];
 type ParamRef = NonNullable<ValidatingAdmissionPolicyBinding["spec"]>["paramRef"];
+
+/** Returns the definition of a policy's parameters, or upstream's message if the server doesn't have their kind. */
+export function paramDefinition(
+  definitions: Definitions,
+  { apiVersion = "", kind = "" }: NonNullable<ParamKind>,
+): ResourceDefinition | string {
+  const slash = apiVersion.indexOf("/");
+  const [group, version] = [slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1)];
+  const definition = definitions.findKind(group, version, kind);
+  return definition?.storage ? definition : `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`;
+}
 
 /**
  * Returns the parameters with which a binding applies its policy, or [null] if the policy takes none. The list is empty if no
@@ -20,17 +32,13 @@ type ParamRef = NonNullable<ValidatingAdmissionPolicyBinding["spec"]>["paramRef"
  * @throws Error with upstream's message if the reference is wrong, or if no parameter was found and the binding forbids that.
  */
 export async function paramsOf(
-  ports: { store: EtcdStore; definitions: Definitions },
-  kind: ParamKind,
+  store: EtcdStore,
+  definition: ResourceDefinition | undefined,
   reference: ParamRef,
   attributes: AdmissionAttributes,
 ): Promise<(KubeObject | null)[]> {
-  if (!kind || !reference) return [null];
-  const { apiVersion = "", kind: name = "" } = kind;
-  const slash = apiVersion.indexOf("/");
-  const definition = ports.definitions.findKind(slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), name);
-  if (!definition?.storage) throw new Error(`failed to find resource referenced by paramKind: '${apiVersion}, Kind=${name}'`);
-  const found = await find(ports.store, definition, reference, namespaceOf(definition, reference, attributes));
+  if (!definition || !reference) return [null];
+  const found = await find(store, definition, reference, namespaceOf(definition, reference, attributes));
   if (found.length === 0 && reference.parameterNotFoundAction === "Deny") {
     throw new Error("no params found for policy binding with `Deny` parameterNotFoundAction");
   }
@@ -46,7 +54,7 @@ function namespaceOf(definition: ResourceDefinition, reference: NonNullable<Para
     if (reference.namespace) throw new Error("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
     return "";
   }
-  const namespace = reference.namespace || (attributes.definition.namespaced ? attributes.namespace : "");
+  const namespace = reference.namespace || requestNamespace(attributes);
   if (namespace === "") throw new Error("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources");
   return namespace;
 }

@@ -168,3 +168,22 @@ test("updates see the old and the new object, deletions only the old one", async
   assert.match(await admit(plugin, { ...DEPLOYMENTS, operation: "DELETE" }, undefined, deployment(2)), /failed expression/);
   assert.equal(await admit(plugin, { ...DEPLOYMENTS, operation: "DELETE" }, undefined, deployment(0)), "");
 });
+
+test("errors in the configuration or in an audit annotation refuse the request even if the binding only warns", async () => {
+  const ask = (spec: Spec, binding = {}) => admit(rig(spec, { validationActions: ["Warn"], ...binding }), DEPLOYMENTS, deployment(1));
+  const unknown = { ...SMALL, paramKind: { apiVersion: "v1", kind: "Unknown" } };
+  assert.match(await ask(unknown), /Policy 'p' denied request: failed to configure policy: .* '\/v1, Kind=Unknown'/);
+  assert.equal(await ask({ ...unknown, failurePolicy: "Ignore" }), "");
+  const paramRef = { name: "none", parameterNotFoundAction: "Deny" };
+  assert.match(await ask({ ...SMALL, paramKind: { apiVersion: "v1", kind: "ConfigMap" } }, { paramRef }), /failed to configure binding/);
+  assert.match(await ask({ auditAnnotations: [{ key: "k", valueExpression: "string(object.nothing)" }] }), /no such key: nothing/);
+});
+
+test("an expression sees the options of the request, and a Namespace's name as its namespace", async () => {
+  const resourceRules = [{ operations: ["*"], apiGroups: [""], apiVersions: ["v1"], resources: ["namespaces"] }];
+  const validations = [
+    { expression: "false", messageExpression: "request.namespace + ' ' + string(request.options.fieldManager) + '\\n'" },
+  ];
+  const what = { resource: "namespaces", query: new URLSearchParams("fieldManager=m") };
+  assert.match(await admit(rig({ matchConstraints: { resourceRules }, validations }), what, { metadata: { name: "x" } }), /: x m$/);
+});

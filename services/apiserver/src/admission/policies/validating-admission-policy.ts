@@ -18,9 +18,12 @@ const AUDIT_KEY = "validation.policy.admission.k8s.io/validation_failure";
 /** A failed validation, with the policy and the binding that it comes from. */
 interface Decision extends Failure {
   policy: string;
-  binding: string;
+  binding: string | undefined;
   actions: string[];
 }
+
+/** The values of each audit annotation. A policy can give several, one for each binding and parameter. */
+type Notes = Map<string, Set<string>>;
 
 /** Runs the policies in CEL that validate objects (KEP-3488). */
 export function validatingAdmissionPolicies(ports: PolicyPorts): AdmissionPlugin {
@@ -42,16 +45,18 @@ async function validateAll(
   request: PolicyRequest,
 ): Promise<void> {
   const decisions: Decision[] = [];
+  const notes: Notes = new Map();
   for (const application of await applicationsOf(ports, configured, request)) {
     const { policy, binding } = application;
-    const counted = (await failuresOf(ports, application, request)).filter(
+    const counted = (await failuresOf(ports, application, request, notes)).filter(
       ({ errored }) => !errored || policy.spec?.failurePolicy !== "Ignore",
     );
     for (const failure of counted) {
-      const actions = binding.spec?.validationActions ?? ["Deny"];
-      decisions.push({ ...failure, policy: policy.metadata.name!, binding: binding.metadata.name!, actions });
+      const actions = (failure.denies ? undefined : binding?.spec?.validationActions) ?? ["Deny"];
+      decisions.push({ ...failure, policy: policy.metadata.name!, binding: binding?.metadata.name, actions });
     }
   }
+  for (const [key, values] of notes) request.attributes.annotations[key] = [...values].join(", ");
   publish(request.attributes, decisions);
 }
 
@@ -59,17 +64,19 @@ type Applied = Awaited<
   ReturnType<typeof applicationsOf<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>
 >[number];
 
-async function failuresOf(ports: PolicyPorts, application: Applied, request: PolicyRequest): Promise<Failure[]> {
-  const errored = (message: string): Failure[] => [{ index: -1, message, reason: undefined, errored: true }];
-  if ("error" in application) return errored(application.error);
+async function failuresOf(ports: PolicyPorts, application: Applied, request: PolicyRequest, notes: Notes): Promise<Failure[]> {
+  const errored = (message: string): Failure => ({ index: -1, message, reason: undefined, errored: true });
+  if ("error" in application) return [{ ...errored(application.error), denies: true }];
   const { policy, compiled } = application;
   const names = await namesFor(ports, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return [];
-  if (verdict !== "match") return errored(verdict.error);
+  if (verdict !== "match") return [errored(verdict.error)];
   const { failures, annotations } = evaluatePolicy(compiled, names);
-  const notes = request.attributes.annotations;
-  for (const { key, value } of annotations) notes[`${policy.metadata.name}/${key}`] = value;
+  for (const { key, value } of annotations) {
+    const name = `${policy.metadata.name}/${key}`;
+    notes.set(name, (notes.get(name) ?? new Set<string>()).add(value));
+  }
   return failures;
 }
 
@@ -99,7 +106,8 @@ function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]
 }
 
 function refusal({ definition, name }: AdmissionAttributes, { policy, binding, message, reason = "Invalid" }: Decision): ApiError {
-  const why = `ValidatingAdmissionPolicy '${policy}' with binding '${binding}' denied request: ${message}`;
+  const through = binding === undefined ? "" : ` with binding '${binding}'`;
+  const why = `ValidatingAdmissionPolicy '${policy}'${through} denied request: ${message}`;
   const { status } = forbidden(definition, name, why);
   return new ApiError({
     ...status,
