@@ -14,3 +14,9 @@ export function formatLabels(labels: Record<string, string> | undefined): string
   const pairs = Object.entries(labels ?? {}).map(([key, value]) => `${key}=${value}`);
   return pairs.sort().join(",") || NONE;
 }
+
+/** Returns the addresses or host names of a load balancer, sorted and each only once. */
+export function balancerAddresses(ingress: readonly { ip?: string; hostname?: string }[] = []): string[] {
+  const all = ingress.map(({ ip, hostname }) => ip || hostname || "");
+  return [...new Set(all)].filter((text) => text !== "").sort();
+}

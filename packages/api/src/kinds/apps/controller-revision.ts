@@ -24,5 +24,5 @@ function controller(revision: ControllerRevision): string {
   if (!owner) return NONE;
   const { apiVersion = "", kind = "", name } = owner;
   const group = groupOf(apiVersion);
-  return `${kind.toLowerCase()}${group ? `.${group}` : ""}/${name}`;
+  return `${kind.toLowerCase()}${group ? `.${group.toLowerCase()}` : ""}/${name}`;
 }

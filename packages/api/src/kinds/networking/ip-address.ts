@@ -33,5 +33,5 @@ function validateParent(reference: Reference | undefined, errors: FieldErrors): 
 function parent({ spec }: IPAddress): string {
   const { group, resource, namespace, name } = spec?.parentRef ?? {};
   if (!resource) return "<none>";
-  return [group ? `${resource}.${group}` : resource, namespace, name].filter(Boolean).join("/");
+  return [(group ? `${resource}.${group}` : resource).toLowerCase(), namespace, name].filter(Boolean).join("/");
 }

@@ -1,5 +1,4 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
-import { findCondition } from "../../../meta/conditions.ts";
 import { cidrWarnings } from "../../../validation/ip-warnings.ts";
 import { NONE } from "../../cells.ts";
 import { type Node, Nodes } from "../types.ts";
@@ -49,7 +48,7 @@ export const nodes = defineResource(Nodes, {
 });
 
 function status(node: Node): string {
-  const ready = findCondition(node.status?.conditions, "Ready");
+  const ready = node.status?.conditions?.findLast(({ type }) => type === "Ready");
   const words = [ready === undefined ? "Unknown" : ready.status === "True" ? "Ready" : "NotReady"];
   if (node.spec?.unschedulable) words.push("SchedulingDisabled");
   return words.join(",");

@@ -2,6 +2,7 @@ import { rfc3339 } from "@flotilla/base";
 import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
 import { UNSET } from "../../cells.ts";
 import { formatAccessModes } from "../persistent-volume-claim/access-modes.ts";
+import { OLD_CLASS } from "../persistent-volume-claim/validation.ts";
 import { defaultVolumeSources } from "../pod-spec/volume-source-defaults.ts";
 import { type PersistentVolume, PersistentVolumes } from "../types.ts";
 import { validatePersistentVolume, validatePersistentVolumeUpdate } from "./validation.ts";
@@ -28,7 +29,7 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
     column("Reclaim Policy", ({ spec }) => spec?.persistentVolumeReclaimPolicy ?? ""),
     column("Status", ({ metadata, status }) => (metadata.deletionTimestamp === undefined ? (status?.phase ?? "") : "Terminating")),
     column("Claim", ({ spec }) => (spec?.claimRef ? `${spec.claimRef.namespace ?? ""}/${spec.claimRef.name ?? ""}` : "")),
-    column("StorageClass", ({ spec }) => spec?.storageClassName ?? ""),
+    column("StorageClass", ({ metadata, spec }) => metadata.annotations?.[OLD_CLASS] ?? spec?.storageClassName ?? ""),
     column("VolumeAttributesClass", ({ spec }) => spec?.volumeAttributesClassName ?? UNSET),
     column("Reason", ({ status }) => status?.reason ?? ""),
     ageColumn(),

@@ -96,17 +96,21 @@ function mainProgress(
   let reason = phase;
   let ready = 0;
   let running = false;
+  let failure: string | undefined;
   let restarts = NO_RESTARTS;
   for (const status of [...statuses].reverse()) {
     restarts = countRestart(restarts, status);
     const { waiting, terminated, running: up } = status.state ?? {};
     if (waiting?.reason) reason = waiting.reason;
-    else if (terminated) reason = terminated.reason || exitText(terminated);
-    else if (status.ready && up) {
+    else if (terminated) {
+      reason = terminated.reason || exitText(terminated);
+      if (terminated.exitCode) failure = reason;
+    } else if (status.ready && up) {
       running = true;
       ready++;
     }
   }
-  if (reason === "Completed" && running) reason = podReady ? "Running" : "NotReady";
+  // One container that has completed must not hide that another one still runs or has failed.
+  if (reason === "Completed") reason = running && podReady ? "Running" : (failure ?? (running ? "NotReady" : reason));
   return { reason, ready, restarts };
 }

@@ -25,7 +25,7 @@ function warnings({ spec }: ResourceQuota): string[] {
 /** Shows the usage, such as "pods: 1/10, requests.cpu: 100m/1". Limits have a column of their own. */
 function usage({ status }: ResourceQuota, limits: boolean): string {
   return Object.keys(status?.hard ?? {})
-    .filter((name) => name.startsWith("limits") === limits)
+    .filter((name) => name.startsWith("limits.") === limits)
     .sort()
     .map((name) => `${name}: ${status?.used?.[name] ?? "0"}/${status!.hard![name]}`)
     .join(", ");

@@ -1,6 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
 import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
-import { formatLabels, NONE } from "../../cells.ts";
+import { balancerAddresses, formatLabels, NONE } from "../../cells.ts";
 import { type Service, Services } from "../types.ts";
 import { refuseWrongAddresses } from "./addresses.ts";
 import { validateServiceStatus } from "./load-balancer.ts";
@@ -81,7 +81,7 @@ export const services = defineResource(Services, {
 function externalIp(service: Service): string {
   const { type, externalIPs = [], externalName } = service.spec ?? {};
   if (type === "ExternalName") return externalName ?? "";
-  const ingress = (service.status?.loadBalancer?.ingress ?? []).map((each) => each.ip ?? each.hostname ?? "").filter((text) => text !== "");
+  const ingress = balancerAddresses(service.status?.loadBalancer?.ingress);
   if (type === "LoadBalancer") return [...ingress, ...externalIPs].join(",") || "<pending>";
   return externalIPs.join(",") || NONE;
 }

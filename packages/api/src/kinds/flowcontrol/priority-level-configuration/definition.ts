@@ -15,7 +15,7 @@ export const priorityLevelConfigurations = defineResource(PriorityLevelConfigura
   table: [
     nameColumn(),
     column("Type", ({ spec }) => spec?.type ?? ""),
-    column("NominalConcurrencyShares", ({ spec }) => (spec?.limited ?? spec?.exempt)?.nominalConcurrencyShares ?? NONE),
+    column("NominalConcurrencyShares", ({ spec }) => spec?.limited?.nominalConcurrencyShares ?? NONE),
     column("Queues", (level) => queuing(level)?.queues ?? NONE),
     column("HandSize", (level) => queuing(level)?.handSize ?? NONE),
     column("QueueLengthLimit", (level) => queuing(level)?.queueLengthLimit ?? NONE),

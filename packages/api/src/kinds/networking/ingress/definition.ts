@@ -1,5 +1,5 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
-import { firstFew, NONE } from "../../cells.ts";
+import { balancerAddresses, NONE } from "../../cells.ts";
 import { type Ingress, Ingresses } from "../types.ts";
 import { CLASS_ANNOTATION, validateIngress, validateIngressCreate, validateIngressStatus } from "./validation.ts";
 
@@ -10,7 +10,7 @@ export const ingresses = defineResource(Ingresses, {
     nameColumn(),
     column("Class", ({ spec }) => spec?.ingressClassName ?? NONE),
     column("Hosts", hosts),
-    column("Address", address),
+    column("Address", ({ status }) => balancerAddresses(status?.loadBalancer?.ingress).join(",")),
     column("Ports", ({ spec }) => ((spec?.tls ?? []).length > 0 ? "80, 443" : "80")),
     ageColumn(),
   ],
@@ -28,15 +28,12 @@ export const ingresses = defineResource(Ingresses, {
   },
 });
 
-function hosts({ spec }: Ingress): string {
-  const all = (spec?.rules ?? []).map(({ host }) => host ?? "").filter((host) => host !== "");
-  return firstFew(all) || "*";
-}
+const HOSTS_SHOWN = 3;
 
-function address({ status }: Ingress): string {
-  const all = (status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => ip || hostname || "");
-  return [...new Set(all)]
-    .filter((text) => text !== "")
-    .sort()
-    .join(",");
+/** Shows the first hosts. If more rules follow, upstream counts all other rules, also those without a host. */
+function hosts({ spec }: Ingress): string {
+  const rules = spec?.rules ?? [];
+  const shown = rules.filter(({ host }) => host).slice(0, HOSTS_SHOWN);
+  const hasMore = shown.length === HOSTS_SHOWN && shown.at(-1) !== rules.at(-1);
+  return (shown.map(({ host }) => host).join(",") || "*") + (hasMore ? ` + ${rules.length - HOSTS_SHOWN} more...` : "");
 }
