@@ -217,6 +217,8 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   readonly strategy: Strategy<T>;
   /** Functions that read the fields which a fieldSelector may name, besides metadata.name and metadata.namespace. */
   readonly selectableFields: Readonly<Record<string, (obj: T) => string>>;
+  /** Words the error about any other field in a fieldSelector, if the kind has its own words for that. */
+  unselectable?(label: string): string;
 }
 
 /** All kinds that a server serves. Custom resources can be added and removed while it runs. */

@@ -10,15 +10,13 @@ interface Term {
   read(obj: KubeObject): string;
 }
 
-const META_FIELDS: Record<string, (obj: KubeObject) => string> = {
-  "metadata.name": (obj) => obj.metadata.name ?? "",
-  "metadata.namespace": (obj) => obj.metadata.namespace ?? "",
-};
-
 export function parseFieldSelector(def: ResourceDefinition, text: string): FieldMatcher {
+  // The order decides which of several mistakes is named. Upstream sorts the terms, and reads all before it looks at their fields.
   const terms = splitTerms(text)
     .filter((part) => part !== "")
-    .map((part) => parseTerm(def, text, part));
+    .sort()
+    .map((part) => splitTerm(text, part))
+    .map((term): Term => ({ ...term, read: readerOf(def, term.label) }));
   return {
     empty: terms.length === 0,
     matches: (obj) => terms.every((term) => (term.read(obj) === term.value) === term.equal),
@@ -57,28 +55,27 @@ function splitTerm(text: string, part: string): { label: string; equal: boolean;
   const match = /^((?:[^\\=!]|\\.|!(?!=))*)(!=|==|=)(.*)$/s.exec(part);
   if (!match) throw apiError("BadRequest", `invalid selector: '${text}'; can't understand '${part}'`);
   const [, label = "", operator, raw = ""] = match;
-  return { label, equal: operator !== "!=", value: unescapeValue(raw, text) };
+  return { label, equal: operator !== "!=", value: unescapeValue(raw) };
 }
 
-function parseTerm(def: ResourceDefinition, text: string, part: string): Term {
-  const { label, equal, value } = splitTerm(text, part);
-  const read =
-    (Object.hasOwn(META_FIELDS, label) ? META_FIELDS[label] : undefined) ??
-    (Object.hasOwn(def.selectableFields, label) ? def.selectableFields[label] : undefined);
-  if (!read) throw apiError("BadRequest", unsupported(def, label));
-  return { label, equal, value, read };
+/** @throws ApiError BadRequest if objects of this kind can't be selected by the field */
+function readerOf(def: ResourceDefinition, label: string): Term["read"] {
+  if (label === "metadata.name") return (obj) => obj.metadata.name ?? "";
+  if (Object.hasOwn(def.selectableFields, label)) return def.selectableFields[label]!;
+  const hasOwnList = def.custom !== undefined || Object.keys(def.selectableFields).length > 0;
+  // Kinds without a list of their own share one that has the namespace, even if their objects have none.
+  if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) return (obj) => obj.metadata.namespace ?? "";
+  const problem = hasOwnList
+    ? (def.unselectable?.(label) ?? `field label not supported: ${label}`)
+    : `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
+  throw apiError("BadRequest", problem);
 }
 
-function unsupported(def: ResourceDefinition, label: string): string {
-  if (Object.keys(def.selectableFields).length > 0) return `field label not supported: ${label}`;
-  return `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
-}
-
-function unescapeValue(raw: string, text: string): string {
+function unescapeValue(raw: string): string {
   return raw.replace(/\\(.?)|([,=])/gs, (whole, escaped: string | undefined, bare: string | undefined) => {
-    if (bare !== undefined) throw apiError("BadRequest", `invalid field selector: unescaped character in value: ${bare}`);
+    if (bare !== undefined) throw apiError("BadRequest", `invalid field selector: unescaped character in value: ${bare.charCodeAt(0)}`);
     if (escaped === "\\" || escaped === "," || escaped === "=") return escaped;
-    throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${whole} in ${text}`);
+    throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${whole}`);
   });
 }
 

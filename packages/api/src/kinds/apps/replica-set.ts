@@ -47,5 +47,4 @@ export const replicaSets = defineResource(ReplicaSets, {
     warnings: (set, old) => [...(old ? [] : podNameWarnings(set)), ...workloadWarnings(set, old, set.spec?.template)],
     validateUpdate: (set, old, errors) => immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
   },
-  selectableFields: { "status.replicas": (set) => String(set.status?.replicas ?? 0) },
 });

@@ -47,10 +47,12 @@ export const eventsV1 = defineResource(EventsV1, {
     validateUpdate: (event, old, errors) => validateNewEventUpdate(stored(event), stored(old), errors),
   },
   selectableFields: Object.fromEntries(
-    Object.entries(coreEvents.selectableFields).map(([label, value]) => [
-      label.replace("involvedObject", "regarding").replace("reportingComponent", "reportingController"),
-      (obj: KubeObject) => value(rename(obj, RENAMED) as Event),
-    ]),
+    Object.entries(coreEvents.selectableFields)
+      .filter(([label]) => label !== "source")
+      .map(([label, value]) => [
+        label.replace("involvedObject", "regarding").replace("reportingComponent", "reportingController"),
+        (obj: KubeObject) => value(rename(obj, RENAMED) as Event),
+      ]),
   ),
 });
 

@@ -35,6 +35,7 @@ export const jobs = defineResource(Jobs, {
     validateUpdate: validateJobUpdate,
     warnings: (job, old) => [...podNameWarnings(job), ...jobSpecWarnings(job, old, job.spec, "spec")],
   },
+  unselectable: (label) => `field label ${JSON.stringify(label)} not supported for Job`,
   selectableFields: { "status.successful": (job) => String(job.status?.succeeded ?? 0) },
 });
 

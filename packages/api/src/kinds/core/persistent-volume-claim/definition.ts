@@ -40,7 +40,6 @@ export const persistentVolumeClaims = defineResource(PersistentVolumeClaims, {
     },
     warnings: claimWarnings,
   },
-  selectableFields: { name: ({ metadata }) => metadata.name ?? "" },
 });
 
 /**

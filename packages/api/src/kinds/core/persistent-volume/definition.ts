@@ -51,5 +51,4 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
     validateUpdate: validatePersistentVolumeUpdate,
     warnings: volumeWarnings,
   },
-  selectableFields: { name: ({ metadata }) => metadata.name ?? "" },
 });

@@ -120,6 +120,8 @@ export const pods = defineResource(Pods, {
   },
   selectableFields: {
     "spec.nodeName": (pod) => pod.spec?.nodeName ?? "",
+    // This is the name that the field had before version v1.
+    "spec.host": (pod) => pod.spec?.nodeName ?? "",
     "spec.restartPolicy": (pod) => pod.spec?.restartPolicy ?? "",
     "spec.schedulerName": (pod) => pod.spec?.schedulerName ?? "",
     "spec.serviceAccountName": (pod) => pod.spec?.serviceAccountName ?? "",
