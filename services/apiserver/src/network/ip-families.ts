@@ -40,12 +40,14 @@ export const withIpFamilies =
     };
   };
 
-/** Fields that didn't change aren't checked, so that Services that an earlier version accepted can still be updated. */
+const familyFields = ({ type, clusterIPs, ipFamilies, ipFamilyPolicy }: Spec) => [type, clusterIPs, ipFamilies, ipFamilyPolicy];
+
+/**
+ * Fields that didn't change aren't checked, so that Services that an earlier version accepted can still be updated. A headless Service
+ * that gets its first selector is checked, because it may only have the cluster's families from then on.
+ */
 export const sameFamilies = (spec: Spec, before: Spec): boolean =>
-  jsonEqual(
-    [spec.type, spec.clusterIPs, spec.ipFamilies, spec.ipFamilyPolicy],
-    [before.type, before.clusterIPs, before.ipFamilies, before.ipFamilyPolicy],
-  );
+  jsonEqual(familyFields(spec), familyFields(before)) && hasNoSelector(spec) === hasNoSelector(before);
 
 /**
  * Fills in ipFamilies and ipFamilyPolicy, and adds to `errors` what this cluster can't do. Of a Service that no longer wants both
@@ -55,10 +57,11 @@ export function settleFamilies(spec: Spec, old: Spec | undefined, configured: Cl
   if (!takesAddress(spec)) return;
   const before = old && takesAddress(old) ? old : undefined;
   // Services that prefer both families don't change by themselves when the cluster gets a second one.
-  if (before && spec.ipFamilyPolicy === "PreferDualStack" && sameFamilies(spec, before)) return;
+  if (before && spec.ipFamilyPolicy === "PreferDualStack" && jsonEqual(familyFields(spec), familyFields(before))) return;
   const free = hasNoSelector(spec);
   spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (free ? "RequireDualStack" : "SingleStack");
   if (spec.ipFamilyPolicy === "SingleStack") releaseSecond(spec, before, errors);
+  else if (before) requireSecond(spec, before, errors);
   inferFamilies(spec, configured, errors);
   if (!errors.empty) return;
   const { ipFamilies = [], ipFamilyPolicy } = spec;
@@ -86,6 +89,17 @@ function releaseSecond(spec: Spec, before: Spec | undefined, errors: FieldErrors
     );
   if (spec.clusterIPs?.length === 2) refuse("cluster IPs");
   if (spec.ipFamilies?.length === 2) refuse("IP families");
+}
+
+/** With any other policy than SingleStack, a Service must keep its second address and family. */
+function requireSecond(spec: Spec, before: Spec, errors: FieldErrors): void {
+  const check = (list: "clusterIPs" | "ipFamilies", what: string) => {
+    const count = spec[list]?.length ?? 0;
+    if (count > 0 && count < (before[list]?.length ?? 0))
+      errors.invalid("spec.ipFamilyPolicy", spec.ipFamilyPolicy, `must be 'SingleStack' to release the secondary ${what}`);
+  };
+  check("clusterIPs", "cluster IP");
+  check("ipFamilies", "IP family");
 }
 
 /** Adds the families of addresses that the client chose without naming their families. */
