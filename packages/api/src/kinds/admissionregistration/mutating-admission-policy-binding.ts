@@ -1,6 +1,7 @@
 import { defineResource } from "../../define.ts";
 import { validateMutatingPolicyBinding } from "./mutating-policy-validation.ts";
 import { bindingColumns } from "./policy-columns.ts";
+import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultMatchResources } from "./rules.ts";
 import { type MutatingAdmissionPolicyBinding, MutatingAdmissionPolicyBindings } from "./types.ts";
 
@@ -10,5 +11,10 @@ export const mutatingAdmissionPolicyBindings = defineResource<MutatingAdmissionP
   defaults({ spec }) {
     if (spec?.matchResources) defaultMatchResources(spec.matchResources);
   },
-  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, validate: validateMutatingPolicyBinding },
+  strategy: {
+    tracksGeneration: true,
+    allowUnconditionalUpdate: false,
+    warnings: reservedNameWarnings,
+    validate: validateMutatingPolicyBinding,
+  },
 });

@@ -1,6 +1,7 @@
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import { validateMutatingPolicy } from "./mutating-policy-validation.ts";
 import { paramKindColumn } from "./policy-columns.ts";
+import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultMatchResources } from "./rules.ts";
 import { MutatingAdmissionPolicies } from "./types.ts";
 
@@ -12,5 +13,5 @@ export const mutatingAdmissionPolicies = defineResource(MutatingAdmissionPolicie
     spec.failurePolicy ??= "Fail";
     if (spec.matchConstraints) defaultMatchResources(spec.matchConstraints);
   },
-  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, validate: validateMutatingPolicy },
+  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, warnings: reservedNameWarnings, validate: validateMutatingPolicy },
 });

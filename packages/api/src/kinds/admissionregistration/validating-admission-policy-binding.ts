@@ -1,5 +1,6 @@
 import { defineResource } from "../../define.ts";
 import { bindingColumns } from "./policy-columns.ts";
+import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultMatchResources } from "./rules.ts";
 import { type ValidatingAdmissionPolicyBinding, ValidatingAdmissionPolicyBindings } from "./types.ts";
 import { validateValidatingPolicyBinding } from "./validating-policy-validation.ts";
@@ -10,5 +11,10 @@ export const validatingAdmissionPolicyBindings = defineResource<ValidatingAdmiss
   defaults({ spec }) {
     if (spec?.matchResources) defaultMatchResources(spec.matchResources);
   },
-  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, validate: validateValidatingPolicyBinding },
+  strategy: {
+    tracksGeneration: true,
+    allowUnconditionalUpdate: false,
+    warnings: reservedNameWarnings,
+    validate: validateValidatingPolicyBinding,
+  },
 });

@@ -1,5 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import { paramKindColumn } from "./policy-columns.ts";
+import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultMatchResources } from "./rules.ts";
 import { ValidatingAdmissionPolicies, type ValidatingAdmissionPolicy } from "./types.ts";
 import { validateValidatingPolicy, validateValidatingPolicyStatus } from "./validating-policy-validation.ts";
@@ -20,5 +21,5 @@ export const validatingAdmissionPolicies = defineResource(ValidatingAdmissionPol
     spec.failurePolicy ??= "Fail";
     if (spec.matchConstraints) defaultMatchResources(spec.matchConstraints);
   },
-  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, validate: validateValidatingPolicy },
+  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, warnings: reservedNameWarnings, validate: validateValidatingPolicy },
 });

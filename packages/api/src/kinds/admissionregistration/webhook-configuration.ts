@@ -1,8 +1,10 @@
 /** Defines what validating and mutating webhook configurations have in common. */
+
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { ResourceDefinition } from "../../definition.ts";
 import type { ResourceType } from "../../resource-type.ts";
 import type { KubeObject } from "../../types.ts";
+import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultWebhook, validateWebhooks, type Webhook } from "./webhook-validation.ts";
 
 type Configuration = KubeObject & { webhooks?: Webhook[] };
@@ -20,6 +22,7 @@ export function webhookConfigurations(type: ResourceType<Configuration>, default
     strategy: {
       tracksGeneration: true,
       allowUnconditionalUpdate: false,
+      warnings: reservedNameWarnings,
       validate: ({ webhooks = [] }, errors) => validateWebhooks(webhooks, errors),
     },
   });

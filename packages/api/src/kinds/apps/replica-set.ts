@@ -44,7 +44,7 @@ export const replicaSets = defineResource(ReplicaSets, {
       // Upstream's message for ReplicaSets says "deployment" as well.
       validateSelectorAndTemplate("deployment", "ReplicaSet", set.spec ?? {}, errors);
     },
-    warnings: (set, old) => [...(old ? [] : podNameWarnings(set)), ...workloadWarnings(set, old, set.spec?.template)],
+    warnings: (set, old) => [...podNameWarnings(set, old), ...workloadWarnings(set, old, set.spec?.template)],
     validateUpdate: (set, old, errors) => immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
   },
 });

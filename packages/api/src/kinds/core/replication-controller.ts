@@ -62,7 +62,7 @@ export const replicationControllers = defineResource(ReplicationControllers, {
     orphansByDefault: true,
     validate,
     warnings: (controller, old) => [
-      ...(old ? [] : podNameWarnings(controller)),
+      ...podNameWarnings(controller, old),
       // When a controller changes, upstream warns about its old template.
       ...workloadWarnings(controller, old, (old ?? controller).spec?.template),
     ],

@@ -3,6 +3,7 @@ import { internalForm } from "../../internal/form.ts";
 import { validateLabels } from "../../meta/validate.ts";
 import { dns1123LabelErrors } from "../../names.ts";
 import { immutable } from "../../validation/common.ts";
+import { oldLabelWarnings } from "../../validation/old-node-labels.ts";
 import { validateRequirements } from "../core/pod-spec/validation/resources.ts";
 import { validateTolerations } from "../core/pod-spec/validation/tolerations.ts";
 import { RuntimeClasses } from "./types.ts";
@@ -28,5 +29,7 @@ export const runtimeClasses = defineResource(RuntimeClasses, {
       });
     },
     validateUpdate: (runtimeClass, old, errors) => immutable("handler", runtimeClass.handler, old.handler, errors),
+    warnings: ({ scheduling }) =>
+      Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) => oldLabelWarnings("scheduling.nodeSelector", key)),
   },
 });

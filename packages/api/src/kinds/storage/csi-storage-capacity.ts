@@ -2,6 +2,7 @@ import { defineResource } from "../../define.ts";
 import { dns1123SubdomainErrors } from "../../names.ts";
 import { parseQuantity } from "../../quantity.ts";
 import { immutable, NON_NEGATIVE, validateLabelSelector } from "../../validation/common.ts";
+import { namedOldLabelWarnings, oldLabelWarnings } from "../../validation/old-node-labels.ts";
 import { CSIStorageCapacities } from "./types.ts";
 
 export const csiStorageCapacities = defineResource(CSIStorageCapacities, {
@@ -17,5 +18,9 @@ export const csiStorageCapacities = defineResource(CSIStorageCapacities, {
       immutable("nodeTopology", object.nodeTopology, old.nodeTopology, errors);
       immutable("storageClassName", object.storageClassName, old.storageClassName, errors);
     },
+    warnings: ({ nodeTopology: { matchExpressions = [], matchLabels = {} } = {} }) => [
+      ...matchExpressions.flatMap(({ key }, index) => namedOldLabelWarnings(`nodeTopology.matchExpressions[${index}].key`, key)),
+      ...Object.keys(matchLabels).flatMap((key) => oldLabelWarnings(`nodeTopology.matchLabels.${key}`, key)),
+    ],
   },
 });

@@ -5,6 +5,7 @@ import { jsonEqual } from "../../json-equal.ts";
 import { qualifiedNameErrors } from "../../names.ts";
 import { asSent } from "../../schema/as-sent.ts";
 import { FIELD_IMMUTABLE, immutable, optionalOneOf } from "../../validation/common.ts";
+import { oldLabelWarnings } from "../../validation/old-node-labels.ts";
 import { validateParameters, validateProvisioner } from "./parameters.ts";
 import { type StorageClass, StorageClasses } from "./types.ts";
 
@@ -24,6 +25,10 @@ export const storageClasses = defineResource(StorageClasses, {
   },
   strategy: {
     validate,
+    warnings: ({ allowedTopologies = [] }) =>
+      allowedTopologies.flatMap(({ matchLabelExpressions = [] }, index) =>
+        matchLabelExpressions.flatMap(({ key }, i) => oldLabelWarnings(`allowedTopologies[${index}].matchLabelExpressions[${i}].key`, key)),
+      ),
     validateUpdate(storageClass, old, errors) {
       if (!jsonEqual(storageClass.parameters, old.parameters))
         errors.invalid("parameters", asSent(storageClass, "parameters"), FIELD_IMMUTABLE);

@@ -46,6 +46,6 @@ export const deployments = defineResource(Deployments, {
       !jsonEqual(deployment.spec, old.spec) || !jsonEqual(deployment.metadata.annotations, old.metadata.annotations),
     validate: validateDeployment,
     validateUpdate: (deployment, old, errors) => immutable("spec.selector", deployment.spec?.selector, old.spec?.selector, errors),
-    warnings: (deployment, old) => [...podNameWarnings(deployment), ...workloadWarnings(deployment, old, deployment.spec?.template)],
+    warnings: (deployment, old) => [...podNameWarnings(deployment, old), ...workloadWarnings(deployment, old, deployment.spec?.template)],
   },
 });

@@ -62,8 +62,9 @@ export function validateCronJobUpdate(job: CronJob, old: CronJob, errors: FieldE
 export function cronJobWarnings(job: CronJob, old?: CronJob): string[] {
   const zone = job.spec?.schedule?.includes("TZ")
     ? [
-        "CRON_TZ or TZ used in spec.schedule is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details",
+        // Upstream's text names a field that doesn't exist.
+        "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details",
       ]
     : [];
-  return [...podNameWarnings(job), ...jobSpecWarnings(job, old, job.spec?.jobTemplate?.spec, "spec.jobTemplate.spec"), ...zone];
+  return [...podNameWarnings(job, old), ...jobSpecWarnings(job, old, job.spec?.jobTemplate?.spec, "spec.jobTemplate.spec"), ...zone];
 }

@@ -33,7 +33,7 @@ export const jobs = defineResource(Jobs, {
     isCompletedByUpdate: hasOnlyGeneratedLabels,
     validate: validateJob,
     validateUpdate: validateJobUpdate,
-    warnings: (job, old) => [...podNameWarnings(job), ...jobSpecWarnings(job, old, job.spec, "spec")],
+    warnings: (job, old) => [...podNameWarnings(job, old), ...jobSpecWarnings(job, old, job.spec, "spec")],
   },
   unselectable: (label) => `field label ${JSON.stringify(label)} not supported for Job`,
   selectableFields: { "status.successful": (job) => String(job.status?.succeeded ?? 0) },

@@ -1,5 +1,7 @@
 /** Names what pods can still have, but what does nothing any more or has a successor. */
+
 import { labelValueErrors } from "../../../../names.ts";
+import { namedOldLabelWarnings, oldLabelWarnings } from "../../../../validation/old-node-labels.ts";
 import { claimSpecWarnings } from "../../persistent-volume-claim/warnings.ts";
 import type { PodSpec } from "../../types.ts";
 
@@ -7,18 +9,6 @@ type NodeAffinity = NonNullable<NonNullable<PodSpec["affinity"]>["nodeAffinity"]
 type NodeSelectorTerm = NonNullable<
   NonNullable<NodeAffinity["requiredDuringSchedulingIgnoredDuringExecution"]>["nodeSelectorTerms"]
 >[number];
-
-/** Labels that nodes had before Kubernetes 1.17. */
-const NODE_LABELS = new Map([
-  ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],
-  ["beta.kubernetes.io/os", 'deprecated since v1.14; use "kubernetes.io/os" instead'],
-  ["failure-domain.beta.kubernetes.io/region", 'deprecated since v1.17; use "topology.kubernetes.io/region" instead'],
-  ["failure-domain.beta.kubernetes.io/zone", 'deprecated since v1.17; use "topology.kubernetes.io/zone" instead'],
-  ["beta.kubernetes.io/instance-type", 'deprecated since v1.17; use "node.kubernetes.io/instance-type" instead'],
-  ["app.kubernetes.io/created-by", "deprecated since v1.9"],
-  ["scheduler.alpha.kubernetes.io/preferAvoidPods", "deprecated since v1.22; use Taints and Tolerations instead"],
-  ["node-role.kubernetes.io/master", 'use "node-role.kubernetes.io/control-plane" instead'],
-]);
 
 const SYSCTLS = 'non-functional in v1.11+; use the "sysctls" field instead';
 const ANNOTATIONS = new Map([
@@ -47,7 +37,7 @@ export function deprecations(spec: PodSpec, annotations: Readonly<Record<string,
     spec.affinity?.nodeAffinity ?? {};
   const nodes = `${root}spec.affinity.nodeAffinity`;
   return [
-    ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) => found(`spec.nodeSelector[${key}]`, NODE_LABELS.get(key))),
+    ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) => oldLabelWarnings(`${root}spec.nodeSelector[${key}]`, key)),
     ...(required?.nodeSelectorTerms ?? []).flatMap((term, i) =>
       deprecatedTermLabels(term, `${nodes}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`),
     ),
@@ -56,7 +46,7 @@ export function deprecations(spec: PodSpec, annotations: Readonly<Record<string,
     ),
     ...(spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, labelSelector }, i) => {
       const at = `${root}spec.topologySpreadConstraints[${i}]`;
-      return [...deprecatedLabel(`${at}.topologyKey`, topologyKey), ...(labelSelector ? [] : [nullSelector(at)])];
+      return [...namedOldLabelWarnings(`${at}.topologyKey`, topologyKey), ...(labelSelector ? [] : [nullSelector(at)])];
     }),
     ...[...ANNOTATIONS].flatMap(([key, why]) => found(`metadata.annotations[${key}]`, annotations[key] === undefined ? undefined : why)),
     ...(spec.volumes ?? []).flatMap((volume, i) => [
@@ -86,18 +76,15 @@ export function seccompWarnings(
 /** Preferences may have invalid values, which match no node. */
 const termWarnings = (term: NodeSelectorTerm, field: string): string[] =>
   (term.matchExpressions ?? []).flatMap((expression, i) => [
-    ...deprecatedLabel(`${field}.matchExpressions[${i}].key`, expression.key),
+    ...namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, expression.key),
     ...(expression.values ?? []).flatMap((value, at) =>
       labelValueErrors(value).map((problem) => `${field}.matchExpressions[${i}].values[${at}]: ${value} is invalid, ${problem}`),
     ),
   ]);
 
-const deprecatedLabel = (field: string, key: string): string[] =>
-  NODE_LABELS.has(key) ? [`${field}: ${key} is ${NODE_LABELS.get(key)}`] : [];
-
 /** Names old node labels in a term of a node affinity. */
 export const deprecatedTermLabels = ({ matchExpressions = [] }: NodeSelectorTerm, field: string): string[] =>
-  matchExpressions.flatMap(({ key }, i) => deprecatedLabel(`${field}.matchExpressions[${i}].key`, key));
+  matchExpressions.flatMap(({ key }, i) => namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, key));
 
 /** Names the sources of a volume that have no driver any more. */
 export const deprecatedSources = (volume: object, field: string): string[] =>
