@@ -1,6 +1,6 @@
 import { ageColumn, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../define.ts";
 import { immutable, nonNegative } from "../../validation/common.ts";
-import { defaultPodSpec } from "../core/pod-spec/defaults.ts";
+import { defaultPodTemplate } from "../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../core/pod-spec/warnings/index.ts";
 import { countColumn, templateColumns } from "../core/workload/columns.ts";
 import { podNameWarnings } from "../core/workload/name-warnings.ts";
@@ -31,7 +31,7 @@ export const replicaSets = defineResource(ReplicaSets, {
     const { spec } = set;
     if (!spec) return;
     spec.replicas ??= 1;
-    if (spec.template?.spec) defaultPodSpec(spec.template.spec);
+    defaultPodTemplate(spec.template);
   },
   strategy: {
     tracksGeneration: true,

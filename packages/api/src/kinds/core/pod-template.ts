@@ -1,6 +1,6 @@
 import { column, defineResource, nameColumn } from "../../define.ts";
 import { formatLabels } from "../cells.ts";
-import { defaultPodSpec } from "./pod-spec/defaults.ts";
+import { defaultPodTemplate } from "./pod-spec/defaults.ts";
 import { validatePodTemplate } from "./pod-spec/validation/index.ts";
 import { workloadWarnings } from "./pod-spec/warnings/index.ts";
 import { PodTemplates } from "./types.ts";
@@ -14,7 +14,7 @@ export const podTemplates = defineResource(PodTemplates, {
     column("Pod Labels", ({ template }) => formatLabels(template?.metadata?.labels)),
   ],
   defaults({ template }) {
-    if (template?.spec) defaultPodSpec(template.spec);
+    defaultPodTemplate(template);
   },
   strategy: {
     tracksGeneration: true,

@@ -4,7 +4,7 @@ import { asSent } from "../../schema/as-sent.ts";
 import { matchesLabels } from "../../selectors.ts";
 import { nonNegative } from "../../validation/common.ts";
 import { formatLabels } from "../cells.ts";
-import { defaultPodSpec } from "./pod-spec/defaults.ts";
+import { defaultPodTemplate } from "./pod-spec/defaults.ts";
 import { workloadWarnings } from "./pod-spec/warnings/index.ts";
 import { type ReplicationController, ReplicationControllers } from "./types.ts";
 import { containerImages, containerNames, countColumn } from "./workload/columns.ts";
@@ -52,7 +52,7 @@ export const replicationControllers = defineResource(ReplicationControllers, {
       if (isEmpty(metadata.labels)) metadata.labels = { ...labels };
     }
     spec.replicas ??= 1;
-    if (spec.template?.spec) defaultPodSpec(spec.template.spec);
+    defaultPodTemplate(spec.template);
   },
   strategy: {
     tracksGeneration: true,

@@ -1,8 +1,9 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
 import { jsonEqual } from "../../../json-equal.ts";
+import { annotatedNumber } from "../../../meta/annotations.ts";
 import { immutable } from "../../../validation/common.ts";
 import { formatLabels } from "../../cells.ts";
-import { defaultPodSpec } from "../../core/pod-spec/defaults.ts";
+import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../../core/pod-spec/warnings/index.ts";
 import { countColumn, templateColumns } from "../../core/workload/columns.ts";
 import { withCounts } from "../../core/workload/validation.ts";
@@ -36,8 +37,7 @@ export const daemonSets = defineResource(DaemonSets, {
   ],
   defaults(set) {
     set.status = withCounts(set.status, COUNTS);
-    set.metadata.annotations = { ...set.metadata.annotations };
-    set.metadata.annotations[TEMPLATE_GENERATION] ??= "0";
+    setTemplateGeneration(set, annotatedNumber(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "0", "DaemonSet"));
     const { spec } = set;
     if (!spec) return;
     spec.revisionHistoryLimit ??= 10;
@@ -52,7 +52,7 @@ export const daemonSets = defineResource(DaemonSets, {
       spec.updateStrategy.rollingUpdate.maxUnavailable ??= 0;
       spec.updateStrategy.rollingUpdate.maxSurge ??= 0;
     }
-    if (spec.template?.spec) defaultPodSpec(spec.template.spec);
+    defaultPodTemplate(spec.template);
   },
   strategy: {
     tracksGeneration: true,
@@ -75,6 +75,6 @@ export const daemonSets = defineResource(DaemonSets, {
 
 const templateGeneration = ({ metadata }: DaemonSet): number => Number(metadata.annotations?.[TEMPLATE_GENERATION] ?? 0);
 
-function setTemplateGeneration({ metadata }: DaemonSet, generation: number): void {
+function setTemplateGeneration({ metadata }: DaemonSet, generation: number | bigint): void {
   metadata.annotations = { ...metadata.annotations, [TEMPLATE_GENERATION]: String(generation) };
 }

@@ -1,12 +1,13 @@
 import { ageColumn, column, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../../define.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { immutable } from "../../../validation/common.ts";
-import { defaultPodSpec } from "../../core/pod-spec/defaults.ts";
+import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../../core/pod-spec/warnings/index.ts";
 import { templateColumns } from "../../core/workload/columns.ts";
 import { podNameWarnings } from "../../core/workload/name-warnings.ts";
 import { replicasScale } from "../../core/workload/scale.ts";
 import { type Deployment, Deployments } from "../types.ts";
+import { normalizeRollback } from "./rollback.ts";
 import { validateDeployment, validateDeploymentStatus } from "./validation.ts";
 
 export const deployments = defineResource(Deployments, {
@@ -26,6 +27,7 @@ export const deployments = defineResource(Deployments, {
     ...templateColumns<Deployment>(),
   ],
   defaults(deployment) {
+    normalizeRollback(deployment);
     const { spec } = deployment;
     if (!spec) return;
     spec.replicas ??= 1;
@@ -38,7 +40,7 @@ export const deployments = defineResource(Deployments, {
       spec.strategy.rollingUpdate.maxUnavailable ??= "25%";
       spec.strategy.rollingUpdate.maxSurge ??= "25%";
     }
-    if (spec.template?.spec) defaultPodSpec(spec.template.spec);
+    defaultPodTemplate(spec.template);
   },
   strategy: {
     tracksGeneration: true,

@@ -13,6 +13,7 @@ import {
   validateSelectorAndTemplate,
 } from "../../core/workload/validation.ts";
 import type { Deployment } from "../types.ts";
+import { ROLLBACK_TO } from "./rollback.ts";
 
 type Spec = NonNullable<Deployment["spec"]>;
 
@@ -23,6 +24,7 @@ export function validateDeployment(deployment: Deployment, errors: FieldErrors):
   validateStrategy(spec.strategy, errors);
   nonNegative("spec.minReadySeconds", spec.minReadySeconds, errors);
   nonNegative("spec.revisionHistoryLimit", spec.revisionHistoryLimit, errors);
+  nonNegative("spec.rollback.version", Number(deployment.metadata.annotations?.[ROLLBACK_TO] ?? 0), errors);
   nonNegative("spec.progressDeadlineSeconds", spec.progressDeadlineSeconds, errors);
   if (spec.progressDeadlineSeconds !== undefined && spec.progressDeadlineSeconds <= (spec.minReadySeconds ?? 0)) {
     errors.invalid("spec.progressDeadlineSeconds", spec.progressDeadlineSeconds, "must be greater than minReadySeconds");

@@ -2,7 +2,7 @@ import { ageColumn, column, defineResource, nameColumn, scaleSubresource, status
 import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
 import { defaultClaimTemplate } from "../../core/persistent-volume-claim/defaults.ts";
 import { claimSpecWarnings } from "../../core/persistent-volume-claim/warnings.ts";
-import { defaultPodSpec } from "../../core/pod-spec/defaults.ts";
+import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../../core/pod-spec/warnings/index.ts";
 import { templateColumns } from "../../core/workload/columns.ts";
 import { replicasScale } from "../../core/workload/scale.ts";
@@ -41,7 +41,7 @@ export const statefulSets = defineResource(StatefulSets, {
     retention.whenScaled ||= "Retain";
     spec.replicas ??= 1;
     spec.revisionHistoryLimit ??= 10;
-    if (spec.template?.spec) defaultPodSpec(spec.template.spec);
+    defaultPodTemplate(spec.template);
     for (const claim of spec.volumeClaimTemplates ?? []) defaultClaimTemplate(claim);
   },
   strategy: {

@@ -1,6 +1,8 @@
 /** Defaults of autoscaling/v2 (upstream: pkg/apis/autoscaling/v2/defaults.go). */
+import { dropAnnotations } from "../../../meta/annotations.ts";
 import { hasSentEmpty } from "../../../schema/as-sent.ts";
 import type { HorizontalPodAutoscaler } from "../types.ts";
+import { ALL_ANNOTATIONS } from "./annotations.ts";
 
 export type Behavior = NonNullable<NonNullable<HorizontalPodAutoscaler["spec"]>["behavior"]>;
 type Rules = NonNullable<Behavior["scaleUp"]>;
@@ -19,7 +21,8 @@ const DOWN: Rules = {
   policies: [{ type: "Percent", value: 100, periodSeconds: 15 }],
 };
 
-export function defaultAutoscaler({ spec }: HorizontalPodAutoscaler): void {
+export function defaultAutoscaler({ metadata, spec }: HorizontalPodAutoscaler): void {
+  dropAnnotations(metadata, ALL_ANNOTATIONS);
   if (!spec) return;
   spec.minReplicas ??= 1;
   if ((spec.metrics ?? []).length === 0) {

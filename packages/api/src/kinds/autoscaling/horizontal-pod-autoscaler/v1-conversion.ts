@@ -4,18 +4,10 @@ import { readJson } from "@flotilla/base";
 import { conform, isObject } from "../../../schema/conform.ts";
 import { structOf } from "../../../schema/schema.ts";
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerV1 } from "../types.ts";
+import { ALL_ANNOTATIONS, ANNOTATIONS } from "./annotations.ts";
 import type { Behavior } from "./defaults.ts";
 import type { MetricStatus } from "./metric-cells.ts";
 import type { MetricSpec } from "./validation.ts";
-
-const PREFIX = "autoscaling.alpha.kubernetes.io/";
-/** Annotations in which autoscaling/v1 keeps the values that it has no fields for. */
-export const ANNOTATIONS = {
-  metrics: `${PREFIX}metrics`,
-  currentMetrics: `${PREFIX}current-metrics`,
-  conditions: `${PREFIX}conditions`,
-  behavior: `${PREFIX}behavior`,
-} as const;
 
 type Json = Record<string, any>;
 
@@ -47,7 +39,7 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
 export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutoscaler {
   const { metadata, spec, status } = autoscaler;
   const { metrics, currentMetrics, conditions, behavior } = readAnnotations(metadata.annotations);
-  const plain = Object.entries(metadata.annotations ?? {}).filter(([key]) => !(Object.values(ANNOTATIONS) as string[]).includes(key));
+  const plain = Object.entries(metadata.annotations ?? {}).filter(([key]) => !ALL_ANNOTATIONS.includes(key));
   const result: Json = { ...autoscaler, apiVersion: "autoscaling/v2", metadata: withAnnotations(metadata, Object.fromEntries(plain)) };
   if (spec) {
     const { targetCPUUtilizationPercentage: percent, ...same } = spec;

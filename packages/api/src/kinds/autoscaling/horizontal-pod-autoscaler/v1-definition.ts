@@ -1,11 +1,13 @@
+import { dropAnnotations } from "../../../meta/annotations.ts";
 import { type HorizontalPodAutoscaler, HorizontalPodAutoscalersV1, type HorizontalPodAutoscalerV1 } from "../types.ts";
+import { ANNOTATIONS, UNUSED_ANNOTATIONS } from "./annotations.ts";
 /** autoscaling/v1 shows the same stored objects as v2. It has a field for the CPU target, and annotations for everything else. */
 
 import { defineResource, statusSubresource } from "../../../define.ts";
 import type { KubeObject } from "../../../types.ts";
 import { CPU_UTILIZATION_PERCENT, defaultAutoscaler } from "./defaults.ts";
 import { horizontalPodAutoscalers } from "./definition.ts";
-import { ANNOTATIONS, fromV2, toV2 } from "./v1-conversion.ts";
+import { fromV2, toV2 } from "./v1-conversion.ts";
 import { validateAutoscaler, validateAutoscalerStatus } from "./validation.ts";
 
 const v2 = (autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutoscaler => toV2(autoscaler);
@@ -54,6 +56,7 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
     cell: (autoscaler, now_ms) => horizontalPodAutoscalers.row(v2(autoscaler), now_ms)[index]!,
   })),
   defaults(autoscaler) {
+    dropAnnotations(autoscaler.metadata, UNUSED_ANNOTATIONS);
     annotateUse(autoscaler);
     const { spec } = autoscaler;
     if (!spec) return;

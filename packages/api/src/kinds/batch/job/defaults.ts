@@ -1,6 +1,6 @@
 /** Defaults of Jobs (upstream: pkg/apis/batch/v1/defaults.go). */
 
-import { defaultPodSpec } from "../../core/pod-spec/defaults.ts";
+import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
 import type { Job } from "../types.ts";
 
 const BACKOFF_LIMIT = 6;
@@ -27,5 +27,5 @@ export function defaultJobTemplate(spec: NonNullable<Job["spec"]>): void {
   for (const rule of spec.podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";
   }
-  if (spec.template?.spec) defaultPodSpec(spec.template.spec);
+  defaultPodTemplate(spec.template);
 }

@@ -2,6 +2,7 @@ import { parseCidr } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
+import { annotatedList, annotatedObject } from "../../../meta/annotations.ts";
 import { byteLength, labelValueErrors, qualifiedNameErrors } from "../../../names.ts";
 import { oneOf } from "../../../validation/common.ts";
 import { cidrErrors } from "../../../validation/ip.ts";
@@ -11,6 +12,12 @@ import type { Node } from "../types.ts";
 type NodeStatus = NonNullable<Node["status"]>;
 type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 
+interface AvoidPods {
+  preferAvoidPods?: { podSignature?: { podController?: { controller?: boolean } } }[];
+}
+
+const TAINTS = "scheduler.alpha.kubernetes.io/taints";
+const AVOID_PODS = "scheduler.alpha.kubernetes.io/preferAvoidPods";
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
 const FEATURE_BYTES_MAX = 253;
@@ -18,6 +25,7 @@ const FEATURE_FORM =
   "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes";
 
 export function validateNode(node: Node, errors: FieldErrors): void {
+  validateOldAnnotations(node.metadata.annotations ?? {}, "metadata.annotations", errors);
   // Upstream's messages name metadata.taints, where taints were in early versions.
   validateTaints(node.spec?.taints ?? [], "metadata.taints", errors);
   validateResources(node.status ?? {}, errors);
@@ -37,6 +45,25 @@ export function validateNode(node: Node, errors: FieldErrors): void {
   }
   if (wrong >= 0 || cidrs.length > 2 || families[0] === families[1]) {
     errors.invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family");
+  }
+}
+
+/** These annotations have no effect any more, but upstream still checks them. */
+function validateOldAnnotations(
+  { [TAINTS]: taints, [AVOID_PODS]: avoided }: Record<string, string>,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (taints) {
+    const list = annotatedList<Taint>(taints, "Taint", (why) => errors.invalid(field, TAINTS, why));
+    validateTaints(list, `${field}.${TAINTS}`, errors);
+  }
+  if (!avoided) return;
+  const read = annotatedObject<AvoidPods>(avoided, "core/v1.AvoidPods", (why) => errors.invalid(`${field}.AvoidPods`, AVOID_PODS, why));
+  for (const [index, { podSignature }] of (read?.preferAvoidPods ?? []).entries()) {
+    const at = `${field}.${AVOID_PODS}[${index}].PodSignature`;
+    if (!podSignature?.podController) errors.required(at);
+    else if (!podSignature.podController.controller) errors.invalid(`${at}.PodController.Controller`, false, "must point to a controller");
   }
 }
 

@@ -1,11 +1,23 @@
 /** Defaults of pods and pod templates (upstream: pkg/apis/core/v1/defaults.go). */
+import { dropAnnotations } from "../../../meta/annotations.ts";
 import { rememberOff, sentOff } from "../../../schema/as-sent.ts";
-import type { Container, PodSpec, Probe, Volume } from "../types.ts";
+import type { Container, PodSpec, PodTemplateSpec, Probe, Volume } from "../types.ts";
 import { containerResources, isPodLevelResource } from "./resources.ts";
 import { defaultVolumeSources } from "./volume-source-defaults.ts";
 
 const DEFAULT_MODE = 0o644;
 const TOKEN_EXPIRATION_SECONDS = 3600;
+
+/** Init containers were once given in these annotations. They are removed, so that no old kubelet runs containers that nobody has checked. */
+const INIT_ANNOTATIONS = ["alpha", "beta"].flatMap((stage) =>
+  ["init-containers", "init-container-statuses"].map((name) => `pod.${stage}.kubernetes.io/${name}`),
+);
+
+/** Sets the defaults that pods and their templates share. */
+export function defaultPodTemplate(template: PodTemplateSpec | undefined): void {
+  dropAnnotations(template?.metadata, INIT_ANNOTATIONS);
+  if (template?.spec) defaultPodSpec(template.spec);
+}
 
 export function defaultPodSpec(spec: PodSpec): void {
   spec.restartPolicy ||= "Always";

@@ -5,7 +5,7 @@ import { isConditionTrue } from "../../../meta/conditions.ts";
 import type { RowCondition } from "../../../table-types.ts";
 import { NONE } from "../../cells.ts";
 import { appArmorWarnings, applyAppArmorAnnotations, containersOf } from "../pod-spec/app-armor.ts";
-import { defaultPodOnly, defaultPodSpec } from "../pod-spec/defaults.ts";
+import { defaultPodOnly, defaultPodTemplate } from "../pod-spec/defaults.ts";
 import { podQosClass } from "../pod-spec/resources.ts";
 import { type Pod, Pods } from "../types.ts";
 import { summarizePod } from "./columns.ts";
@@ -90,7 +90,7 @@ export const pods = defineResource(Pods, {
     syncAddresses(pod);
     if ((pod.spec.terminationGracePeriodSeconds ?? 0) < 0) pod.spec.terminationGracePeriodSeconds = 1;
     defaultPodOnly(pod.spec);
-    defaultPodSpec(pod.spec);
+    defaultPodTemplate(pod);
   },
   rowConditions: ({ status }) => (status?.phase ? ENDED[status.phase] : undefined),
   strategy: {

@@ -1,21 +1,29 @@
 /** Checks the annotations that have a meaning for pods, in pods and in templates. */
+
 import type { FieldErrors } from "../../../../field-error.ts";
+import { annotatedList } from "../../../../meta/annotations.ts";
 import type { Container, PodSpec } from "../../types.ts";
 import { APP_ARMOR_PREFIX, validateAppArmorAnnotations } from "../app-armor.ts";
 import { SECCOMP_CONTAINER_PREFIX, SECCOMP_OF_POD, validateSeccompAnnotations } from "./seccomp-annotations.ts";
+import { type Toleration, validateTolerations } from "./tolerations.ts";
 
 type Annotations = Readonly<Record<string, string>>;
 type Profile = NonNullable<NonNullable<Container["securityContext"]>["seccompProfile" | "appArmorProfile"]>;
 
 export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+const TOLERATIONS = "scheduler.alpha.kubernetes.io/tolerations";
 const LOCALHOST = "localhost/";
 
 /** @param place path of the annotations */
 export function validatePodAnnotations(annotations: Annotations, place: string, spec: PodSpec, errors: FieldErrors): void {
-  const { [MIRROR_ANNOTATION]: mirrors, [DELETION_COST]: cost } = annotations;
+  const { [MIRROR_ANNOTATION]: mirrors, [TOLERATIONS]: tolerations, [DELETION_COST]: cost } = annotations;
   if (mirrors !== undefined && !spec.nodeName)
     errors.invalid(`${place}[${MIRROR_ANNOTATION}]`, mirrors, "must set spec.nodeName if mirror pod annotation is set");
+  if (tolerations) {
+    const list = annotatedList<Toleration>(tolerations, "Toleration", (why) => errors.invalid(place, TOLERATIONS, why));
+    validateTolerations(list, `${place}.${TOLERATIONS}`, errors);
+  }
   if (cost !== undefined && !isDeletionCost(cost)) {
     // Upstream's messages about templates leave out "metadata".
     const path = [...place.split(".").filter((name) => name !== "metadata" && name !== "annotations"), "metadata", "annotations"];

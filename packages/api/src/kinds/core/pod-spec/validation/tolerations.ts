@@ -2,7 +2,7 @@ import type { FieldErrors } from "../../../../field-error.ts";
 import { labelValueErrors, qualifiedNameErrors } from "../../../../names.ts";
 import type { PodSpec } from "../../types.ts";
 
-type Toleration = NonNullable<PodSpec["tolerations"]>[number];
+export type Toleration = NonNullable<PodSpec["tolerations"]>[number];
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const KEYLESS = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
