@@ -1,6 +1,9 @@
 /** Converts HorizontalPodAutoscalers between autoscaling/v1 and v2 (upstream: pkg/apis/autoscaling/v1/conversion.go). */
 
 import { readJson } from "@flotilla/base";
+import { jsonText } from "../../../json-text.ts";
+import { inGoOrder } from "../../../patch/go-order.ts";
+import { parseQuantity } from "../../../quantity.ts";
 import { conform, isObject } from "../../../schema/conform.ts";
 import { structOf } from "../../../schema/schema.ts";
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerV1 } from "../types.ts";
@@ -16,11 +19,12 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
   const cpu = (spec?.metrics ?? []).find(isCpuUtilization);
   const others = (spec?.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
   const current = status?.currentMetrics ?? [];
-  const percent = current.find(({ resource }) => resource?.name === "cpu")?.resource?.current.averageUtilization;
+  const percent = current.findLast(showsCpuUtilization)?.resource?.current.averageUtilization;
   const annotations: Record<string, string> = { ...metadata.annotations };
-  if (others.length > 0) annotations[ANNOTATIONS.metrics] = JSON.stringify(others.map(metricToV1));
-  if (current.length > 0) annotations[ANNOTATIONS.currentMetrics] = JSON.stringify(current.map(statusToV1));
-  if (status?.conditions?.length) annotations[ANNOTATIONS.conditions] = JSON.stringify(status.conditions);
+  if (others.length > 0) annotations[ANNOTATIONS.metrics] = jsonText(ordered("MetricSpec", others).map(metricToV1));
+  if (current.length > 0) annotations[ANNOTATIONS.currentMetrics] = jsonText(ordered("MetricStatus", current).map(statusToV1));
+  if (status?.conditions?.length)
+    annotations[ANNOTATIONS.conditions] = jsonText(ordered("HorizontalPodAutoscalerCondition", status.conditions));
   if (spec?.behavior) annotations[ANNOTATIONS.behavior] = JSON.stringify(behaviorToV1(spec.behavior));
   const result: Json = { ...autoscaler, apiVersion: "autoscaling/v1", metadata: withAnnotations(metadata, annotations) };
   if (spec) {
@@ -59,6 +63,13 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
 
 const isCpuUtilization = ({ type, resource }: MetricSpec): boolean =>
   type === "Resource" && resource?.name === "cpu" && resource.target.averageUtilization !== undefined;
+
+const showsCpuUtilization = ({ type, resource }: MetricStatus): boolean =>
+  type === "Resource" && resource?.name === "cpu" && resource.current.averageUtilization !== undefined;
+
+/** An annotation must be the same text whichever order the client wrote the fields in. Otherwise it would seem to change. */
+const ordered = <T extends object>(type: string, list: readonly T[]): T[] =>
+  list.map((item) => inGoOrder(structOf(`autoscaling/v2.${type}`), item as Json) as T);
 
 function withAnnotations<M extends { annotations?: Record<string, string> }>(metadata: M, annotations: Record<string, string>): M {
   const { annotations: _, ...rest } = metadata;
@@ -120,14 +131,16 @@ function metricToV1(metric: MetricSpec): Json {
     type,
     resource: resource && usage(resource),
     containerResource: containerResource && { ...usage(containerResource), container: containerResource.container },
-    pods: pods && defined({ metricName: pods.metric.name, selector: pods.metric.selector, targetAverageValue: pods.target.averageValue }),
+    pods:
+      pods &&
+      defined({ metricName: pods.metric.name, targetAverageValue: pods.target.averageValue ?? "0", selector: pods.metric.selector }),
     object:
       object &&
       defined({
         target: object.describedObject,
         metricName: object.metric.name,
-        selector: object.metric.selector,
         targetValue: object.target.value ?? "0",
+        selector: object.metric.selector,
         averageValue: object.target.averageValue,
       }),
     external:
@@ -143,33 +156,38 @@ function metricToV1(metric: MetricSpec): Json {
 
 function metricToV2(metric: Json): Json {
   const { type, resource, containerResource, pods, object, external } = metric;
-  const usage = (source: Json) => ({
-    name: source["name"],
-    target:
-      source["targetAverageUtilization"] === undefined
-        ? { type: "AverageValue", averageValue: source["targetAverageValue"] }
-        : { type: "Utilization", averageUtilization: source["targetAverageUtilization"] },
+  const usage = ({ name, targetAverageUtilization: averageUtilization, targetAverageValue: averageValue }: Json) => ({
+    name,
+    target: defined({ type: averageUtilization === undefined ? "AverageValue" : "Utilization", averageUtilization, averageValue }),
   });
-  const amount = (value: unknown, averageValue: unknown) =>
-    averageValue === undefined ? { type: "Value", value } : { type: "AverageValue", averageValue };
   return defined({
     type,
     resource: resource && usage(resource),
     containerResource: containerResource && { ...usage(containerResource), container: containerResource.container },
     pods: pods && {
       metric: defined({ name: pods.metricName, selector: pods.selector }),
-      target: amount(undefined, pods.targetAverageValue),
+      target: { type: "AverageValue", averageValue: pods.targetAverageValue ?? "0" },
     },
     object: object && {
       describedObject: object.target,
       metric: defined({ name: object.metricName, selector: object.selector }),
-      target: amount(object.targetValue, object.averageValue),
+      target: objectTarget(object),
     },
     external: external && {
       metric: defined({ name: external.metricName, selector: external.metricSelector }),
-      target: amount(external.targetValue, external.targetAverageValue),
+      target: defined({
+        type: external.targetValue === undefined ? "AverageValue" : "Value",
+        value: external.targetValue,
+        averageValue: external.targetAverageValue,
+      }),
     },
   });
+}
+
+/** Version v1 always has a target value. Beside an average, a value of zero stands for none. */
+function objectTarget({ targetValue: value = "0", averageValue }: Json): Json {
+  if (averageValue === undefined) return { type: "Value", value };
+  return { type: "AverageValue", ...(parseQuantity(String(value)).nanos === 0n ? {} : { value }), averageValue };
 }
 
 function statusToV1(status: MetricStatus): Json {
@@ -180,14 +198,16 @@ function statusToV1(status: MetricStatus): Json {
     type,
     resource: resource && usage(resource),
     containerResource: containerResource && { ...usage(containerResource), container: containerResource.container },
-    pods: pods && defined({ metricName: pods.metric.name, selector: pods.metric.selector, currentAverageValue: pods.current.averageValue }),
+    pods:
+      pods &&
+      defined({ metricName: pods.metric.name, currentAverageValue: pods.current.averageValue ?? "0", selector: pods.metric.selector }),
     object:
       object &&
       defined({
         target: object.describedObject,
         metricName: object.metric.name,
-        selector: object.metric.selector,
         currentValue: object.current.value ?? "0",
+        selector: object.metric.selector,
         averageValue: object.current.averageValue,
       }),
     external:
@@ -205,7 +225,7 @@ function statusToV2(status: Json): Json {
   const { type, resource, containerResource, pods, object, external } = status;
   const usage = (source: Json) => ({
     name: source["name"],
-    current: defined({ averageUtilization: source["currentAverageUtilization"], averageValue: source["currentAverageValue"] }),
+    current: defined({ averageUtilization: source["currentAverageUtilization"], averageValue: source["currentAverageValue"] ?? "0" }),
   });
   return defined({
     type,
@@ -213,16 +233,16 @@ function statusToV2(status: Json): Json {
     containerResource: containerResource && { ...usage(containerResource), container: containerResource.container },
     pods: pods && {
       metric: defined({ name: pods.metricName, selector: pods.selector }),
-      current: defined({ averageValue: pods.currentAverageValue }),
+      current: { averageValue: pods.currentAverageValue ?? "0" },
     },
     object: object && {
       describedObject: object.target,
       metric: defined({ name: object.metricName, selector: object.selector }),
-      current: defined({ value: object.currentValue, averageValue: object.averageValue }),
+      current: defined({ value: object.currentValue ?? "0", averageValue: object.averageValue }),
     },
     external: external && {
       metric: defined({ name: external.metricName, selector: external.metricSelector }),
-      current: defined({ value: external.currentValue, averageValue: external.currentAverageValue }),
+      current: defined({ value: external.currentValue ?? "0", averageValue: external.currentAverageValue }),
     },
   });
 }
