@@ -20,8 +20,8 @@ export type FieldErrorType = keyof typeof TYPES;
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
-  /** A value that an update may keep, because older servers accepted it. */
-  readonly mayStay?: { path: readonly string[]; value: string | number };
+  /** The error doesn't count in an update if the stored object has one of these values at this path. */
+  readonly mayStay?: { path: readonly string[]; values: readonly unknown[] };
   /** The message without the field, such as `Invalid value: "x": must be …`. */
   readonly message: string;
 }
@@ -73,14 +73,22 @@ export class FieldErrors {
   invalidIfNew(field: string, value: string | number, details: readonly string[], path: readonly string[] = namesIn(field)): void {
     for (const detail of details) {
       this.invalid(field, value, detail);
-      this.list.push({ ...this.list.pop()!, mayStay: { path, value } });
+      this.list.push({ ...this.list.pop()!, mayStay: { path, values: [value] } });
     }
+  }
+
+  /** Adds a NotSupported error about a value whose feature is off. Stored objects that use the field already may have the value. */
+  notSupportedIfUnused(field: string, value: string, supported: readonly string[]): void {
+    this.notSupported(field, value, supported);
+    this.list.push({ ...this.list.pop()!, mayStay: { path: namesIn(field), values: [value, ...supported] } });
   }
 
   /** Returns the errors that count in an update of the object `old`. Wrong values that it already had may stay. */
   withoutStored(old: unknown): FieldErrors {
     const kept = new FieldErrors();
-    kept.list.push(...this.list.filter(({ mayStay }) => !mayStay || !valuesAt(old, mayStay.path).includes(mayStay.value)));
+    kept.list.push(
+      ...this.list.filter(({ mayStay }) => !mayStay || !valuesAt(old, mayStay.path).some((value) => mayStay.values.includes(value))),
+    );
     return kept;
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { parseGoDuration } from "../../../protobuf/go-duration.ts";
+import { FACTORY_ZONE } from "./zone.ts";
 
 export class CronError extends Error {
   override name = "CronError";
@@ -99,6 +100,7 @@ const SHORT_ZONES = "CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET".split(
 
 /** Returns whether the time zone database has this name. Node.js ignores the case of letters, but the database doesn't. */
 export function isTimeZone(name: string): boolean {
+  if (name === FACTORY_ZONE) return true;
   if (/(^|\/)[^A-Z]|^SystemV\//.test(name) || (name.length === 3 && !SHORT_ZONES.includes(name))) return false;
   try {
     const { timeZone } = new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions();

@@ -8,12 +8,16 @@ export interface LocalTime {
   minute: number;
 }
 
+/** The time zone database has this zone for machines that nobody has set up yet. It is the same as UTC, but Intl doesn't know it. */
+export const FACTORY_ZONE = "Factory";
+
 /** Converts between UTC and the local time of one time zone, including summer time. */
 export class Zone {
   private readonly format: Intl.DateTimeFormat;
 
   /** @throws RangeError if the time zone database doesn't have this name */
-  constructor(timeZone: string) {
+  constructor(name: string) {
+    const timeZone = name === FACTORY_ZONE ? "UTC" : name;
     const numeric = "numeric";
     this.format = new Intl.DateTimeFormat("en-US", {
       ...{ timeZone, hourCycle: "h23", year: numeric, month: numeric, day: numeric, hour: numeric, minute: numeric, second: numeric },

@@ -14,7 +14,9 @@ export function defaultJob({ metadata, spec }: Job): void {
   spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? BACKOFF_LIMIT : INT32_MAX;
   const labels = spec.template?.metadata?.labels ?? {};
   // Both get the same object, so that the labels that are generated for the template of a new job appear on the job, too.
-  if (Object.keys(labels).length > 0 && Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = labels;
+  // If upstream has to generate the job's name, it works on a copy in which they are no longer the same.
+  if (Object.keys(labels).length > 0 && Object.keys(metadata.labels ?? {}).length === 0)
+    metadata.labels = metadata.name ? labels : { ...labels };
   spec.completionMode ??= "NonIndexed";
   spec.suspend ??= false;
   spec.manualSelector ??= false;
