@@ -6,7 +6,8 @@
 export type CelType =
   | { kind: "simple"; name: SimpleName; size_max?: number }
   | { kind: "list"; element: CelType; unordered?: boolean; size_max?: number }
-  | { kind: "map"; key: CelType; value: CelType; size_max?: number }
+  // With `sizedFields`, estimates know the size of `map.key`, too, and not only that of `map["key"]`.
+  | { kind: "map"; key: CelType; value: CelType; size_max?: number; sizedFields?: true }
   | ObjectType
   | { kind: "optional"; value: CelType }
   /** A type that a library defines, such as Quantity or URL. */

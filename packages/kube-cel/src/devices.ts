@@ -1,14 +1,38 @@
 /** `device` in selectors of resource.k8s.io, such as `device.attributes["gpu.example.com"].model == "a100"` (KEP-4381). */
+
 import type { ResourceSlice } from "@flotilla/api";
-import { BOOL, DYN, EntryMap, mapOf, objectType, opaque, quantityOf, STRING, semver, type Value } from "@flotilla/cel";
+import {
+  atMost,
+  BOOL,
+  type CelType,
+  compileWithCost,
+  DYN,
+  EntryMap,
+  mapOf,
+  objectType,
+  opaque,
+  quantityOf,
+  STRING,
+  semver,
+  type Value,
+} from "@flotilla/cel";
+import { AUTHORIZER_LIBRARY } from "./authorizer.ts";
 import { type Compiled, compileTo, returnTypeOf } from "./policy.ts";
 
 export type Device = NonNullable<NonNullable<ResourceSlice["spec"]>["devices"]>[number];
 
+/** The limits of the API for devices, from which the cost of a selector is estimated. */
+const DOMAIN = atMost(STRING, 63);
+const NAME = atMost(STRING, 32);
+const ATTRIBUTE = atMost(DYN, 64);
+const ENTRIES_MAX = 32;
+
+const byDomainOf = (names: CelType): CelType => atMost(mapOf(DOMAIN, names), ENTRIES_MAX);
+
 const DEVICE = objectType("kubernetes.DRADevice", {
-  driver: STRING,
-  attributes: mapOf(STRING, mapOf(STRING, DYN)),
-  capacity: mapOf(STRING, mapOf(STRING, opaque("kubernetes.Quantity"))),
+  driver: DOMAIN,
+  attributes: byDomainOf({ kind: "map", key: NAME, value: ATTRIBUTE, size_max: ENTRIES_MAX, sizedFields: true }),
+  capacity: byDomainOf(atMost(mapOf(NAME, opaque("kubernetes.Quantity")), ENTRIES_MAX)),
   allowMultipleAllocations: BOOL,
 });
 
@@ -19,6 +43,10 @@ export function compileDeviceSelector(expression: string): Compiled {
   const type = returnTypeOf(compiled.program);
   return type === "bool" || type === "dyn" ? compiled : { expression, error: `must evaluate to bool or the unknown type, not ${type}` };
 }
+
+/** Estimates the most that a selector can cost for one device. The selector must compile. */
+export const deviceSelectorCost = (expression: string): number =>
+  compileWithCost(expression, { variables: { device: DEVICE }, libraries: [AUTHORIZER_LIBRARY] }, "").cost;
 
 /** Maps domains to names and values. An unknown domain has no names, so `"model" in device.attributes["other.example.com"]` is false. */
 class DomainMap extends EntryMap {

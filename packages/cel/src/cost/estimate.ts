@@ -152,7 +152,8 @@ export class Estimator {
     if (node.optional) return this.made(node, plus(operand.cost, 1));
     const known = operand.type.kind === "map" || operand.type.kind === "object";
     const { declared } = operand;
-    const field = declared?.kind === "object" ? (declared.field(node.field)?.type ?? null) : declared && null;
+    const entry = declared?.kind === "map" && declared.sizedFields ? declared.value : null;
+    const field = declared?.kind === "object" ? (declared.field(node.field)?.type ?? null) : declared && entry;
     return this.reached(node, plus(operand.cost, known ? 1 : 0), field);
   }
 

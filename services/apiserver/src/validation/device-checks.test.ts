@@ -13,12 +13,19 @@ const definition = builtinDefinitions((each) => withDeviceChecks(each, { namespa
   "resourceclaims",
 )!;
 
-function refusal(where: string, exactly: object): string {
+function refusal(where: string, exactly: object, requests = 1): string {
   const object: KubeObject = {
     apiVersion: "resource.k8s.io/v1",
     kind: "ResourceClaim",
     metadata: { name: "c", namespace: where },
-    spec: { devices: { requests: [{ name: "gpu", exactly: { deviceClassName: "gpu", ...exactly } }] } },
+    spec: {
+      devices: {
+        requests: Array.from({ length: requests }, (_, index) => ({
+          name: `gpu-${index}`,
+          exactly: { deviceClassName: "gpu", ...exactly },
+        })),
+      },
+    },
   };
   applyDefaults(definition, object);
   try {
@@ -38,6 +45,20 @@ test("selectors must be CEL expressions on a device that return a bool", () => {
     /selectors\[0\].cel.expression: Invalid value: "device.driver": must evaluate to bool or the unknown type, not string$/,
   );
   assert.match(refusal("ns", select("device.colour == 1")), /compilation failed/);
+});
+
+test("the estimated cost of a selector is limited, and the sizes of attributes are known for it", () => {
+  assert.equal(refusal("ns", select('device.attributes["gpu.example.com"].model.lowerAscii().matches("^a1")')), "");
+  const loops = (names: string[]) => names.reduce((inner, name) => `device.attributes.all(${name}, ${inner})`, "true");
+  assert.equal(refusal("ns", select(loops(["a", "b", "c"]))), "");
+  assert.match(refusal("ns", select(loops(["a", "b", "c", "d"]))), /cel.expression: Forbidden: too complex, exceeds cost limit$/);
+});
+
+test("after a hundred errors, the other selectors of a claim aren't compiled", () => {
+  const selectors = Array.from({ length: 32 }, () => ({ cel: { expression: "device.driver" } }));
+  const errorsWith = (requests: number) => refusal("ns", { selectors }, requests).match(/must evaluate to bool/g)?.length;
+  assert.equal(errorsWith(3), 96);
+  assert.equal(errorsWith(32), 100);
 });
 
 test("only labelled namespaces get admin access to devices", () => {

@@ -14,7 +14,7 @@ import {
   type ResourceDefinition,
   type UpdateStrategy,
 } from "@flotilla/api";
-import { compileDeviceSelector } from "@flotilla/kube-cel";
+import { compileDeviceSelector, deviceSelectorCost } from "@flotilla/kube-cel";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { checkStatusAccess } from "./claim-status-access.ts";
 
@@ -26,6 +26,8 @@ const ADMIN_ACCESS = "resource.kubernetes.io/admin-access";
 const BEFORE_SELECTORS = ["metadata", "name", "deviceClassName"];
 /** Each selector searches the errors so far, and a claim may have thousands of selectors. With this many errors, the rest is skipped. */
 const ERRORS_MAX = 100;
+/** The scheduler runs a selector for every device, so its estimated cost is limited. */
+const COST_MAX = 1_000_000;
 
 export interface DevicePorts {
   namespaceOf(name: string): Namespace | undefined;
@@ -114,9 +116,10 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     const at = `${field}[${index}].cel.expression`;
     if (errors.list.length >= ERRORS_MAX || errors.list.some((error) => refusesWhole(error, at))) return;
     const compiled = compileDeviceSelector(expression);
-    if (!("error" in compiled)) return;
     const found = new FieldErrors();
-    found.invalid(at, expression, compiled.error);
+    if ("error" in compiled) found.invalid(at, expression, compiled.error);
+    else if (deviceSelectorCost(expression) > COST_MAX) found.forbidden(at, "too complex, exceeds cost limit");
+    else return;
     errors.insert(found, (error) => isLater(error, at));
   });
 }

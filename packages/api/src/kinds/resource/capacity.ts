@@ -9,9 +9,16 @@ type Policy = Wire<k8s.V1CapacityRequestPolicy>;
 type Range = NonNullable<Policy["validRange"]>;
 
 const VALUES_MAX = 10;
+const NANOS = 1_000_000_000n;
 
 const quantity = (text: unknown): Quantity => parseQuantity(String(text));
 const isMore = (a: unknown, b: unknown): boolean => compareQuantity(quantity(a), quantity(b)) > 0;
+
+/** Upstream compares options and steps as whole numbers, which it rounds away from zero. */
+function whole(text: string): bigint {
+  const { nanos } = quantity(text);
+  return nanos / NANOS + BigInt(Math.sign(Number(nanos % NANOS)));
+}
 
 /** @param total all that the device has */
 export function validateRequestPolicy(policy: Policy, total: string, field: string, errors: FieldErrors): void {
@@ -36,7 +43,7 @@ function validateValues(values: readonly string[], preset: string, total: string
   const check = (value: string, at: string) => {
     if (isMore(value, total)) errors.invalid(at, value, `option is larger than capacity value: ${total}`);
   };
-  eachOnce(values, field, VALUES_MAX, errors, check, (value) => String(quantity(value).nanos), String);
+  eachOnce(values, field, VALUES_MAX, errors, check, (value) => String(whole(value)));
   if (!values.some((value) => compareQuantity(quantity(value), quantity(preset)) === 0))
     errors.invalid(field, preset, "default value is not valid according to the requestPolicy");
 }
@@ -55,8 +62,8 @@ function validateRange({ min, max, step }: Range, preset: string, total: string,
   if (compareQuantity(first, quantity(total)) > 0)
     errors.invalid(`${field}.step`, step, `one step ${formatQuantity(first)} is larger than capacity value: ${total}`);
   for (const value of max === undefined ? [preset] : [preset, max]) {
-    const [size, above] = [quantity(step).nanos, quantity(value).nanos - quantity(min).nanos];
+    const [size, above] = [whole(step), whole(value) - whole(min)];
     const rule = `value is not a multiple of a given step (${step}) from (${min})`;
-    if (size <= 0n || above % size !== 0n) errors.invalid(`${field}.step`, value, rule);
+    if (size === 0n || above % size !== 0n) errors.invalid(`${field}.step`, value, rule);
   }
 }
