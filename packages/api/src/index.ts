@@ -56,5 +56,6 @@ export type { SwaggerDocument } from "./swagger.ts";
 export { partialObject, toTable } from "./table.ts";
 export * from "./table-types.ts";
 export type * from "./types.ts";
+export { pemBlocksOf } from "./validation/pem.ts";
 export { compareVersions } from "./versions.ts";
 export * from "./volumes/index.ts";

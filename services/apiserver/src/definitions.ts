@@ -10,6 +10,7 @@ import type { EtcdStore } from "./storage/etcd-store.ts";
 import { type Cryptography, withCertificateChecks } from "./validation/certificate-checks.ts";
 import { withDeviceChecks } from "./validation/device-checks.ts";
 import { withoutPrivileged } from "./validation/privileged.ts";
+import { withKeyPairWarning } from "./validation/tls-secrets.ts";
 
 /**
  * Returns the definitions of all built-in kinds, with the checks that need more than the object itself: CEL, the flags, other objects,
@@ -25,7 +26,7 @@ export function checkedDefinitions(
     authorize: (asked: Attributes) => authorizer.authorize(asked),
   };
   return builtinDefinitions((definition) => {
-    const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(definition))));
+    const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(withKeyPairWarning(definition)))));
     const complete = withDeviceChecks(cryptography ? withCertificateChecks(checked, cryptography) : checked, devices);
     return privileged ? complete : withoutPrivileged(complete);
   });

@@ -1,5 +1,6 @@
 import type { FieldErrors } from "../../../field-error.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../../names.ts";
+import { pemBlocksOf } from "../../../validation/pem.ts";
 import type { CertificateSigningRequest } from "../types.ts";
 
 const LABEL_BYTES_MAX = 63;
@@ -9,38 +10,25 @@ const SIGNER_BYTES_MAX = SUBDOMAIN_BYTES_MAX + 1 + LABEL_BYTES_MAX + 1 + SUBDOMA
 /** Conditions that only approvers may add or change. */
 export const DECISIONS = ["Approved", "Denied"];
 const ALWAYS_TRUE = [...DECISIONS, "Failed"];
-/** A PEM block with its label, its headers, and its content. */
-const PEM_BLOCK = /^-----BEGIN (.*)-----[ \t\r]*\n((?:\w[\w-]*:.*\r?\n)*)([A-Za-z0-9+/=\s]*)-----END \1-----/gm;
 
 /**
  * Checks that the request is a PEM block with a PKCS#10 request (RFC 7468 §7). The signer checks what is in it.
  * @param request base64 of the PEM text
  */
 export function validateRequest(request: string | undefined, errors: FieldErrors): void {
-  const [first] = blocksOf(request ?? "");
+  const [first] = pemBlocksOf(request ?? "");
   if (first?.label !== "CERTIFICATE REQUEST") errors.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
 }
 
 /** Returns what is wrong with the PEM blocks of an issued certificate. */
 function certificateProblem(certificate: string): string | undefined {
-  const blocks = blocksOf(certificate);
+  const blocks = pemBlocksOf(certificate);
   for (const { label, headers, content } of blocks) {
     if (label !== "CERTIFICATE") return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(label)}`;
     if (headers) return "no PEM block headers are permitted";
     if (!content) return "found CERTIFICATE PEM block containing 0 certificates";
   }
   return blocks.length === 0 ? "must contain at least one CERTIFICATE PEM block" : undefined;
-}
-
-const blocksOf = (base64: string) =>
-  [...decodeBase64(base64).matchAll(PEM_BLOCK)].map(([, label, headers, content]) => ({ label, headers, content: content?.trim() }));
-
-function decodeBase64(text: string): string {
-  try {
-    return atob(text);
-  } catch {
-    return "";
-  }
 }
 
 /** Checks the name of a signer, such as "example.com/signer-name". */

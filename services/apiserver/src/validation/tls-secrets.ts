@@ -1,0 +1,45 @@
+/** Warns about a TLS Secret whose certificate and key can't be used together. Upstream passes on the words of Go's TLS library. */
+import { pemBlocksOf, type ResourceDefinition, type Secret } from "@flotilla/api";
+import { keyPairProblem } from "@flotilla/pki";
+
+type Block = ReturnType<typeof pemBlocksOf>[number];
+
+/** Adds this warning to Secrets. Other kinds are returned unchanged. */
+export function withKeyPairWarning(definition: ResourceDefinition): ResourceDefinition {
+  if (definition.group !== "" || definition.resource !== "secrets") return definition;
+  const { strategy } = definition;
+  const warnings = (secret: Secret, old?: Secret) => {
+    const problem = secret.type === "kubernetes.io/tls" ? problemOf(secret) : undefined;
+    return [...(strategy.warnings?.(secret, old) ?? []), ...(problem === undefined ? [] : [problem])];
+  };
+  return { ...definition, strategy: { ...strategy, warnings } };
+}
+
+const isCertificate = ({ label }: Block): boolean => label === "CERTIFICATE";
+const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label);
+const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
+
+function problemOf({ data = {} }: Secret): string | undefined {
+  const certificates = pemBlocksOf(data["tls.crt"] ?? "");
+  const certificate = certificates.find(isCertificate);
+  if (!certificate) return missingCertificate(certificates);
+  const keys = pemBlocksOf(data["tls.key"] ?? "");
+  const key = keys.find(isKey);
+  return key ? keyPairProblem(derOf(certificate), derOf(key)) : missingKey(keys);
+}
+
+function missingCertificate(blocks: readonly Block[]): string {
+  if (blocks.length === 0) return "tls: failed to find any PEM data in certificate input";
+  if (blocks.length === 1 && isKey(blocks[0]!))
+    return "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched";
+  return `tls: failed to find "CERTIFICATE" PEM block in certificate input ${skipped(blocks)}`;
+}
+
+function missingKey(blocks: readonly Block[]): string {
+  if (blocks.length === 0) return "tls: failed to find any PEM data in key input";
+  if (blocks.length === 1 && isCertificate(blocks[0]!)) return "tls: found a certificate rather than a key in the PEM for the private key";
+  return `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input ${skipped(blocks)}`;
+}
+
+const skipped = (blocks: readonly Block[]): string =>
+  `after skipping PEM blocks of the following types: [${blocks.map(({ label }) => label).join(" ")}]`;
