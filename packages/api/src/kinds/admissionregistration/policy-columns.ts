@@ -1,6 +1,6 @@
 /** Table columns of admission policies and their bindings. Validating and mutating ones have the same. */
 import { ageColumn, column, nameColumn } from "../../define.ts";
-import { formatLabelSelector } from "../../selectors.ts";
+import type { LabelSelector } from "../../types.ts";
 import { UNSET } from "../cells.ts";
 import type {
   MutatingAdmissionPolicy,
@@ -26,5 +26,16 @@ export const bindingColumns = [
 function paramRef({ spec }: Binding): string {
   const ref = spec?.paramRef;
   if (ref?.name) return `${ref.namespace || "*"}/${ref.name}`;
-  return ref?.selector ? formatLabelSelector(ref.selector) : UNSET;
+  return ref?.selector ? selectorAsInGo(ref.selector) : UNSET;
+}
+
+/** In this column, upstream shows a selector as Go prints its structure. */
+function selectorAsInGo({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
+  const labels = Object.keys(matchLabels)
+    .sort()
+    .map((key) => `${key}: ${matchLabels[key]},`);
+  const expressions = matchExpressions.map(
+    ({ key, operator, values = [] }) => `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(" ")}],},`,
+  );
+  return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},MatchExpressions:[]LabelSelectorRequirement{${expressions.join("")}},}`;
 }
