@@ -6,6 +6,7 @@ import { FieldErrors, invalidError } from "./field-error.ts";
 import { cloneJson, jsonEqual } from "./json-equal.ts";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER, validateFinalizerDomains, validateMeta, validateMetaUpdate } from "./meta/validate.ts";
 import { emptyStruct } from "./schema/conform.ts";
+import { sameMeaning } from "./schema/same-meaning.ts";
 import { structOf } from "./schema/schema.ts";
 import { type ApiError, apiError, errorWithoutReason } from "./status.ts";
 import { withoutUnset } from "./stored-form.ts";
@@ -208,8 +209,7 @@ function carryMeta(obj: KubeObject, old: KubeObject): void {
 function bumpGeneration(def: ResourceDefinition, obj: KubeObject, old: KubeObject): void {
   if (!def.strategy.tracksGeneration) return;
   const { specChanged } = def.strategy;
-  // Upstream's comparison doesn't tell an empty list from none.
-  const isOther = () => differs(obj, old) && (def.custom !== undefined || differs(withoutUnset(def, obj), withoutUnset(def, old)));
+  const isOther = () => differs(obj, old) && (def.custom !== undefined || differsInMeaning(def, obj, old));
   const changed = specChanged ? specChanged(obj, old) : isOther();
   const { generation = 0 } = old.metadata;
   const next = changed ? incremented(generation) : generation;
@@ -222,6 +222,12 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
   const keys = new Set([...Object.keys(obj), ...Object.keys(old)]);
   for (const key of keys) if (!OUTSIDE_SPEC.has(key) && !jsonEqual(obj[key], old[key])) return true;
   return false;
+}
+
+/** Upstream's comparison tells neither an empty list from none, nor two ways to write the same quantity. */
+function differsInMeaning(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
+  const specOf = (of: KubeObject) => Object.fromEntries(Object.entries(withoutUnset(def, of)).filter(([key]) => !OUTSIDE_SPEC.has(key)));
+  return !sameMeaning(def.schema, specOf(obj), specOf(old));
 }
 
 /**

@@ -5,6 +5,7 @@ import { internalForm } from "../internal/form.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
 import { validateLabels } from "../meta/validate.ts";
 import { dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../names.ts";
+import { sameMeaning } from "../schema/same-meaning.ts";
 import { structOf } from "../schema/schema.ts";
 import { dropUnset } from "../schema/unset.ts";
 import type { Int64, LabelSelector } from "../types.ts";
@@ -37,7 +38,7 @@ export function immutableStruct(type: string, field: string, value: object | und
   // Upstream's comparison doesn't tell an empty list from none. An update gets the old value without empty lists already.
   const copy = cloneJson(value);
   if (copy) dropUnset(structOf(type), copy as Record<string, unknown>);
-  if (!jsonEqual(copy, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
+  if (!sameMeaning(type, copy, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
 }
 
 const OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist"];

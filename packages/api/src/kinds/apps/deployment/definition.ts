@@ -1,5 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../../define.ts";
 import { jsonEqual } from "../../../json-equal.ts";
+import { sameMeaning } from "../../../schema/same-meaning.ts";
 import { immutable } from "../../../validation/common.ts";
 import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../../core/pod-spec/warnings/index.ts";
@@ -45,7 +46,8 @@ export const deployments = defineResource(Deployments, {
   strategy: {
     tracksGeneration: true,
     specChanged: (deployment, old) =>
-      !jsonEqual(deployment.spec, old.spec) || !jsonEqual(deployment.metadata.annotations, old.metadata.annotations),
+      !sameMeaning("apps/v1.DeploymentSpec", deployment.spec, old.spec) ||
+      !jsonEqual(deployment.metadata.annotations, old.metadata.annotations),
     validate: validateDeployment,
     validateUpdate: (deployment, old, errors) => immutable("spec.selector", deployment.spec?.selector, old.spec?.selector, errors),
     warnings: (deployment, old) => [...podNameWarnings(deployment, old), ...workloadWarnings(deployment, old, deployment.spec?.template)],
