@@ -214,7 +214,9 @@ export function jobSpecWarnings(job: KubeObject, old: KubeObject | undefined, sp
   const huge = (spec?.completions ?? 0) > COMPLETIONS_SOFT_MAX && (spec?.parallelism ?? 0) > PARALLELISM_ABOVE_SOFT_MAX;
   if (spec?.completionMode === "Indexed" && huge) {
     const problem = "Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
-    warnings.push(`${field}: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, ${problem}`);
+    warnings.unshift(
+      `${field}: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, ${problem}`,
+    );
   }
   return warnings;
 }

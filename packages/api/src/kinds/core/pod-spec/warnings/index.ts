@@ -61,8 +61,13 @@ export function workloadWarnings(
   return isSame || !template ? [] : podTemplateWarnings(template, field);
 }
 
+/** Maps each name to the place where it appears first. */
+const firstIndexes = (names: readonly string[]): Map<string, number> =>
+  new Map(names.map((name, index) => [name, index] as const).reverse());
+
 function repeated(names: readonly string[], text: (index: number) => string): string[] {
-  return names.flatMap((name, index) => (names.indexOf(name) < index ? [`${text(index)} ${JSON.stringify(name)}`] : []));
+  const first = firstIndexes(names);
+  return names.flatMap((name, index) => (first.get(name) !== index ? [`${text(index)} ${JSON.stringify(name)}`] : []));
 }
 
 /** A term without a selector means no pod at all. Many users expect all pods. */
@@ -87,8 +92,9 @@ const fractionalBytes = ({ resources }: Container, place: string): string[] =>
 
 /** The last of two variables with the same name counts, which is only useful if it refers to the first: PATH=/x:$(PATH). */
 function hiddenVariables({ env = [] }: Container, place: string): string[] {
+  const first = firstIndexes(env.map(({ name }) => name));
   return env.flatMap(({ name, value = "", valueFrom }, index) => {
-    if (env.findIndex((variable) => variable.name === name) === index) return [];
+    if (first.get(name) === index) return [];
     const reference = `$(${name})`;
     if (!valueFrom && value !== reference && value.includes(reference)) return [];
     return [`${place}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`];

@@ -13,24 +13,33 @@ function withoutHostPort({ field, name = "", hostPort, containerPort, protocol, 
   return [`${field}: hostIP set without hostPort: ${shown}`];
 }
 
+/** @param other an earlier port with the same number and protocol */
+function clash(port: Port, other: Port): string[] {
+  const sameHostPort = port.hostPort === other.hostPort;
+  if (sameHostPort && port.hostIP === other.hostIP) return [`${port.field}: duplicate port definition with ${other.field}`];
+  if (!port.hostPort || !other.hostPort) return [`${port.field}: overlapping port definition with ${other.field}`];
+  // One of the two ports is opened on all addresses of the node, which includes the single address of the other one.
+  const isAmbiguous = sameHostPort && (port.hostIP === "") !== (other.hostIP === "");
+  return isAmbiguous ? [`${port.field}: dangerously ambiguous port definition with ${other.field}`] : [];
+}
+
+/** Each pair of ports with the same number may get a warning. So that thousands don't make millions, a port is only compared with the first few. */
+const COMPARED_MAX = 10;
+
 export function confusingPorts(containers: readonly Placed[]): string[] {
   const ports = containers.flatMap(([place, { ports = [] }]) =>
     ports.map((port, index) => ({ hostPort: 0, hostIP: "", ...port, field: `${place}.ports[${index}]` })),
   );
-  const sameNumber = ports.flatMap((port, index) => [
-    ...withoutHostPort(port),
-    ...ports.slice(0, index).flatMap((other) => {
-      if (port.containerPort !== other.containerPort || port.protocol !== other.protocol) return [];
-      const sameHostPort = port.hostPort === other.hostPort;
-      if (sameHostPort && port.hostIP === other.hostIP) return [`${port.field}: duplicate port definition with ${other.field}`];
-      if (!port.hostPort || !other.hostPort) return [`${port.field}: overlapping port definition with ${other.field}`];
-      // One of the two ports is opened on all addresses of the node, which includes the single address of the other one.
-      const isAmbiguous = sameHostPort && (port.hostIP === "") !== (other.hostIP === "");
-      return isAmbiguous ? [`${port.field}: dangerously ambiguous port definition with ${other.field}`] : [];
-    }),
-  ]);
+  const byNumber = new Map<string, Port[]>();
+  const sameNumber = ports.flatMap((port) => {
+    const number = `${port.containerPort}/${port.protocol}`;
+    const earlier = byNumber.get(number) ?? [];
+    if (earlier.length < COMPARED_MAX) byNumber.set(number, [...earlier, port]);
+    return [...withoutHostPort(port), ...earlier.flatMap((other) => clash(port, other))];
+  });
+  const byName = new Map(ports.toReversed().map(({ name, field }) => [name, field]));
   const sameName = ports.flatMap(({ name, field }) => {
-    const first = ports.find((port) => port.name === name)!.field;
+    const first = byName.get(name)!;
     if (!name || first === field) return [];
     return [
       `${field}: duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`,
