@@ -46,13 +46,20 @@ function certificateFiles(certificate: Source["podCertificate"]): File[] {
   ];
 }
 
+/** A volume may have a hundred thousand files. These limits keep the work and the warnings from growing with the square of that. */
+const COMPARED_MAX = 250;
+const WARNINGS_MAX = 100;
+
 function overlaps(volume: string, kind: string, files: readonly File[]): string[] {
   const shown = ({ path, source }: File) => `${JSON.stringify(path)}${source ? ` (${source})` : ""}`;
-  const isWithin = (a: File, b: File) => `${a.path}/`.startsWith(`${b.path}/`);
-  return files.flatMap((file, index) =>
-    files
-      .slice(0, index)
-      .filter((other) => file.path && other.path && (isWithin(file, other) || isWithin(other, file)))
-      .map((other) => `volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${shown(file)} with ${shown(other)}`),
-  );
+  const isWithin = ({ path }: File, outer: File) => (path[outer.path.length] ?? "/") === "/" && path.startsWith(outer.path);
+  const warnings: string[] = [];
+  const earlier: File[] = [];
+  for (const file of files.filter(({ path }) => path)) {
+    if (warnings.length >= WARNINGS_MAX) break;
+    for (const other of earlier.filter((one) => isWithin(file, one) || isWithin(one, file)))
+      warnings.push(`volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${shown(file)} with ${shown(other)}`);
+    if (earlier.length < COMPARED_MAX) earlier.push(file);
+  }
+  return warnings;
 }

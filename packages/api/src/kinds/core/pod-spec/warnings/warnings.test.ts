@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate, beforeUpdate } from "../../../../lifecycle.ts";
 import { context, defOf, make, type Tree } from "../../../testing/causes.ts";
+import { podTemplateWarnings } from "./index.ts";
 
 const created = (kind: string, body: Tree): string[] => beforeCreate(defOf(kind), make(kind, body), context);
 const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
@@ -109,4 +110,11 @@ test("the templates of workloads are checked when they are new or their spec cha
     changed.spec.template.spec.containers[0].image = "j";
     assert.ok(beforeUpdate(defOf(kind), undefined, changed, old, context).includes(limits), kind);
   }
+});
+
+test("thousands of equal ports and files don't make millions of warnings", () => {
+  const many = <T>(item: T): T[] => Array.from({ length: 5000 }, () => item);
+  const containers = [{ name: "a", ports: many({ containerPort: 80 }) }];
+  const volumes = [{ name: "a", configMap: { name: "a", items: many({ key: "a", path: "a" }) } }];
+  assert.ok(podTemplateWarnings({ spec: { containers, volumes } }, "").length < 60_000);
 });
