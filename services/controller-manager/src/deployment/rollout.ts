@@ -1,4 +1,4 @@
-import { type Deployment, type ReplicaSet, resolveFenceposts } from "@flotilla/api";
+import { type Deployment, type ReplicaSet, resolveFenceposts, sameMeaning } from "@flotilla/api";
 import { sameTemplate } from "@flotilla/controller";
 import { DESIRED_REPLICAS, MAX_REPLICAS, numberAnnotation } from "./annotations.ts";
 
@@ -116,7 +116,9 @@ export class Rollout {
 
 /** Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this controller adds, is ignored. */
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
-  return sameTemplate(withoutHash(set), withoutHash(deployment));
+  const [has, wanted] = [withoutHash(set), withoutHash(deployment)];
+  // A quantity that is only written in another way starts no rollout, just as it makes no new generation.
+  return sameTemplate(has, wanted) || sameMeaning("core/v1.PodTemplateSpec", has, wanted);
 }
 
 /** A Deployment's template has the label, too, if somebody has copied it from a pod or a ReplicaSet. */
