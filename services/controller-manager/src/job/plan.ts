@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { pickForDeletion } from "../replicaset/ranking.ts";
+import { pickYoungest } from "../replicaset/ranking.ts";
 import { waitAfter_ms, waitAtIndex_ms } from "./backoff.ts";
 import { isLeaving, replacesOnlyFailed } from "./pods.ts";
 import type { JobView } from "./view.ts";
@@ -50,11 +50,10 @@ function surplus(view: JobView, atLeast: number): Pod[] {
     const index = view.indexOf(pod);
     if (index !== undefined) atIndex.set(index, [...(atIndex.get(index) ?? []), pod]);
   }
-  const pick = (pods: Pod[], count: number) => pickForDeletion(pods, [], count, view.now_ms);
-  const doubled = [...atIndex.values()].flatMap((pods) => (pods.length > 1 ? pick(pods, pods.length - 1) : []));
+  const doubled = [...atIndex.values()].flatMap((pods) => (pods.length > 1 ? pickYoungest(pods, pods.length - 1) : []));
   const first = new Set([...misplaced, ...doubled]);
   const others = view.active.filter((pod) => !first.has(pod));
-  return [...first, ...pick(others, Math.max(0, atLeast - first.size))];
+  return [...first, ...pickYoungest(others, Math.max(0, atLeast - first.size))];
 }
 
 function pendingIndexes(view: JobView, count: number): number[] {

@@ -21,7 +21,7 @@ export type PodAction = { kind: "none" } | { kind: "create"; count: number } | {
 /**
  * Decides how many pods to create, or which ones to delete.
  * @param owned all pods of the ReplicaSet
- * @param related those pods and the pods of ReplicaSets with the same owner
+ * @param related the pods of all ReplicaSets of its owner, if it has one
  */
 export function planPods(set: ReplicaSet, owned: Pod[], related: Pod[], now_ms: number): PodAction {
   if (set.metadata.deletionTimestamp !== undefined) return { kind: "none" };

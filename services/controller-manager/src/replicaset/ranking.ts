@@ -18,21 +18,37 @@ export function pickForDeletion(pods: Pod[], related: Pod[], count: number, now_
   return [...pods].sort((a, b) => compare(a, b, rank, now_ms)).slice(0, count);
 }
 
+/**
+ * Returns the `count` pods that a Job deletes first: those that are the least ready, then the youngest, which have done the least work.
+ * Deletion costs don't count, and ages are compared exactly.
+ */
+export function pickYoungest(pods: Pod[], count: number): Pod[] {
+  const order = (a: Pod, b: Pod) =>
+    byReadiness(a, b) || laterFirst(readySince(a), readySince(b)) || byRestarts(a, b) || laterFirst(createdAt(a), createdAt(b));
+  return pods.toSorted(order).slice(0, count);
+}
+
 function compare(a: Pod, b: Pod, rank: (pod: Pod) => number, now_ms: number): number {
   return (
-    Number(Boolean(a.spec?.nodeName)) - Number(Boolean(b.spec?.nodeName)) ||
-    phase(a) - phase(b) ||
-    Number(isPodReady(a)) - Number(isPodReady(b)) ||
+    byReadiness(a, b) ||
     cost(a) - cost(b) ||
     rank(b) - rank(a) ||
     bucket(readySince(a), now_ms) - bucket(readySince(b), now_ms) ||
-    restarts(b) - restarts(a) ||
-    sidecarRestarts(b) - sidecarRestarts(a) ||
-    bucket(Date.parse(a.metadata.creationTimestamp ?? ""), now_ms) - bucket(Date.parse(b.metadata.creationTimestamp ?? ""), now_ms) ||
+    byRestarts(a, b) ||
+    bucket(createdAt(a), now_ms) - bucket(createdAt(b), now_ms) ||
     (a.metadata.uid ?? "").localeCompare(b.metadata.uid ?? "")
   );
 }
 
+const byReadiness = (a: Pod, b: Pod): number =>
+  Number(Boolean(a.spec?.nodeName)) - Number(Boolean(b.spec?.nodeName)) ||
+  phase(a) - phase(b) ||
+  Number(isPodReady(a)) - Number(isPodReady(b));
+const byRestarts = (a: Pod, b: Pod): number => restarts(b) - restarts(a) || sidecarRestarts(b) - sidecarRestarts(a);
+/** An unknown time (NaN) counts as the latest. */
+const laterFirst = (a_ms: number, b_ms: number): number => b_ms - a_ms || Number(Number.isNaN(b_ms)) - Number(Number.isNaN(a_ms));
+
+const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? "");
 const phase = (pod: Pod): number => PHASE_ORDER[pod.status?.phase ?? "Pending"] ?? 1;
 const cost = (pod: Pod): number => Number.parseInt(pod.metadata.annotations?.[DELETION_COST] ?? "0", 10) || 0;
 const restarts = (pod: Pod): number => Math.max(0, ...(pod.status?.containerStatuses ?? []).map((c) => c.restartCount ?? 0));

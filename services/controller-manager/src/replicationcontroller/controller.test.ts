@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, Events, Pods, type ReplicationController, ReplicationControllers } from "@flotilla/api";
+import { apiError, Events, type Pod, Pods, type ReplicationController, ReplicationControllers } from "@flotilla/api";
+import { rfc3339 } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { serve } from "../testing/kubelet.ts";
 import { startReplicationController } from "./controller.ts";
@@ -42,5 +43,41 @@ test("a replication controller keeps its number of pods, adopts matching ones, a
   assert.deepEqual(status().conditions ?? [], []);
   assert.equal(c.api.all(Pods).length, 3);
   assert.equal(c.api.all(Events)[0]!.source!.component, "replication-controller");
+  c.stop.abort();
+});
+
+function running(name: string, nodeName: string, lastTransitionTime: string): Pod {
+  const status = { phase: "Running", conditions: [{ type: "Ready", status: "True", lastTransitionTime }] };
+  const spec = { nodeName, containers: [{ name: "c", image: "a" }] };
+  return { metadata: { name, namespace: "default", labels: { app: "old" } }, spec, status } as Pod;
+}
+
+test("without an owner, the youngest pod is deleted even if older ones share a node", async () => {
+  const c = startControllers([startReplicationController]);
+  const [long, recently] = [rfc3339(c.clock.now() - 86_400_000), rfc3339(c.clock.now() - 60_000)];
+  c.api.seed(Pods, running("a", "n1", long), running("b", "n1", long), running("young", "n2", recently));
+  await c.run();
+  await c.api.create(ReplicationControllers, controller(3));
+  await c.run();
+  await c.api.patch(ReplicationControllers, "old", { type: "merge", body: { spec: { replicas: 2 } } }, { namespace: "default" });
+  await c.run();
+  assert.deepEqual(
+    c.api.all(Events).map(({ message }) => message),
+    ["Deleted pod: young"],
+  );
+  c.stop.abort();
+});
+
+test("a pod that somebody else has just deleted causes no warning", async () => {
+  const c = startControllers([startReplicationController]);
+  c.api.seed(Pods, running("a", "n1", rfc3339(c.clock.now())));
+  let asked = false;
+  c.api.react("delete", "pods", () => {
+    asked = true;
+    throw apiError("NotFound", 'pods "a" not found');
+  });
+  await c.api.create(ReplicationControllers, controller(0));
+  await c.run();
+  assert.deepEqual([asked, c.api.all(Events)], [true, []]);
   c.stop.abort();
 });

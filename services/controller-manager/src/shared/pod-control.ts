@@ -111,7 +111,7 @@ export class PodControl {
       await this.client.delete(Pods, name!, { namespace, preconditions: { uid } });
       this.recorder.event(owner, "Normal", "SuccessfulDelete", `Deleted pod: ${name}`);
     } catch (error) {
-      this.recorder.event(owner, "Warning", "FailedDelete", `Error deleting: ${(error as Error).message}`);
+      if (!isNotFound(error)) this.recorder.event(owner, "Warning", "FailedDelete", `Error deleting: ${(error as Error).message}`);
       throw error;
     }
   }
