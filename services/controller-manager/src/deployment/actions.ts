@@ -5,6 +5,7 @@ import { type StatusCondition, sameTemplate, semanticEqual, withCondition } from
 import { REVISION } from "./annotations.ts";
 import { type DeploymentPlan, eventOf } from "./plan.ts";
 import type { Write } from "./rollout.ts";
+import { hasDeadline } from "./status.ts";
 
 interface Ports {
   client: ApiClient;
@@ -66,6 +67,7 @@ async function reportFailure({ client, clock, recorder }: Ports, deployment: Dep
   const reason = "ReplicaSetCreateError";
   const message = `Failed to create new replica set "${set.metadata.name}": ${why}`;
   recorder.event(deployment, "Warning", reason, message);
+  if (!hasDeadline(deployment)) return;
   const condition = { type: "Progressing", status: "False", reason, message, lastUpdateTime: rfc3339(clock.now()) };
   const conditions = withCondition((deployment.status?.conditions ?? []) as StatusCondition[], condition, clock.now());
   if (semanticEqual(conditions, deployment.status?.conditions)) return;

@@ -12,6 +12,7 @@ const NOT_COPIED = new Set([LAST_APPLIED, REVISION, REVISION_HISTORY, DESIRED_RE
 
 export type Annotations = Record<string, string>;
 
+const HISTORY_CHARS_MAX = 2_000;
 const INT64_MAX = 2n ** 63n - 1n;
 
 /** Returns the revision as a bigint, since a number would round large int64 values. An invalid value counts as 0. */
@@ -39,6 +40,12 @@ export function newSetAnnotations(deployment: Deployment, set: ReplicaSet | unde
   if (before >= revision) return out;
   out[REVISION] = String(revision);
   // A ReplicaSet that is used again (rollback) keeps a list of its earlier revisions.
-  if (before > 0n) out[REVISION_HISTORY] = [out[REVISION_HISTORY], String(before)].filter(Boolean).join(",");
+  if (before > 0n) out[REVISION_HISTORY] = withRevision(out[REVISION_HISTORY], before);
   return out;
+}
+
+/** Appends a revision to a history, and drops the oldest ones if the text would get too long. */
+function withRevision(history: string | undefined, revision: bigint): string {
+  const all = history ? `${history},${revision}` : String(revision);
+  return all.length <= HISTORY_CHARS_MAX ? all : all.slice(all.indexOf(",", all.length - HISTORY_CHARS_MAX - 1) + 1);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Deployment, Deployments, Events, type Pod, Pods, type ReplicaSet, ReplicaSets } from "@flotilla/api";
+import { apiError, type Deployment, Deployments, Events, type Pod, Pods, type ReplicaSet, ReplicaSets } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { startReplicaSetController } from "../replicaset/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
@@ -233,4 +233,20 @@ test("revisions are int64 values without rounding, and a field that is newly set
   assert.equal(c.api.all(ReplicaSets).length, 2);
   assert.equal(c.web().metadata.annotations?.["deployment.kubernetes.io/revision"], "9007199254740994");
   c.stop.abort();
+});
+
+test("a refused replica set is reported, by the condition Progressing only if there is a deadline", async () => {
+  for (const [progressDeadlineSeconds, reason] of [
+    [600, "ReplicaSetCreateError"],
+    [2 ** 31 - 1, undefined],
+  ] as const) {
+    const c = cluster();
+    c.api.react("create", "replicasets", () => {
+      throw apiError("Forbidden", "exceeded quota");
+    });
+    await c.api.create(Deployments, deployment("a", 1, { progressDeadlineSeconds }));
+    await c.run();
+    assert.deepEqual([c.api.all(Events)[0]?.reason, c.condition("Progressing")?.reason], ["ReplicaSetCreateError", reason]);
+    c.stop.abort();
+  }
 });

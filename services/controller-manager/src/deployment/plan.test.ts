@@ -48,3 +48,23 @@ test("the condition Progressing tells of a replica set that was found, and goes 
   const endless = { spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 }, status: found.status };
   assert.equal(progressOf(planOf(endless, set("new", 1, 5, 0))), undefined);
 });
+
+test("Recreate waits until the old replica set counts no pods", () => {
+  const recreate = { spec: { ...deployment.spec, strategy: { type: "Recreate" } } };
+  const old = set("old", 1, 0, 0);
+  assert.deepEqual(planOf(recreate, { ...old, status: { replicas: 1 } }).writes, []);
+  assert.equal(planOf(recreate, old).writes[0]?.kind, "create");
+});
+
+test("the history of a replica set's revisions loses its oldest ones beyond 2,000 characters", () => {
+  const HISTORY = "deployment.kubernetes.io/revision-history";
+  const after = (history: string) => {
+    const again = set("new", 7, 0, 0);
+    again.metadata.annotations![HISTORY] = history;
+    return planOf({}, again, set("old", 8, 5, 5)).writes[0]!.set.metadata.annotations![HISTORY];
+  };
+  const fits = `10${",1".repeat(998)}`;
+  assert.equal(after(fits), `${fits},7`);
+  assert.equal(after(`5,${fits}`), `${fits},7`);
+  assert.equal(after(`1${fits}`), `${fits.slice(3)},7`);
+});

@@ -17,7 +17,8 @@ export function rollingStep(rollout: Rollout): void {
 export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNew: () => void): void {
   let shrunk = false;
   for (const set of rollout.oldSets) if (replicasOf(set) > 0) shrunk = rollout.scale(set, 0) || shrunk;
-  if (shrunk || oldPodsRunning) return;
+  // A ReplicaSet may count pods that the cache doesn't show yet.
+  if (shrunk || oldPodsRunning || rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return;
   createNew();
   rollout.scale(rollout.newSet!, rollout.desired);
   if (isComplete(rollout)) cleanUpHistory(rollout);
