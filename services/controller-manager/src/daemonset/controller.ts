@@ -1,6 +1,6 @@
 import { type DaemonSet, DaemonSets, matchesLabelSelector, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { claimantKeys, ownKey, semanticEqual } from "@flotilla/controller";
+import { claimantKeys, controllerKey, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
@@ -24,7 +24,7 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
 
   const history = createHistoryKeeper(context);
 
-  const controller = startReconciler(context, [sets, nodes, pods, ...history.reads], {
+  const controller = startReconciler(context, [sets, nodes, pods, history.revisions], {
     name: "daemonset",
     workers: context.config.concurrentSyncs.daemonSet,
     reconcile: async (key) => {
@@ -56,6 +56,8 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
   }
 
   controller.watch(sets, ownKey);
+  // The revision of the current template is created again if somebody deletes it.
+  controller.watch(history.revisions, controllerKey(DaemonSets), { on: ["delete"] });
   controller.watch(nodes, () => sets.lister.list().map(({ metadata }) => objectKey(metadata)), {
     changed: (node, old) => looks(node) !== looks(old),
   });

@@ -275,3 +275,14 @@ test("the name of its node takes the place of a daemon pod's required node affin
     nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }],
   });
 });
+
+test("a deleted revision of the current template is created again", async () => {
+  const c = cluster();
+  await c.api.create(DaemonSets, set("a"));
+  await c.run();
+  const { name } = c.api.all(ControllerRevisions)[0]!.metadata;
+  await c.api.delete(ControllerRevisions, name!, { namespace: "default" });
+  await c.run();
+  assert.equal(c.api.all(ControllerRevisions)[0]?.metadata.name, name);
+  c.stop.abort();
+});

@@ -6,8 +6,8 @@ import { createRevision, deleteRevisions, ownRevisions } from "../shared/revisio
 import { hashLabelOf, planHistory } from "./history.ts";
 
 export interface HistoryKeeper {
-  /** Informers whose caches must be filled first. */
-  reads: Informer<ControllerRevision>[];
+  /** The cache of this informer must be filled before `keep` is called. */
+  revisions: Informer<ControllerRevision>;
   /** Updates the ControllerRevisions. @returns the value of the hash label for pods of the current template */
   keep(set: DaemonSet, pods: Pod[]): Promise<string>;
 }
@@ -15,7 +15,7 @@ export interface HistoryKeeper {
 export function createHistoryKeeper({ client, informers }: Needs<"client" | "informers">): HistoryKeeper {
   const revisions = informers.informer(ControllerRevisions, { indexers: controllerIndex });
   return {
-    reads: [revisions],
+    revisions,
     async keep(set, pods) {
       const plan = planHistory(set, await ownRevisions(client, revisions, DaemonSets, set), pods);
       if (set.metadata.deletionTimestamp) return plan.hash;
