@@ -37,8 +37,10 @@ export function planClaimOwners(set: StatefulSet, pod: Pod, claim: PersistentVol
   if (isStale(claim, StatefulSets, set) || isStale(claim, Pods, pod)) return undefined;
   const others = present.filter((ref) => ref.uid !== set.metadata.uid && ref.uid !== pod.metadata.uid);
   const owner = hasForeignController(set, pod, claim) ? undefined : ownerByPolicy(set, pod);
-  const next = owner ? [...others, owner] : others;
-  return semanticEqual(next, present) ? undefined : next;
+  const wanted = owner ? [owner] : [];
+  // The order of the references doesn't matter, so an owner that somebody has appended causes no write.
+  const own = present.filter((ref) => !others.includes(ref));
+  return semanticEqual(own, wanted) ? undefined : [...others, ...wanted];
 }
 
 function ownerByPolicy(set: StatefulSet, pod: Pod): OwnerReference | undefined {

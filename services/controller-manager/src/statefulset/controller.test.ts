@@ -4,6 +4,7 @@ import { ControllerRevisions, Events, PersistentVolumeClaims, type Pod, Pods, ty
 import { startGarbageCollector } from "../garbage-collector/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { serve } from "../testing/kubelet.ts";
+import { planClaimOwners } from "./claims.ts";
 import { startStatefulSetController } from "./controller.ts";
 
 const labels = { app: "db" };
@@ -228,4 +229,17 @@ test("a pod is not created while its claim is being deleted, and gets a new clai
   assert.equal(c.show(), "db-0:a");
   assert.notEqual(c.api.all(PersistentVolumeClaims)[0]!.metadata.uid, old.metadata.uid);
   c.stop.abort();
+});
+
+test("a claim to which somebody has appended an owner is left as it is", () => {
+  const set = statefulSet("a", 1, { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } });
+  set.metadata.uid = "set";
+  const pod = { metadata: { name: "db-0", uid: "pod" } } as Pod;
+  const backup = { apiVersion: "v1", kind: "ConfigMap", name: "backup", uid: "backup" };
+  const owners = planClaimOwners(set, pod, { metadata: { ownerReferences: [backup] } })!;
+  assert.deepEqual(
+    owners.map(({ uid }) => uid),
+    ["backup", "set"],
+  );
+  assert.equal(planClaimOwners(set, pod, { metadata: { ownerReferences: owners.toReversed() } }), undefined);
 });
