@@ -119,5 +119,6 @@ test("a pod whose eviction did not happen loses its DisruptionTarget condition a
   assert.equal(target(), "True");
   await w.run(30_000);
   assert.equal(target(), "False");
+  assert.equal(w.api.all(Pods)[0]!.status!.conditions![0]!.observedGeneration, 1);
   w.stop.abort();
 });

@@ -21,9 +21,10 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       if (since_ms === undefined) return undefined;
       const left_ms = since_ms + STALE_MS - clock.now();
       if (left_ms > 0) return { requeueAfter_ms: left_ms };
+      const observedGeneration = pod!.metadata.generation;
       const conditions = pod!.status!.conditions!.map((each) =>
         each.type === "DisruptionTarget"
-          ? { type: each.type, status: "False", lastProbeTime: null, lastTransitionTime: rfc3339(clock.now()) }
+          ? { type: each.type, status: "False", observedGeneration, lastProbeTime: null, lastTransitionTime: rfc3339(clock.now()) }
           : each,
       );
       await client.updateStatus(Pods, { ...pod!, status: { ...pod!.status!, conditions } } as Pod);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import { apiError, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startPodGarbageCollector } from "./pod-gc.ts";
 import { planPodGc } from "./pod-gc-plan.ts";
@@ -36,4 +36,23 @@ test("evicted pods are collected before older ones that have finished", () => {
   const old = pod("old", "n", { phase: "Succeeded" }, { creationTimestamp: "2024-01-01T00:00:00Z" });
   const evicted = pod("evicted", "n", { phase: "Failed", reason: "Evicted" }, { creationTimestamp: TIME });
   assert.deepEqual(planPodGc([old, evicted], new Map(), 1).terminated, [evicted]);
+});
+
+test("a pod whose deletion is refused doesn't keep the others, and failed pods tell their generation", async () => {
+  const c = startControllers([startPodGarbageCollector]);
+  c.api.react("delete", "pods", ({ name }) => {
+    if (name === "kept") throw apiError("Forbidden", "denied by a webhook");
+  });
+  const pending = { phase: "Pending" };
+  c.api.seed(Pods, pod("kept", undefined, pending, terminating), pod("other", undefined, pending, terminating));
+  await c.run(1_000_000);
+  c.api.seed(Pods, pod("lost", "removed", { phase: "Running" }));
+  await c.run(80_000);
+  assert.equal(c.api.all(Pods).length, 3);
+  for (const { metadata, status } of c.api.all(Pods)) {
+    assert.ok(metadata.generation);
+    assert.equal(status!.phase, "Failed", metadata.name);
+    assert.ok(status!.observedGeneration, metadata.name);
+  }
+  c.stop.abort();
 });

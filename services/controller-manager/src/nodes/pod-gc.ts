@@ -24,11 +24,15 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
       const plan = planPodGc(pods.lister.list(), byName, config.terminatedPodGcThreshold);
       const gone = await confirmedGone(plan.orphaned);
       const lost = { reason: "DeletionByPodGC", message: "PodGC: node no longer exists", phase: "Failed" as const };
-      for (const pod of plan.orphaned.filter((p) => gone.has(p.spec!.nodeName!))) await remove(pod, lost);
-      for (const pod of plan.terminated) await remove(pod);
-      for (const pod of plan.unscheduledTerminating) await remove(pod);
-      for (const pod of plan.outOfService) await remove(pod);
-      return { requeueAfter_ms: PERIOD_MS };
+      // A pod whose deletion is refused, for example by a webhook, must not keep the others from being collected.
+      const errors: unknown[] = [];
+      const later = (error: unknown) => errors.push(error);
+      for (const pod of plan.orphaned.filter((p) => gone.has(p.spec!.nodeName!))) await remove(pod, lost).catch(later);
+      for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService]) await remove(pod).catch(later);
+      if (errors.length === 0) return { requeueAfter_ms: PERIOD_MS };
+      // The delay after repeated errors grows beyond the period.
+      collector.queue.addAfter(KEY, PERIOD_MS);
+      throw errors[0];
     },
   });
 
@@ -57,8 +61,8 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
     await tolerateGone(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
   }
 
-  async function markFailed({ metadata: { name, namespace, uid } }: Pod): Promise<void> {
-    const body = { metadata: { uid }, status: { phase: "Failed" } };
+  async function markFailed({ metadata: { name, namespace, uid, generation } }: Pod): Promise<void> {
+    const body = { metadata: { uid }, status: { phase: "Failed", observedGeneration: generation } };
     await tolerateGone(client.patch(Pods, name!, { type: "strategic", body }, { namespace, subresource: "status" }));
   }
 
