@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  apiError,
   type EndpointSlice,
   EndpointSlices,
   EndpointsResource,
@@ -312,5 +313,17 @@ test("at most a thousand addresses with the same ports are mirrored, the ready o
       "Endpoints TooManyAddressesToMirror: A max of 1000 addresses can be mirrored to EndpointSlices per Endpoints subset. 3 addresses were skipped",
     ],
   );
+  c.stop.abort();
+});
+
+test("a refused slice is reported on its service", async () => {
+  const c = setup();
+  c.api.react("create", "endpointslices", () => {
+    throw apiError("Forbidden", "exceeded quota");
+  });
+  await c.api.create(Services, service());
+  await c.run();
+  const why = "failed to create EndpointSlice for Service default/web: exceeded quota";
+  assert.equal(c.api.all(Events)[0]?.message, `Error updating Endpoint Slices for Service default/web: ${why}`);
   c.stop.abort();
 });

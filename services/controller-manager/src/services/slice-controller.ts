@@ -1,12 +1,14 @@
-import { EndpointSlices, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
+import { EndpointSlices, isConflict, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
 import { type ApiClient, splitKey } from "@flotilla/client";
-import { Expectations } from "@flotilla/controller";
+import { Expectations, isNamespaceTerminating } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, watchServices } from "./service-triggers.ts";
 import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata, strandedPods } from "./slice-groups.ts";
 import { planSlices, type SliceWrite } from "./slice-plan.ts";
 import { TriggerTimes, withLastChange } from "./trigger-times.ts";
+
+const FAILED = "FailedToUpdateEndpointSlices";
 
 /** Updates the EndpointSlices of each service with a selector. */
 export function startEndpointSliceController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
@@ -41,7 +43,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
       const stranded = strandedPods(service, selected, nodeOf);
       if (stranded.length > 0) {
         awaitingNodes.add(key);
-        recorder.event(service, "Warning", "FailedToUpdateEndpointSlices", strandedMessage(key, stranded));
+        recorder.event(service, "Warning", FAILED, strandedMessage(key, stranded));
       } else awaitingNodes.delete(key);
       const placed = selected.filter((pod) => !stranded.includes(pod));
       const groups = groupsOfService(service, placed, nodeOf);
@@ -50,7 +52,9 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         const annotations = withLastChange(slice.metadata.annotations, changedAt);
         return { kind, slice: { ...slice, metadata: { ...slice.metadata, annotations } } };
       });
-      await writeSlices(client, allowedFor(service, writes), key, expectations);
+      await writeSlices(client, allowedFor(service, writes), key, expectations, (write, error) => {
+        if (!isPassing(error)) recorder.event(service, "Warning", FAILED, refusalMessage(key, write, error));
+      });
       triggers.written(key, service, selected);
     },
   });
@@ -70,8 +74,18 @@ function strandedMessage(service: string, pods: Pod[]): string {
   const all = pods.map(
     ({ metadata, spec }) => `skipping Pod ${metadata.name} for Service ${service}: Node ${spec?.nodeName ?? ""} Not Found`,
   );
-  return `Error updating Endpoint Slices for Service ${service}: ${all.length > 1 ? `[${all.join(", ")}]` : all[0]}`;
+  return failureMessage(service, all.length > 1 ? `[${all.join(", ")}]` : all[0]!);
 }
+
+function refusalMessage(service: string, { kind, slice }: SliceWrite, { message }: Error): string {
+  const what = kind === "create" ? kind : `${kind} ${slice.metadata.name}`;
+  return failureMessage(service, `failed to ${what} EndpointSlice for Service ${service}: ${message}`);
+}
+
+const failureMessage = (service: string, why: string): string => `Error updating Endpoint Slices for Service ${service}: ${why}`;
+
+/** Whether a write has only failed because the cache is behind or the namespace is being deleted. Users needn't hear of that. */
+const isPassing = (error: unknown): boolean => isConflict(error) || isNotFound(error) || isNamespaceTerminating(error);
 
 export function sliceOwner(slice: { metadata: { labels?: Record<string, string>; namespace?: string } }): string[] {
   const name = slice.metadata.labels?.[SERVICE_NAME];
@@ -83,20 +97,29 @@ export function allowedFor(owner: { metadata: { deletionTimestamp?: string } } |
   return owner?.metadata.deletionTimestamp === undefined ? writes : writes.filter(({ kind }) => kind !== "create");
 }
 
-export async function writeSlices(client: ApiClient, writes: SliceWrite[], key: string, expectations: Expectations): Promise<void> {
-  for (const { kind, slice } of writes) {
+/** Writes slices one after the other, until a write fails. @param failed is told of that write before its error is thrown */
+export async function writeSlices(
+  client: ApiClient,
+  writes: SliceWrite[],
+  key: string,
+  expectations: Expectations,
+  failed?: (write: SliceWrite, error: Error) => void,
+): Promise<void> {
+  for (const write of writes) {
+    const { kind, slice } = write;
     const { name, namespace, uid } = slice.metadata;
-    if (kind === "update") await client.update(EndpointSlices, slice);
-    else if (kind === "delete") {
-      await client.delete(EndpointSlices, name!, { namespace, preconditions: { uid } }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
-    } else {
-      expectations.expectCreations(key, 1);
-      await client.create(EndpointSlices, slice).catch((error) => {
-        expectations.creationObserved(key);
-        throw error;
-      });
+    try {
+      if (kind === "update") await client.update(EndpointSlices, slice);
+      else if (kind === "delete") await client.delete(EndpointSlices, name!, { namespace, preconditions: { uid } });
+      else {
+        expectations.expectCreations(key, 1);
+        await client.create(EndpointSlices, slice);
+      }
+    } catch (error) {
+      if (kind === "delete" && isNotFound(error)) continue;
+      if (kind === "create") expectations.creationObserved(key);
+      failed?.(write, error as Error);
+      throw error;
     }
   }
 }
