@@ -273,3 +273,52 @@ test("a resize that meets a conflict is repeated at once", async () => {
   assert.ok(conflicts < 0 && !w.events().some((event) => event.startsWith("FailedRescale")));
   w.stop.abort();
 });
+
+const hits = (target: object) => ({
+  type: "Object",
+  object: { metric: { name: "hits" }, describedObject: { apiVersion: "v1", kind: "Service", name: "web" }, target },
+});
+const HITS = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/services/web/hits";
+
+test("the type of an object's target chooses between its two values", async () => {
+  const w = await world({ metrics: [hits({ type: "Value", value: "100", averageValue: "1" })] });
+  w.answers.set(HITS, { items: [{ value: "150" }] });
+  await w.look();
+  assert.equal(w.size(), 3);
+  w.stop.abort();
+  const wrong = await world({ metrics: [hits({ type: "Value", averageValue: "1" })] });
+  await wrong.look();
+  assert.match(wrong.events()[0]!, /^FailedGetObjectMetric: invalid object metric source/);
+  wrong.stop.abort();
+});
+
+test("a missing adapter is told apart from one that lacks the metric", async () => {
+  const w = await world({ metrics: [hits({ type: "Value", value: "1" })] });
+  const start = "FailedGetObjectMetric: unable to get metric hits: Service on default web/unable to fetch metrics from custom metrics API";
+  await w.look();
+  assert.ok(w.events().includes(`${start}: no custom metrics API (custom.metrics.k8s.io) registered`));
+  w.pages.read = (path) => Promise.reject(apiError("NotFound", path === HITS ? "no metric hits" : "404 page not found"));
+  await w.look();
+  assert.ok(w.events().includes(`${start}: no metric hits`));
+  w.stop.abort();
+});
+
+test("a selector that can't be parsed is reported", async () => {
+  const w = await world({});
+  const scale = { metadata: { name: "web", namespace: "default" }, spec: { replicas: 2 }, status: { replicas: 2, selector: "map[a:b]" } };
+  w.api.react("get", "*", ({ subresource }) => (subresource === "scale" ? scale : undefined));
+  await w.look();
+  assert.deepEqual(w.conditions(), ["AbleToScale=True SucceededGetScale", "ScalingActive=False InvalidSelector"]);
+  w.stop.abort();
+});
+
+test("an external metric is asked for in lower case, and named as written if there is no adapter", async () => {
+  const external = { metric: { name: "queueLength" }, target: { type: "AverageValue", averageValue: "10" } };
+  const w = await world({ metrics: [{ type: "External", external }] });
+  await w.look();
+  assert.ok(w.events()[0]!.endsWith("the server could not find the requested resource (get queueLength.external.metrics.k8s.io)"));
+  w.answers.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queuelength", { items: [{ value: "30" }] });
+  await w.look();
+  assert.equal(w.size(), 3);
+  w.stop.abort();
+});

@@ -78,8 +78,8 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
     case "Pods":
       return failing("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods!, target, source));
     case "Object": {
-      const { metric: asked, target: aim } = metric.object!;
-      const more = aim.averageValue === undefined ? "" : `failed to get ${asked.name} object metric: `;
+      const aim = aimByType(metric.object!.target);
+      const more = aim?.averageValue === undefined ? "" : `failed to get ${metric.object!.metric.name} object metric: `;
       return failing("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object!, target, source));
     }
     case "External": {
@@ -154,17 +154,28 @@ async function podsMetric(
   };
 }
 
+type Aim = NonNullable<MetricSpec["object"]>["target"];
+
+/** The target of an object's metric may have both values, and its type chooses one. Returns undefined if that one is missing. */
+function aimByType({ type, value, averageValue }: Aim): Aim | undefined {
+  if (type === "Value" && value !== undefined) return { type, value };
+  return type === "AverageValue" && averageValue !== undefined ? { type, averageValue } : undefined;
+}
+
 async function objectMetric(spec: NonNullable<MetricSpec["object"]>, target: Measured, source: MetricsSource): Promise<Answer> {
   const { metric, describedObject } = spec;
   const { apiVersion, kind, name } = describedObject;
   const { namespace } = target;
+  const aim = aimByType(spec.target);
+  if (!aim) throw new Error("invalid object metric source: neither a value target nor an average value target was set");
   const total = await Promise.resolve()
     .then(() => source.object(metric.name, namespace, target.resourceOf(apiVersion, kind), name, metric.selector))
     .catch((error) => {
-      throw new Error(`unable to get metric ${metric.name}: ${(error as Error).message} on ${kind} ${namespace}/${name}`);
+      // The parts are in upstream's odd order, since people search for this text.
+      throw new Error(`unable to get metric ${metric.name}: ${kind} on ${namespace} ${name}/${(error as Error).message}`);
     });
-  const { replicas, current } = fromTotal(total, spec.target, target);
-  const shown = spec.target.averageValue === undefined ? `${kind} metric ${metric.name}` : nameOfExternal(metric);
+  const { replicas, current } = fromTotal(total, aim, target);
+  const shown = aim.averageValue === undefined ? `${kind} metric ${metric.name}` : nameOfExternal(metric);
   return { replicas, name: shown, status: { type: "Object", object: { metric, describedObject, current } } };
 }
 
@@ -178,7 +189,7 @@ async function externalMetric(spec: NonNullable<MetricSpec["external"]>, target:
   return { replicas, name: nameOfExternal(metric), status: { type: "External", external: { metric, current } } };
 }
 
-function fromTotal(total: number, { value, averageValue }: NonNullable<MetricSpec["object"]>["target"], target: Measured) {
+function fromTotal(total: number, { value, averageValue }: Aim, target: Measured) {
   const { specReplicas, statusReplicas, pods, tolerance } = target;
   if (averageValue !== undefined) {
     const { replicas, average } = proposeFromShare(statusReplicas, total, quantityMilliValue(averageValue), tolerance);

@@ -79,21 +79,30 @@ export class MetricsSource {
 
   /** Returns the sum of all series that match the selector (external.metrics.k8s.io). */
   async external(metric: string, namespace: string, metricSelector: LabelSelector | undefined): Promise<number> {
-    const path = `/apis/external.metrics.k8s.io/v1beta1/namespaces/${namespace}/${encodeURIComponent(metric)}`;
-    const items = await this.items<MetricValue>("external", [path], { labelSelector: selectorQuery(metricSelector) });
+    // Adapters get the name in lower case, because upstream's client treats it as the name of a resource.
+    const path = `/apis/external.metrics.k8s.io/v1beta1/namespaces/${namespace}/${encodeURIComponent(metric.toLowerCase())}`;
+    const unserved = `${NO_RESOURCE} (get ${metric}.external.metrics.k8s.io)`;
+    const items = await this.items<MetricValue>("external", [path], { labelSelector: selectorQuery(metricSelector) }, unserved);
     return items.reduce((sum, { value }) => sum + quantityMilliValue(value), 0);
   }
 
   private custom(rest: string, query: Record<string, string>): Promise<MetricValue[]> {
     const paths = CUSTOM_VERSIONS.map((version) => `/apis/custom.metrics.k8s.io/${version}/${rest}`);
-    return this.items("custom", paths, query);
+    return this.items("custom", paths, query, "no custom metrics API (custom.metrics.k8s.io) registered");
   }
 
-  private async items<T>(api: "resource" | "custom" | "external", paths: string[], query: Record<string, string>): Promise<T[]> {
+  /** @param unserved the message for the case that no server has this API */
+  private async items<T>(
+    api: "resource" | "custom" | "external",
+    paths: string[],
+    query: Record<string, string>,
+    unserved?: string,
+  ): Promise<T[]> {
     const parameters = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== ""));
     const suffix = parameters.size === 0 ? "" : `?${parameters}`;
     const { items = [] } = await this.first<{ items?: T[] }>(paths.map((path) => path + suffix)).catch((error) => {
-      throw new Error(`unable to fetch metrics from ${api} metrics API: ${(error as Error).message}`);
+      const why = unserved !== undefined && isUnserved(error) ? unserved : (error as Error).message;
+      throw new Error(`unable to fetch metrics from ${api} metrics API: ${why}`);
     });
     if (items.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
     return items;
@@ -102,10 +111,16 @@ export class MetricsSource {
   private async first<R>([path, ...others]: string[]): Promise<R> {
     return this.read<R>(path!).catch((error) => {
       if (others.length === 0 || !isNotFound(error)) throw error;
-      return this.first<R>(others);
+      // If the adapter has said that it doesn't know the metric, this tells more than that it lacks an older version.
+      return this.first<R>(others).catch((next) => Promise.reject(isUnserved(next) ? error : next));
     });
   }
 }
+
+const NO_RESOURCE = "the server could not find the requested resource";
+
+/** Whether nothing serves the path. An adapter that only lacks a metric answers with a message of its own. */
+const isUnserved = (error: unknown): boolean => isNotFound(error) && ["404 page not found", NO_RESOURCE].includes((error as Error).message);
 
 const UNIT_MS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 

@@ -5,6 +5,7 @@ import type { StatusDraft } from "./status-draft.ts";
 export type Readings =
   | { kind: "measured"; metrics: (Answer | MetricError)[] }
   | { kind: "no-selector" }
+  | { kind: "invalid-selector"; problem: string }
   /** Several autoscalers select the same pods. */
   | { kind: "ambiguous"; selector: string; autoscalers: string[] };
 
@@ -26,6 +27,12 @@ export function judgeReadings(draft: StatusDraft, readings: Readings, current: n
       draft.warn("SelectorRequired", "selector is required");
       draft.say("ScalingActive", false, { reason: "InvalidSelector", message: "the HPA target's scale is missing a selector" });
       return stay("selector is required");
+    case "invalid-selector": {
+      const message = `couldn't convert selector into a corresponding internal selector object: ${readings.problem}`;
+      draft.warn("InvalidSelector", message);
+      draft.say("ScalingActive", false, { reason: "InvalidSelector", message });
+      return stay(message);
+    }
     case "ambiguous": {
       const names = readings.autoscalers.map((key) => `{${key.replace("/", " ")}}`).join(" ");
       const message = `pods by selector ${readings.selector} are controlled by multiple HPAs: [${names}]`;

@@ -54,6 +54,8 @@ export class AutoscalerSources {
     const { namespace } = autoscaler.metadata;
     const selector = scale.status.selector ?? "";
     if (selector === "") return { kind: "no-selector" };
+    const problem = problemOf(selector);
+    if (problem !== undefined) return { kind: "invalid-selector", problem };
     const matcher = parseLabelSelector(selector);
     const pods = this.pods.lister.list({ namespace }).filter((pod) => matcher.matches(pod.metadata.labels));
     this.selectors.set(key, selector);
@@ -84,6 +86,16 @@ export class AutoscalerSources {
     const type = this.scales.typeOf(apiVersion, kind);
     if (!type) throw new Error(`no matches for kind "${kind}" in version "${apiVersion}"`);
     return type.group === "" ? type.resource : `${type.resource}.${type.group}`;
+  }
+}
+
+/** Returns why a selector can't be parsed. The operator of a custom resource may have written any text into its status. */
+function problemOf(selector: string): string | undefined {
+  try {
+    parseLabelSelector(selector);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
   }
 }
 
