@@ -114,7 +114,11 @@ const REPEATED = new Set([
   "DeadlineExceeded",
   "BackoffLimitExceeded",
   "FailedGetResourceMetric",
+  "FailedGetObjectMetric",
+  "FailedGetExternalMetric",
   "FailedComputeMetricsReplicas",
+  "ReplicaSetCreateError",
+  "FailedToUpdateEndpointSlices",
 ]);
 
 function eventLines(events: Json[], comparesNodes: boolean): string[] {

@@ -2,10 +2,12 @@ import type { Scenario } from "../scenario.ts";
 import { AUTOSCALING } from "./autoscaling.ts";
 import { CLUSTER } from "./cluster.ts";
 import { DAEMON_SETS } from "./daemon-sets.ts";
+import { DELETION_ORDER } from "./deletion-order.ts";
 import { DEPLOYMENTS } from "./deployments.ts";
 import { DEVICES } from "./devices.ts";
 import { JOB_POLICIES } from "./job-policies.ts";
 import { JOBS } from "./jobs.ts";
+import { MISHAPS } from "./mishaps.ts";
 import { NODES_THAT_FAIL } from "./nodes.ts";
 import { PLACEMENT } from "./placement.ts";
 import { POLICIES } from "./policies.ts";
@@ -20,6 +22,8 @@ export const SCENARIOS: readonly Scenario[] = [
   ...JOB_POLICIES,
   ...DEPLOYMENTS,
   ...REPLICAS,
+  ...DELETION_ORDER,
+  ...MISHAPS,
   ...STATEFUL_SETS,
   ...SERVICES,
   ...VOLUMES,
