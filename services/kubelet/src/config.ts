@@ -18,6 +18,8 @@ export interface KubeletConfig {
   cniConfDirectory: string;
   /** Maps paths of this machine to the paths where they are on its host. */
   hostPathMounts: Record<string, string>;
+  /** Whether secret, downwardAPI and projected volumes get a tmpfs. */
+  secretsInMemory: boolean;
   /** A manifest, or a folder with manifests. "" means that there are no static pods. */
   manifestPath: string;
   clusterDNS: string[];

@@ -21,6 +21,7 @@ import { isStarved } from "./probes/starved.ts";
 import { createApiFacts, noApiFacts } from "./sources/api-facts.ts";
 import { createStartQueue } from "./starts/start-queue.ts";
 import type { StatusWriter } from "./status/writer.ts";
+import { canUseTmpfs } from "./volumes/in-memory.ts";
 import { VolumeManager } from "./volumes/manager.ts";
 import type { Kit } from "./worker/kit.ts";
 
@@ -66,7 +67,14 @@ export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: Kit
     podCache: new PodCache(runtime, clock),
     images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
     volumes: new VolumeManager(
-      { clock, random, exec, csi: plugins?.volumes, warn: (pod, reason, message) => events.emit(pod, "Warning", reason, message) },
+      {
+        clock,
+        random,
+        exec,
+        csi: plugins?.volumes,
+        keepsSecretsInMemory: (pod) => config.secretsInMemory && canUseTmpfs(pod, node.machine.kernelVersion),
+        warn: (pod, reason, message) => events.emit(pod, "Warning", reason, message),
+      },
       rootDirectory,
       config.hostPathMounts,
     ),

@@ -32,6 +32,11 @@ export const KUBELET_FLAGS = {
     default: true,
     help: "give the runtime a mount of each subPath, which containers can't change; it must see the kubelet's mounts",
   },
+  "secrets-in-memory": {
+    type: "bool",
+    default: true,
+    help: "keep secret, downwardAPI and projected volumes in a tmpfs; the runtime must see the kubelet's mounts",
+  },
   "pod-logs-dir": { type: "string", default: "/var/log/pods", help: "directory of container logs" },
   "container-runtime-endpoint": { type: "string", default: "unix:///run/containerd/containerd.sock", help: "address of the CRI runtime" },
   "runtime-handler-endpoints": {

@@ -31,6 +31,7 @@ import {
   removeContainerdTraces,
   removeContainers,
   unmountAll,
+  unmountSecrets,
 } from "../machines/index.ts";
 import { HostServices, openAnyway, type WayOut } from "../outside/index.ts";
 import { CRI_PREFIX, removeCgroups, type Supervised } from "../processes/index.ts";
@@ -240,6 +241,7 @@ export class Cluster {
     this.release();
     await this.ports.wayOut.close(this.spec.network);
     await this.ports.driver.destroy();
+    await unmountSecrets(this.layout.state, this.ports.log);
     // If flotillad runs in a container, that may be removed next. Nobody else would know what belongs to the pods.
     if (this.spec.runtime !== "docker" || !ownContainer(readFileSync("/proc/self/mountinfo", "utf8"))) return;
     await this.removeContainers();

@@ -172,6 +172,8 @@ function kubeletArgs(facts: MachineFacts, folder: MachineLayout): string[] {
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
     `--host-path-mounts=${mounts.join(",")}`,
     `--mount-subpaths=${needsSubPathMounts(facts)}`,
+    // Docker's daemon isn't started by us and may not see the kubelet's mounts. Every pod would then find its token's folder empty.
+    `--secrets-in-memory=${spec.runtime !== "docker"}`,
     `--parallel-starts-dir=${facts.layout.starts}`,
     ...EVICTION,
     ...imageCollection(spec.runtime),

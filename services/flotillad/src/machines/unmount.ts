@@ -1,10 +1,27 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
 import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { run } from "../command.ts";
 
+/** The volumes for which kubelets mount a tmpfs, and whose files they write again if it is gone. */
+const SECRETS = /\/volumes\/kubernetes\.io~(secret|downward-api|projected)\/[^/]+$/;
+
 /** Unmounts everything below a folder, such as volumes that are left from pods that were killed. */
-export async function unmountAll(folder: string, log: Logger): Promise<void> {
-  const points = mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) => point.startsWith(`${folder}/`));
-  for (const point of points.reverse()) await run(["umount", "-l", point]).catch((error) => log.warn("could not unmount", { error }));
+export const unmountAll = (folder: string, log: Logger): Promise<void> => unmount(mountsBelow(folder), log);
+
+/** Unmounts the Secrets and tokens of pods that don't run any more. Nearly every pod has one, which would stay in the host's memory. */
+export const unmountSecrets = (folder: string, log: Logger): Promise<void> =>
+  unmount(
+    mountsBelow(folder).filter((point) => SECRETS.test(point)),
+    log,
+  );
+
+function mountsBelow(folder: string): string[] {
+  // The kernel lists paths without links.
+  const real = existsSync(folder) ? realpathSync(folder) : folder;
+  return mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) => point.startsWith(`${real}/`));
+}
+
+async function unmount(points: readonly string[], log: Logger): Promise<void> {
+  for (const point of points.toReversed()) await run(["umount", "-l", point]).catch((error) => log.warn("could not unmount", { error }));
 }

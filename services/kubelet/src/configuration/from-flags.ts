@@ -41,6 +41,7 @@ const pathSettings = (flags: KubeletFlags) => ({
   resolvConf: flags["resolv-conf"],
   hostsFile: flags["hosts-file"],
   hostPathMounts: flags["host-path-mounts"],
+  secretsInMemory: flags["secrets-in-memory"],
 });
 
 const nodeSettings = (flags: KubeletFlags) => ({

@@ -9,6 +9,11 @@ export interface FileEntry {
 
 const DATA = "..data";
 
+/** Returns the name of the folder with the present files, or undefined if none were written yet. */
+const currentIn = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(() => undefined);
+
+export const hasFiles = async (directory: string): Promise<boolean> => (await currentIn(directory)) !== undefined;
+
 /**
  * Writes a set of files so that readers see either all old or all new ones. The files are in a folder of their own, and a single
  * rename replaces the link to it:
@@ -26,7 +31,7 @@ export async function writeAtomically(
   gid?: number,
   mode = 0o755,
 ): Promise<boolean> {
-  const current = await readlink(join(directory, DATA)).catch(() => undefined);
+  const current = await currentIn(directory);
   if (current === undefined) {
     await mkdir(directory, { recursive: true });
     if (gid !== undefined) await chown(directory, 0, gid);

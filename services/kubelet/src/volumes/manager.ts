@@ -1,5 +1,5 @@
 import { existsSync, readdirSync } from "node:fs";
-import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
+import { chmod, chown, lstat, mkdir, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Pod, PROVISIONED_BY } from "@flotilla/api";
 import { type Clock, type Random, randomInt } from "@flotilla/base";
@@ -13,6 +13,7 @@ import { writeAtomically } from "./atomic-writer.ts";
 import { type ClaimSource, groupOf, type ResolvedVolume, resolveVolume } from "./claims.ts";
 import { type FileSources, volumeFiles } from "./files.ts";
 import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
+import { mountTmpfs, moveToMemory } from "./in-memory.ts";
 import { mountLocal } from "./local.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
 import { isMountPoint, mountPoints } from "./mount-table.ts";
@@ -52,6 +53,8 @@ interface VolumePorts {
   random: Random;
   exec: Exec;
   csi?: CsiVolumes;
+  /** Whether the pod's secret, downwardAPI and projected volumes get a tmpfs. */
+  keepsSecretsInMemory?(pod: Pod): boolean;
   /** Records an event about a failure that doesn't stop the pod. */
   warn(pod: Pod, reason: string, message: string): void;
 }
@@ -191,6 +194,9 @@ export class VolumeManager {
 
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
     const files = await volumeFiles(pod, volume, sources);
+    if (!volume.configMap && this.ports.keepsSecretsInMemory?.(pod)) {
+      await moveToMemory(this.ports.exec, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
+    }
     // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
     const mode = volume.configMap ? 0o777 : 0o1777;
     await writeAtomically(path, files, version(this.ports), pod.spec?.securityContext?.fsGroup, mode);
@@ -213,12 +219,7 @@ export class VolumeManager {
     // After a reboot, only the folder is left on which the tmpfs was mounted.
     if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
     await mkdir(plan.path, { recursive: true });
-    if (plan.memory) {
-      const size = size_bytes > 0 ? [`-osize=${size_bytes}`] : [];
-      // A user namespace may not allow tmpfs. The volume is an ordinary folder then.
-      const output = await this.ports.exec("mount", ["-t", "tmpfs", ...size, "tmpfs", plan.path]).catch(() => undefined);
-      if (exists && output === undefined) return;
-    }
+    if (plan.memory && !(await mountTmpfs(this.ports.exec, plan.path, size_bytes)) && exists) return;
     // A tmpfs begins with the sticky bit, as /tmp has it: users can't delete each other's files. Upstream leaves it there.
     await chmod(plan.path, 0o777 + (plan.memory ? 0o1000 : 0) + (fsGroup === undefined ? 0 : 0o2000));
     if (fsGroup !== undefined) await chown(plan.path, 0, fsGroup);
@@ -248,7 +249,11 @@ export class VolumeManager {
   }
 }
 
-const mountsIn = async (directory: string): Promise<string[]> => (await mountPoints()).filter((path) => path.startsWith(`${directory}/`));
+async function mountsIn(directory: string): Promise<string[]> {
+  // The kernel lists paths without links.
+  const real = await realpath(directory).catch(() => undefined);
+  return real === undefined ? [] : (await mountPoints()).filter((path) => path.startsWith(`${real}/`));
+}
 
 /** Returns a folder name that no earlier write has used. */
 const version = (ports: { clock: Clock; random: Random }): string =>

@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import type { Pod } from "@flotilla/api";
+import { seededRandom } from "@flotilla/base";
+import { FakeClock } from "@flotilla/testing";
+import { type Exec, systemExec } from "../exec.ts";
+import { canUseTmpfs, mountTmpfs } from "./in-memory.ts";
+import { VolumeManager, type VolumeSources } from "./manager.ts";
+import { isMountPoint } from "./mount-table.ts";
+
+const volumes = [
+  { name: "secret", secret: { secretName: "s" } },
+  { name: "projected", projected: { sources: [{ secret: { name: "s" } }] } },
+  { name: "downward", downwardAPI: { items: [] } },
+  { name: "config", configMap: { name: "c" } },
+];
+const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+const pod: Pod = { metadata: { name: "p", namespace: "n", uid: "u" }, spec: { containers: [{ name: "c", volumeMounts }], volumes } };
+const objects = { secret: async () => ({ metadata: {}, data: { k: btoa("v") } }), configMap: async () => ({ metadata: {} }) };
+const sources = { objects, addresses: { podIPs: [], hostIPs: [] }, allocatable: { memory: "1Mi" } } as unknown as VolumeSources;
+
+/** Makes a kubelet's folder whose path leads through a link. `kubelet` returns the volumes of a kubelet that has just started. */
+function machine(t: TestContext) {
+  const dir = mkdtempSync(join(tmpdir(), "kubelet-memory-"));
+  mkdirSync(join(dir, "real"));
+  symlinkSync("real", join(dir, "link"));
+  const kubelet = (exec: Exec, inMemory = true) => {
+    const ports = { clock: new FakeClock(), random: seededRandom(1), exec, warn() {}, keepsSecretsInMemory: () => inMemory };
+    return new VolumeManager(ports, join(dir, "link"));
+  };
+  t.after(async () => {
+    await kubelet(systemExec).remove("u");
+    rmSync(dir, { recursive: true });
+  });
+  return { dir, kubelet };
+}
+
+test("all files but those of ConfigMaps get a tmpfs, and are written to the disk if it is refused", async (t) => {
+  const { kubelet } = machine(t);
+  const asked: string[] = [];
+  const refuse: Exec = async (_command, args) => {
+    asked.push(`${args[2]} ${args.at(-1)!.split("/").at(-1)}`);
+    throw new Error("permission denied");
+  };
+  const mounted = await kubelet(refuse).mount(pod, sources);
+  await kubelet(refuse).mount(pod, sources);
+  assert.deepEqual(asked.sort(), ["-osize=1048576 downward", "-osize=1048576 projected", "-osize=1048576 secret"]);
+  assert.equal(readFileSync(join(mounted.get("secret")!.path, "k"), "utf8"), "v");
+});
+
+test("files that an earlier kubelet has written to the disk aren't covered by a tmpfs", async (t) => {
+  const { kubelet } = machine(t);
+  const exec = t.mock.fn(async () => "");
+  await kubelet(exec, false).mount(pod, sources);
+  await kubelet(exec).mount(pod, sources);
+  assert.equal(exec.mock.callCount(), 0);
+});
+
+test("a Secret never reaches the disk, comes back after a reboot, and is unmounted with its pod", async (t) => {
+  const { dir, kubelet } = machine(t);
+  const trial = join(dir, "trial");
+  mkdirSync(trial);
+  if (!(await mountTmpfs(systemExec, trial, 0))) return t.skip("this user can't mount");
+  spawnSync("umount", [trial]);
+  const { path } = (await kubelet(systemExec).mount(pod, sources)).get("secret")!;
+  await kubelet(systemExec).mount(pod, sources);
+  spawnSync("umount", [path]);
+  assert.deepEqual([await isMountPoint(path), readdirSync(path)], [false, []]);
+  await kubelet(systemExec).mount(pod, sources);
+  assert.deepEqual([await isMountPoint(path), readFileSync(join(path, "k"), "utf8"), statSync(path).mode & 0o7777], [true, "v", 0o1777]);
+  await kubelet(systemExec).remove("u");
+  assert.equal(existsSync(path), false);
+});
+
+test("a pod with its own users only gets a tmpfs if the kernel can translate their ids there", () => {
+  const own = { metadata: {}, spec: { containers: [], hostUsers: false } };
+  const answers = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
+  assert.deepEqual(answers, [false, false, true, true]);
+  assert.equal(canUseTmpfs(pod, "5.15.0"), true);
+});

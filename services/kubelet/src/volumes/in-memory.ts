@@ -1,0 +1,32 @@
+import { mkdir } from "node:fs/promises";
+import type { Pod } from "@flotilla/api";
+import type { Exec } from "../exec.ts";
+import { hasFiles } from "./atomic-writer.ts";
+import { isMountPoint } from "./mount-table.ts";
+
+/**
+ * Mounts a tmpfs, and returns whether this worked. A user namespace may not allow it, and the volume is an ordinary folder then.
+ * @param size_bytes 0 means the kernel's default
+ */
+export function mountTmpfs(exec: Exec, path: string, size_bytes: number): Promise<boolean> {
+  const size = size_bytes > 0 ? [`-osize=${size_bytes}`] : [];
+  return exec("mount", ["-t", "tmpfs", ...size, "tmpfs", path]).then(
+    () => true,
+    () => false,
+  );
+}
+
+/**
+ * Mounts a tmpfs for a volume whose files are about to be written for the first time, or for the first time after a reboot.
+ * A volume that has files on the disk stays there. Running containers would go on seeing the covered files, and so their tokens
+ * would expire.
+ */
+export async function moveToMemory(exec: Exec, path: string, size_bytes: () => number): Promise<void> {
+  if (await hasFiles(path)) return;
+  await mkdir(path, { recursive: true });
+  if (!(await isMountPoint(path))) await mountTmpfs(exec, path, size_bytes());
+}
+
+/** Whether a pod can use a tmpfs. One with its own users needs a mount that translates their ids, which tmpfs has since Linux 6.3. */
+export const canUseTmpfs = ({ spec }: Pod, kernelVersion: string): boolean =>
+  spec?.hostUsers !== false || kernelVersion.localeCompare("6.3", "en", { numeric: true }) >= 0;
