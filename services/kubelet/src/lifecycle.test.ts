@@ -57,7 +57,9 @@ test("a container ends if its postStart hook fails", async () => {
   h.runtime.execCode = () => 1;
   await start("hooked", [container("hooked", { lifecycle: { postStart: { exec: { command: ["warm-up"] } } } })]);
   await eventually("the event", () => h.events("FailedPostStartHook")[0]);
-  await eventually("the reason", () => waiting("hooked", "PostStartHookError") ?? waiting("hooked", "CrashLoopBackOff"));
+  const backOffs = () => h.events("BackOff").find((e) => e.involvedObject.name === "hooked")?.count ?? 0;
+  await eventually("two syncs in the back-off", () => backOffs() >= 2);
+  assert.match(waiting("hooked", "PostStartHookError")?.message ?? "", /^Exec lifecycle hook \(\[warm-up\]\) for Container "hooked"/);
   assert.ok(h.runtime.calls.includes("stop hooked 5"));
 });
 

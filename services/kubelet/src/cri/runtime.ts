@@ -38,6 +38,7 @@ export interface Runtime {
    * UNIMPLEMENTED if the runtime has no events.
    */
   watchContainers(happened: (event: cri.ContainerEventResponse) => void, signal: AbortSignal): Promise<never>;
+  /** Runs a command in a container and waits for its end. A timeout of 0 means that it may take any time. */
   execSync(id: string, command: string[], timeout_s: number): Promise<cri.ExecSyncResponse>;
   /** These three calls return a URL of the runtime's streaming server. */
   exec(request: cri.ExecRequest): Promise<string>;
@@ -99,7 +100,9 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number)
       throw new RpcError(Code.UNAVAILABLE, "the runtime has ended the stream of events");
     },
     execSync: (containerId, cmd, timeout_s) =>
-      ask(runtime.execSync, { containerId, cmd, timeout: timeout_s }, timeout_s > 0 ? timeout_s * 1000 + 5_000 : 2 * limit_ms),
+      timeout_s > 0
+        ? ask(runtime.execSync, { containerId, cmd, timeout: timeout_s }, timeout_s * 1000 + 5_000)
+        : start(runtime.execSync, { containerId, cmd, timeout: 0 }),
     exec: async (request) => (await ask(runtime.exec, request)).url,
     attach: async (request) => (await ask(runtime.attach, request)).url,
     portForward: async (podSandboxId, port) => (await ask(runtime.portForward, { podSandboxId, port })).url,

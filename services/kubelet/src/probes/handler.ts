@@ -3,7 +3,7 @@ import { joinHostPort } from "@flotilla/base";
 import type { Runtime } from "../cri/runtime.ts";
 import { expand } from "../env/expand.ts";
 import { messageOf } from "../errors.ts";
-import { type HttpTarget, httpTarget, resolvePort } from "./targets.ts";
+import { type HttpTarget, httpTarget, resolvePort, unknownPortMessage } from "./targets.ts";
 import type { ProbeSpec } from "./thresholds.ts";
 
 const [CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE] = [1, 4, 14];
@@ -50,8 +50,7 @@ type Handler<Type extends keyof ProbeSpec> = (
 
 const failure = (output: string): ProbeResult => ({ success: false, output });
 
-/** Upstream reads a name that none of the container's ports has as a number, and users search for this message. */
-const unknownPort = (name: unknown): ProbeResult => ({ ...failure(`strconv.Atoi: parsing "${name}": invalid syntax`), unknown: true });
+const unknownPort = (name: unknown): ProbeResult => ({ ...failure(unknownPortMessage(name)), unknown: true });
 
 /** All types of probes. An error that a handler throws is a failure of the probe. */
 const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<Type> } = {

@@ -19,9 +19,12 @@ const secure = new https.Agent({ keepAlive: false, secureContext: createSecureCo
 /** Go's HTTP client follows as many. */
 const REDIRECTS_MAX = 10;
 
-/** Sends a GET request, and follows redirects to the same host, as upstream. @throws Error with upstream's message */
-export async function httpGet(target: HttpTarget, timeout_ms: number): Promise<HttpAnswer> {
-  const signal = AbortSignal.timeout(timeout_ms);
+/**
+ * Sends a GET request, and follows redirects to the same host, as upstream. @throws Error with upstream's message
+ * @param limit a time in milliseconds, or a signal that ends the request
+ */
+export async function httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpAnswer> {
+  const signal = typeof limit === "number" ? AbortSignal.timeout(limit) : limit;
   let to = target;
   for (let hops = 0; hops < REDIRECTS_MAX; hops++) {
     const answer = await getOnce(to, signal);

@@ -15,6 +15,9 @@ export function resolvePort(port: string | number | undefined | object, containe
   return container.ports?.find((p) => p.name === port)?.containerPort;
 }
 
+/** Upstream reads a name that none of the container's ports has as a number, and users search for this message. */
+export const unknownPortMessage = (name: unknown): string => `strconv.Atoi: parsing "${name}": invalid syntax`;
+
 export interface HttpTarget {
   scheme: "http" | "https";
   host: string;

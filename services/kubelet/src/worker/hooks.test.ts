@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
+import { FakeClock } from "@flotilla/testing";
 import { type Hook, runHook } from "./hooks.ts";
 
 /** A container whose server only has HTTP. */
@@ -31,4 +32,31 @@ test("an HTTPS hook is repeated with HTTP and without credentials if the server 
 test("a hook with tcpSocket fails although the port is open", async (t) => {
   const { port, run } = await world(t);
   await assert.rejects(run({ tcpSocket: { port } }), /invalid handler/);
+});
+
+const target = { pod: { metadata: { name: "p", namespace: "n", uid: "u" } }, container: { name: "c" }, containerId: "id", podIP: "::1" };
+
+test("the message of a failed hook has upstream's words, and the output of its command", async () => {
+  const runtime = { execSync: async () => ({ exitCode: 4, stdout: Buffer.from("out\n"), stderr: Buffer.from("err") }) };
+  const failed = 'for Container "c" in Pod "p_n(u)" failed - error:';
+  await assert.rejects(runHook({ runtime } as never, { exec: { command: ["a", "b"] } }, target, 1000), {
+    message: `Exec lifecycle hook ([a b]) ${failed} command 'a b' exited with 4: err, message: "out\\nerr"`,
+  });
+  await assert.rejects(runHook({} as never, { httpGet: { path: "/x", port: "web" } }, target, 1000), {
+    message: `HTTP lifecycle hook (/x) ${failed} strconv.Atoi: parsing "web": invalid syntax`,
+  });
+});
+
+test("a hook without a time limit takes as long as it needs, unless its pod is ended", async (t) => {
+  const clock = new FakeClock();
+  const execSync = t.mock.fn(async (_id: string, _command: string[], _timeout_s: number) => ({ exitCode: 0 }));
+  const kit = { clock, runtime: { execSync } } as never;
+  const ending = new AbortController();
+  await runHook(kit, { exec: { command: ["a"] } }, target, ending.signal);
+  assert.equal(execSync.mock.calls[0]!.arguments[2], 0);
+  const sleeping = runHook(kit, { sleep: { seconds: 3600 } }, target, ending.signal);
+  clock.advance(3_000_000);
+  assert.equal(await Promise.race([sleeping, new Promise((resolve) => setImmediate(resolve, "sleeps"))]), "sleeps");
+  ending.abort();
+  await sleeping;
 });

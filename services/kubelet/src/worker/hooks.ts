@@ -1,47 +1,68 @@
 import type { Container, Pod } from "@flotilla/api";
 import { joinHostPort, sleep } from "@flotilla/base";
 import { messageOf } from "../errors.ts";
+import { describePod } from "../pods/pod.ts";
 import type { ProbeTarget } from "../probes/handler.ts";
 import { httpGet, NOT_HTTPS } from "../probes/network.ts";
-import { type HttpTarget, httpTarget } from "../probes/targets.ts";
+import { type HttpTarget, httpTarget, unknownPortMessage } from "../probes/targets.ts";
 import type { Kit } from "./kit.ts";
 
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
-/** Runs a lifecycle hook and waits for its end. @throws Error if it fails */
+/** A hook's output becomes part of the pod's status, which the API server would refuse if it were huge. */
+const OUTPUT_BYTES_MAX = 10 * 1024;
+
+/** How long a hook may take: so many milliseconds, or any time until the signal aborts. */
+type Limit = number | AbortSignal;
+
+/** Runs a lifecycle hook and waits for its end. @throws Error with upstream's message if it fails */
 export async function runHook(
   kit: Pick<Kit, "clock" | "events" | "runtime">,
   hook: Hook,
   { pod, container, containerId, podIP }: ProbeTarget & { pod: Pod },
-  limit_ms: number,
+  limit: Limit,
 ): Promise<void> {
+  const failure = (what: string, why: string) =>
+    new Error(`${what} for Container "${container.name}" in Pod "${describePod(pod)}" failed - error: ${why}`);
   if (hook.exec) {
     const command = hook.exec.command ?? [];
-    const result = await kit.runtime.execSync(containerId, command, Math.ceil(limit_ms / 1000));
-    if (result.exitCode === 0) return;
-    const output = Buffer.concat([result.stdout, result.stderr]).toString("utf8");
-    throw new Error(`command '${command.join(" ")}' exited with ${result.exitCode}: ${output}`);
-  }
-  if (hook.httpGet) {
+    const why = await execute(kit, containerId, command, typeof limit === "number" ? Math.ceil(limit / 1000) : 0);
+    if (why !== undefined) throw failure(`Exec lifecycle hook ([${command.join(" ")}])`, why);
+  } else if (hook.httpGet) {
+    const what = `HTTP lifecycle hook (${hook.httpGet.path ?? ""})`;
     const target = httpTarget(hook.httpGet, container, podIP, "lifecycle");
-    if (!target) throw new Error("couldn't find port for hook");
-    await request(kit, pod, target, limit_ms);
-    return;
+    if (!target) throw failure(what, unknownPortMessage(hook.httpGet.port));
+    await request(kit, pod, target, limit).catch((error) => Promise.reject(failure(what, messageOf(error))));
+  } else if (hook.sleep) {
+    const wanted_ms = Number(hook.sleep.seconds) * 1000;
+    await (typeof limit === "number" ? sleep(kit.clock, Math.min(wanted_ms, limit)) : sleep(kit.clock, wanted_ms, limit));
+  } else if (hook.tcpSocket) {
+    // The API only accepts this field for the sake of old manifests. Upstream has never carried it out.
+    throw new Error("Cannot run handler: invalid handler: tcpSocket");
   }
-  // The API only accepts this field for the sake of old manifests. Upstream has never carried it out.
-  if (hook.tcpSocket) throw new Error("Cannot run handler: invalid handler: tcpSocket");
-  if (hook.sleep) await sleep(kit.clock, Math.min(Number(hook.sleep.seconds) * 1000, limit_ms));
+}
+
+/** Runs a command in a container. Returns why it has failed and what it has written, or undefined if it has succeeded. */
+async function execute(kit: Pick<Kit, "runtime">, id: string, command: string[], timeout_s: number): Promise<string | undefined> {
+  const textOf = (...outputs: Uint8Array[]) => Buffer.concat(outputs).toString("utf8", 0, OUTPUT_BYTES_MAX);
+  try {
+    const { exitCode, stdout, stderr } = await kit.runtime.execSync(id, command, timeout_s);
+    if (exitCode === 0) return undefined;
+    return `command '${command.join(" ")}' exited with ${exitCode}: ${textOf(stderr)}, message: ${JSON.stringify(textOf(stdout, stderr))}`;
+  } catch (error) {
+    return `${messageOf(error)}, message: ""`;
+  }
 }
 
 /** Old kubelets ignored the scheme of hooks, so manifests may name HTTPS for a server that only has HTTP. It is asked again then. */
-async function request(kit: Pick<Kit, "events">, pod: Pod, target: HttpTarget, limit_ms: number): Promise<void> {
+async function request(kit: Pick<Kit, "events">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
   try {
-    await httpGet(target, limit_ms);
+    await httpGet(target, limit);
   } catch (error) {
     if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
     // Credentials must not travel without encryption.
     const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
-    await httpGet({ ...target, scheme: "http", headers }, limit_ms).catch(() => Promise.reject(error));
+    await httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
     const message = `request to HTTPS lifecycle hook ${joinHostPort(target.host, target.port)} got HTTP response, retry with HTTP succeeded`;
     kit.events.emit(pod, "Warning", "LifecycleHTTPFallback", message);
   }

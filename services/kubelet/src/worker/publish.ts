@@ -11,8 +11,8 @@ import { PodResources } from "./resize/resize.ts";
 
 /** What a worker remembers about its pod between two syncs. */
 export interface PodMemory {
-  /** Why containers could not be started, by container name. */
-  failures: Map<string, StartFailure>;
+  /** Why containers could not be started, by container name. If `shown` is set, the status has that instead. */
+  failures: Map<string, StartFailure & { shown?: StartFailure }>;
   /** The termination messages by container id. */
   messages: Map<string, string>;
   resources: PodResources;
@@ -36,6 +36,17 @@ export const createMemory = (): PodMemory => ({
   seen_ms: undefined,
   startedOver_ms: undefined,
 });
+
+/**
+ * Remembers why a container could not be started. After a failed postStart hook, the status goes on showing that failure during the
+ * back-off, because no event and no log has the hook's output.
+ */
+export function rememberFailure({ failures }: PodMemory, name: string, { reason, message }: StartFailure): void {
+  const before = failures.get(name);
+  const cause = before?.shown ?? before;
+  const hidesHook = reason === "CrashLoopBackOff" && cause?.reason === "PostStartHookError";
+  failures.set(name, { reason, message, ...(hidesHook && { shown: cause }) });
+}
 
 /** Starts and ends probes for the containers that run now, and then publishes the pod's status. */
 export async function publish(
@@ -82,7 +93,7 @@ type Statuses = PodStatus["containerStatuses"];
 function facts(kit: Pick<Kit, "claims" | "devices" | "probes">, pod: Pod, memory: PodMemory) {
   return {
     devices: (container: Container) => [...(kit.devices.health(pod, container.name) ?? []), ...(kit.claims?.health(pod, container) ?? [])],
-    startFailure: (name: string) => memory.failures.get(name),
+    startFailure: (name: string) => memory.failures.get(name)?.shown ?? memory.failures.get(name),
     started: (container: Container, id: string) => !container.startupProbe || kit.probes.startup(id) === true,
     ready: (container: Container, id: string) => !container.readinessProbe || kit.probes.readiness(id) === true,
     resources: (id: string) => memory.resources.appliedTo(id),

@@ -18,8 +18,6 @@ import { withImageVolumes } from "./image-volumes.ts";
 import { killContainer } from "./kill.ts";
 import type { Kit, StopKit } from "./kit.ts";
 
-const POST_START_LIMIT_MS = 300_000;
-
 /** Everything that the containers started in one sync share. */
 export interface StartContext {
   sandboxId: string;
@@ -182,7 +180,7 @@ function targetOf(container: EphemeralContainer, observed: ObservedPod): string 
 async function postStart(kit: StopKit, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
   const podIP = context.podIPs[0] ?? kit.node.hostIPs()[0]!;
   try {
-    const hook = runHook(kit, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, POST_START_LIMIT_MS);
+    const hook = runHook(kit, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, context.signal);
     await unlessAborted(hook, context.signal);
   } catch (error) {
     if (context.signal.aborted) throw error;

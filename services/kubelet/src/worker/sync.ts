@@ -14,7 +14,7 @@ import { volumeGroups } from "../volumes/manager.ts";
 import { backoffKey, endedAt_ms } from "./crash-back-off.ts";
 import { killContainer, killPod } from "./kill.ts";
 import type { Kit } from "./kit.ts";
-import { type PodMemory, publish } from "./publish.ts";
+import { type PodMemory, publish, rememberFailure } from "./publish.ts";
 import { removeOldRecords } from "./records.ts";
 import { type StartContext, startContainer } from "./start.ts";
 import { startOver } from "./start-over.ts";
@@ -238,7 +238,7 @@ async function start(
           why: known.message,
         });
       }
-      memory.failures.set(container.name, { reason: known.reason, message: known.message });
+      rememberFailure(memory, container.name, known);
     }
   };
   for (const container of init) await one(container);
