@@ -33,22 +33,25 @@ export function overLimit({ pod, disk, volumes }: EvictionCandidate): string | u
   return undefined;
 }
 
-/** Returns how much the pod uses of the resource that is short. */
-const used = (threshold: Threshold, usage: EvictionCandidate): number =>
-  SIGNALS[threshold.signal].condition === "DiskPressure" ? sum(usage.disk) + sum(usage.volumes) : sum(usage.memory);
-
-const requestOf = (threshold: Threshold, pod: Pod): number =>
-  quantityValue(podRequests(pod.spec!)[SIGNALS[threshold.signal].condition === "DiskPressure" ? "ephemeral-storage" : "memory"]);
+/** Returns how much more than its request a pod uses of a resource. Inodes and process ids can't be requested. */
+function excessOf(resource: string, { pod, memory, disk, volumes, processes = 0 }: EvictionCandidate): number {
+  const used = resource === "pids" ? processes : resource === "memory" ? sum(memory) : sum(disk) + sum(volumes);
+  return used - quantityValue(podRequests(pod.spec!)[resource]);
+}
 
 /**
  * Sorts pods in the order of their eviction. Pods that use more than they have requested come first, then those with a lower
  * priority, then those that exceed their request the most. Critical pods are never evicted, so they are left out.
  */
 export function rank(threshold: Threshold, usages: readonly EvictionCandidate[]): EvictionCandidate[] {
-  const excess = (u: EvictionCandidate) => used(threshold, u) - requestOf(threshold, u.pod);
-  const over = (u: EvictionCandidate) => (SIGNALS[threshold.signal].condition !== "PIDPressure" && excess(u) > 0 ? 0 : 1);
+  const { resource } = SIGNALS[threshold.signal];
+  const excess = (u: EvictionCandidate) => excessOf(resource, u);
+  const over = (u: EvictionCandidate) => (resource !== "pids" && excess(u) > 0 ? 0 : 1);
   const priority = (u: EvictionCandidate) => u.pod.spec?.priority ?? 0;
-  return usages.filter((u) => !isCritical(u.pod)).sort((a, b) => over(a) - over(b) || priority(a) - priority(b) || excess(b) - excess(a));
+  // On a machine whose cgroups don't count processes, the memory is the best hint at them.
+  return usages
+    .filter((u) => !isCritical(u.pod))
+    .sort((a, b) => over(a) - over(b) || priority(a) - priority(b) || excess(b) - excess(a) || sum(b.memory) - sum(a.memory));
 }
 
 /** Returns the grace period of a pod that is evicted because of a soft threshold. The node's setting can only shorten the pod's own. */

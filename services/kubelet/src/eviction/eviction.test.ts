@@ -10,7 +10,7 @@ import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import type { Observations } from "./observe.ts";
 import { look, NO_PRESSURE } from "./pressure.ts";
 import { evictionReserve, parseThresholds, type Threshold } from "./thresholds.ts";
-import type { EvictionCandidate } from "./usage.ts";
+import { type EvictionCandidate, processUsage } from "./usage.ts";
 
 const flags = (part: Partial<Parameters<typeof parseThresholds>[0]>) =>
   parseThresholds({ hard: [], soft: [], softGracePeriod: {}, minimumReclaim: {}, ...part });
@@ -82,6 +82,21 @@ test("pods above their requests are evicted first, then by priority, then by usa
   );
 });
 
+test("if process ids are short, pods are evicted by priority, and then by the number of their processes", async () => {
+  const [threshold] = flags({ hard: ["pid.available<100"] }) as [Threshold];
+  const processes: Record<string, number[]> = { few: [40], many: [30, 30], dear: [900] };
+  const pods = Object.keys(processes).map((uid) => ({ metadata: { uid }, spec: { containers: [], priority: uid === "dear" ? 1 : 0 } }));
+  const kit = {
+    podCache: { peek: (uid: string) => ({ containers: processes[uid]!.map((count) => ({ id: String(count), state: "running" })) }) },
+    runtime: { listContainerStats: async () => [], mainProcess: async () => 1 },
+  };
+  const usages = await processUsage(kit as never, pods, async (_pid, id) => ({ processes: Number(id) }));
+  assert.deepEqual(
+    rank(threshold, usages).map((u) => u.pod.metadata.uid),
+    ["many", "few", "dear"],
+  );
+});
+
 test("the message of an eviction also names sidecars, and the request of the pod as a whole", () => {
   const [threshold] = flags({ hard: ["memory.available<100"] }) as [Threshold];
   const spec = { resources: { requests: { memory: "1Mi" } }, containers: [], initContainers: [{ name: "s", restartPolicy: "Always" }] };
@@ -115,7 +130,7 @@ test("a pod exceeds its limits for disk space", () => {
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 before(async () => {
-  const thresholds = flags({ hard: ["memory.available<100"] });
+  const thresholds = flags({ hard: ["memory.available<100", "nodefs.inodesFree<100"] });
   const exec = (command: string, args: string[]) => (command === "sh" ? systemExec(command, args) : Promise.resolve(""));
   h = await startHarness({ exec, config: { eviction: { thresholds, pressureTransition_ms: 0, softGrace_s: 0 } } });
   await eventually("the node", () => h.node());
@@ -159,4 +174,16 @@ test("a node with too little memory reports this, evicts one pod and refuses pod
   assert.equal((await ended("late")).message, "Pod was rejected: The node had condition: [MemoryPressure]. ");
   await h.kubelet.kubelet.parts.eviction.round(memory(500));
   await eventually("relief", () => h.node()?.status?.conditions?.find((c) => c.type === "MemoryPressure")?.status === "False");
+});
+
+test("if inodes are short, the pod with the most files is evicted, and not the one with the most bytes", async () => {
+  for (const [name, files, bytes] of [["heavy", 1, 2 ** 21] as const, ["scattered", 50, 0] as const]) {
+    await run(name, { volumes: [{ name: "d", emptyDir: {} }] }, { volumeMounts: [{ name: "d", mountPath: "/d" }] });
+    const { hostPath } = h.runtime.byName(name)!.config.mounts.find((m) => m.containerPath === "/d")!;
+    for (let i = 0; i < files; i++) writeFileSync(join(hostPath, String(i)), Buffer.alloc(bytes, 1));
+  }
+  const round = () => h.kubelet.kubelet.parts.eviction.round(new Map([["nodefs.inodesFree", { available: 5, capacity: 1000 }]]));
+  // Unused images are removed first.
+  const evicted = await eventually("an eviction", async () => (await round())[0]);
+  assert.equal(evicted.metadata.name, "scattered");
 });

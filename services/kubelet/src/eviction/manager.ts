@@ -10,7 +10,7 @@ import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import { type Observations, observe } from "./observe.ts";
 import { look, NO_PRESSURE } from "./pressure.ts";
 import { type Pressure, SIGNALS, type Threshold } from "./thresholds.ts";
-import { diskUsage, hasDiskLimits, memoryUsage } from "./usage.ts";
+import { diskUsage, type EvictionCandidate, hasDiskLimits, memoryUsage, processUsage } from "./usage.ts";
 
 /** How often the resources are checked, as in upstream. */
 const PERIOD_MS = 10_000;
@@ -97,18 +97,24 @@ export class EvictionManager {
 
   /** Evicts a single pod. The next check shows whether this was enough. */
   private async relieve(threshold: Threshold, observations: Observations, pods: readonly Pod[]): Promise<Pod[]> {
-    const { kit, event } = this.ports;
+    const { event } = this.ports;
     const { condition, resource } = SIGNALS[threshold.signal];
     event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
     // The next check shows whether this was enough.
     if (condition === "DiskPressure" && (await this.images.removeUnused()) > 0) return [];
-    const usages = condition === "DiskPressure" ? await Promise.all(pods.map((p) => diskUsage(kit, p))) : await memoryUsage(kit, pods);
-    const [first] = rank(threshold, usages);
+    const [first] = rank(threshold, await this.measure(resource, pods));
     if (!first) return [];
     const message = shortageMessage(threshold, observations.get(threshold.signal)!, first);
     return [
       this.evict(first.pod, message, threshold.grace_ms === 0 ? HARD_GRACE_S : softGraceOf(first.pod, this.settings.softGrace_s), true),
     ];
+  }
+
+  private measure(resource: string, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
+    const { kit } = this.ports;
+    if (resource === "memory") return memoryUsage(kit, pods);
+    if (resource === "pids") return processUsage(kit, pods);
+    return Promise.all(pods.map((pod) => diskUsage(kit, pod, resource === "inodes" ? "inodes" : "bytes")));
   }
 
   private evict(pod: Pod, message: string, grace_s: number, forTheNode: boolean): Pod {

@@ -3,10 +3,11 @@ import { type Pod, podLimits } from "@flotilla/api";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import { latest } from "../cri/observed.ts";
 import { allContainers } from "../pods/pod.ts";
+import { readCgroup } from "../server/stats/cgroup.ts";
 import { planVolume } from "../volumes/plan.ts";
 import type { Kit } from "../worker/kit.ts";
 
-/** The resources that a pod uses on its node, in bytes. */
+/** The resources that a pod uses on its node, in bytes. If inodes are short, `disk` and `volumes` are numbers of inodes. */
 export interface EvictionCandidate {
   pod: Pod;
   /** The working set of each container. */
@@ -15,7 +16,11 @@ export interface EvictionCandidate {
   disk: ReadonlyMap<string, number>;
   /** The emptyDir volumes on disk, by name. Empty if they weren't measured. */
   volumes: ReadonlyMap<string, number>;
+  /** The number of its processes and threads, if they were counted. */
+  processes?: number;
 }
+
+type DiskUnit = "bytes" | "inodes";
 
 export const sum = (amounts: ReadonlyMap<string, number>): number => [...amounts.values()].reduce((a, b) => a + b, 0);
 
@@ -34,10 +39,27 @@ export async function memoryUsage(kit: Pick<Kit, "podCache" | "runtime">, pods: 
   });
 }
 
+/** Counts the process ids that pods use. A container whose cgroup can't be read counts as having none. */
+export async function processUsage(
+  kit: Pick<Kit, "podCache" | "runtime">,
+  pods: readonly Pod[],
+  cgroupOf: (pid: number, id: string) => Promise<{ processes?: number } | undefined> = readCgroup,
+): Promise<EvictionCandidate[]> {
+  const usages = await memoryUsage(kit, pods);
+  for (const usage of usages) {
+    for (const { id, state } of kit.podCache.peek(usage.pod.metadata.uid!)?.containers ?? []) {
+      const pid = state === "running" ? await kit.runtime.mainProcess(id).catch(() => undefined) : undefined;
+      if (pid !== undefined) usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
+    }
+  }
+  return usages;
+}
+
 /** Measures all files of the pod. This is slow, so it is only done for pods with limits, or if disk space is short. */
 export async function diskUsage(
   kit: Pick<Kit, "exec" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
   pod: Pod,
+  unit: DiskUnit = "bytes",
 ): Promise<EvictionCandidate> {
   const observed = kit.podCache.peek(pod.metadata.uid!);
   const disk = new Map<string, number>();
@@ -51,16 +73,19 @@ export async function diskUsage(
     kit,
     volumes.map((v) => v.path),
     false,
+    unit,
   );
   const logSizes = await folderSizes(
     kit,
     containers.map((name) => join(logs, name)),
     true,
+    unit,
   );
   for (const name of containers) {
     const container = observed && latest(observed, name);
     const layer = container ? await kit.runtime.containerStats(container.id).catch(() => undefined) : undefined;
-    disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(layer?.writableLayer?.usedBytes?.value ?? 0));
+    const written = layer?.writableLayer?.[unit === "bytes" ? "usedBytes" : "inodesUsed"];
+    disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(written?.value ?? 0));
   }
   return { pod, memory: new Map(), disk, volumes: new Map(volumes.map((v) => [v.name, sizes.get(v.path) ?? 0])) };
 }
@@ -69,9 +94,10 @@ export async function diskUsage(
  * Measures folders with a single du(1). Files may disappear meanwhile, so its errors are ignored.
  * @param links whether to follow links, which lead to Docker's logs
  */
-async function folderSizes(kit: Pick<Kit, "exec">, folders: string[], links: boolean): Promise<Map<string, number>> {
+async function folderSizes(kit: Pick<Kit, "exec">, folders: string[], links: boolean, unit: DiskUnit): Promise<Map<string, number>> {
   if (folders.length === 0) return new Map();
-  const output = await kit.exec("sh", ["-c", 'du -sk "$@" 2>/dev/null; :', "sh", ...(links ? ["-L"] : []), ...folders]);
+  const [flag, factor] = unit === "bytes" ? ["-k", 1024] : ["--inodes", 1];
+  const output = await kit.exec("sh", ["-c", 'du -s "$@" 2>/dev/null; :', "sh", flag, ...(links ? ["-L"] : []), ...folders]);
   const lines = output.split("\n").filter(Boolean);
-  return new Map(lines.map((line) => [line.slice(line.indexOf("\t") + 1), Number.parseInt(line, 10) * 1024]));
+  return new Map(lines.map((line) => [line.slice(line.indexOf("\t") + 1), Number.parseInt(line, 10) * factor]));
 }
