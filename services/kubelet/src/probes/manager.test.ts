@@ -99,3 +99,21 @@ test("a container that has passed its startup probe still counts as started whil
   assert.deepEqual([probes.startup("id"), probes.liveness("id")], [true, undefined]);
   probes.close();
 });
+
+test("a readiness probe waits for its initial delay, even if the startup probe succeeds earlier", async () => {
+  const clock = new FakeClock();
+  const reach = reachBy(new FakeRuntime());
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach, starved, changed() {}, event() {} });
+  const exec = { command: ["check"] };
+  const container = { name: "c", startupProbe: { exec }, readinessProbe: { exec, initialDelaySeconds: 30 } } as Container;
+  probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
+  const after = async (seconds: number) => {
+    for (let second = 0; second < seconds; second++) {
+      clock.advance(1000);
+      await new Promise(setImmediate);
+    }
+    return [probes.startup("id"), probes.readiness("id")];
+  };
+  assert.deepEqual(await after(29), [true, false]);
+  assert.deepEqual(await after(2), [true, true]);
+});

@@ -170,7 +170,7 @@ export class ProbeManager implements ProbeVerdicts {
     // The container is being ended. It may take a while, in which further failures would only be noise.
     if (watch.kind !== "readiness" && watch.state.verdict === false) return;
     if (watch.kind === "startup" && watch.state.verdict) {
-      for (const other of probed.watches) if (other.kind === "readiness") this.arm(probed, other, 0);
+      for (const other of probed.watches) if (other.kind === "readiness") this.arm(probed, other, this.firstDelay_ms(probed, other, false));
     }
     const isNew = this.ports.clock.now() - probed.startedAt_ms < EXTRA_PROBES_MS;
     if (!result.success && isNew && watch.kind !== "liveness" && !watch.spec.exec) return this.armExtra(probed, watch, now_ms);
