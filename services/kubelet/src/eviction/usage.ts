@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { type Pod, podLimits } from "@flotilla/api";
+import { readCgroup } from "../cgroups/cgroup.ts";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import { latest } from "../cri/observed.ts";
 import { allContainers } from "../pods/pod.ts";
-import { readCgroup } from "../server/stats/cgroup.ts";
 import { planVolume } from "../volumes/plan.ts";
 import type { Kit } from "../worker/kit.ts";
 

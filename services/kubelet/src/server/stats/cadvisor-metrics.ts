@@ -1,6 +1,6 @@
+import type { PressureStall, PressureStalls } from "../../cgroups/pressure.ts";
 import { exposition, type Family, type Sample } from "./exposition.ts";
 import type { InterfaceCounters } from "./network.ts";
-import type { PressureStall, PressureStalls } from "./pressure.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 /** The machine's size and ids. */

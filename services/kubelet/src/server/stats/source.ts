@@ -1,11 +1,11 @@
 import { sleep } from "@flotilla/base";
 import type * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type CgroupUsage, readCgroup } from "../../cgroups/cgroup.ts";
+import { machinePressures, type PressureStalls } from "../../cgroups/pressure.ts";
 import { LABEL } from "../../cri/labels.ts";
 import { emptyObservation, latest } from "../../cri/observed.ts";
 import type { Kit } from "../../worker/kit.ts";
-import { type CgroupUsage, readCgroup } from "./cgroup.ts";
 import { type InterfaceCounters, readNetwork } from "./network.ts";
-import { machinePressures, type PressureStalls } from "./pressure.ts";
 
 /** The resources that a running container uses. */
 export interface ContainerUsage {

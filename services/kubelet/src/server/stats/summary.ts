@@ -1,7 +1,7 @@
 import { statfs } from "node:fs/promises";
 import { rfc3339 } from "@flotilla/base";
+import type { PressureStall } from "../../cgroups/pressure.ts";
 import type { InterfaceCounters } from "./network.ts";
-import type { PressureStall } from "./pressure.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 export interface SummaryFacts {
