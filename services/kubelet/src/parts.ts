@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Pods } from "@flotilla/api";
+import { Nodes, Pods } from "@flotilla/api";
 import { createEventRecorder } from "@flotilla/client";
 import type { KubeletConfig } from "./config.ts";
 import { createKit } from "./create-kit.ts";
@@ -72,7 +72,8 @@ function createPodParts(ports: KubeletPorts, config: KubeletConfig, from: Return
     appArmor: node.machine.appArmor,
     switchingOff: switchingOff.active,
   });
-  const gate = new PodGate({ clock, podCache, workers, network, events, host, newest: (pod) => known.apiPod(pod) });
+  const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });
+  const gate = new PodGate({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
   const sources = new PodSources({
     log,
     client,

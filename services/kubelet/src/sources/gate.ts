@@ -1,5 +1,5 @@
-import type { Pod } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import type { Node, Pod } from "@flotilla/api";
+import { type Clock, sleep, withTimeout } from "@flotilla/base";
 import { admit, beside, type Host, shortagesOf } from "../admission/admission.ts";
 import { wantsHostPorts } from "../admission/host-ports.ts";
 import { choosePreempted } from "../admission/preemption.ts";
@@ -12,6 +12,7 @@ import type { PodWorkers } from "../worker/workers.ts";
 import { refuse } from "./refuse.ts";
 
 const ENDED_POLL_MS = 100;
+const READ_NODE_MS = 5_000;
 
 export interface GatePorts {
   clock: Clock;
@@ -20,6 +21,8 @@ export interface GatePorts {
   network: PodNetwork;
   events: EventSink;
   host(): Host;
+  /** Asks the API server for this node's object, which may be newer than that of `host`. */
+  readNode(signal: AbortSignal): Promise<Node | undefined>;
   /** Returns the pod's newest version from the API, or undefined if it was deleted. */
   newest(pod: Pod): Pod | undefined;
 }
@@ -34,7 +37,8 @@ export class PodGate {
     this.ports = ports;
   }
 
-  enter(pod: Pod): void {
+  /** @param node the node's object, if it was just read for this pod */
+  enter(pod: Pod, node?: Node): void {
     const { podCache, workers, network } = this.ports;
     const uid = pod.metadata.uid!;
     const running = podCache.peek(uid) !== undefined;
@@ -42,12 +46,14 @@ export class PodGate {
     // The pod is waiting already. It will start with its newest version.
     if (!decided && this.waiting.has(uid)) return;
     const others = [...workers.neighbours(pod), ...this.waiting.values()];
-    let refusal = decided ? undefined : admit(pod, others, this.ports.host());
+    const host = { ...this.ports.host(), ...(node && { node }) };
+    let refusal = decided ? undefined : admit(pod, others, host);
     let room: Promise<unknown> | undefined;
     if (refusal && isCritical(pod)) {
-      refusal = admit(pod, others, this.ports.host(), "unlimited");
+      refusal = admit(pod, others, host, "unlimited");
       if (!refusal) [refusal, room] = this.makeRoom(pod, others);
     }
+    if (refusal?.reason === "NodeAffinity" && !node) return void this.enterWithNewestNode(pod);
     // The first pod with a host port has to wait until the network can forward ports.
     const forwarding = !refusal && wantsHostPorts([pod]) ? network.update({ hostPorts: true }) : undefined;
     // A pod that is running already needs its worker at once. Otherwise the kubelet would stop it as an unknown pod.
@@ -64,6 +70,14 @@ export class PodGate {
       const newest = this.ports.newest(pod);
       if (newest) workers.update(newest);
     });
+  }
+
+  /** The scheduler may have seen a new label of the node before this kubelet has. The pod must not fail because of that. */
+  private async enterWithNewestNode(pod: Pod): Promise<void> {
+    const { clock, workers } = this.ports;
+    const node = await withTimeout(clock, READ_NODE_MS, (signal) => this.ports.readNode(signal)).catch(() => undefined);
+    const newest = this.ports.newest(pod);
+    if (newest && !workers.get(pod.metadata.uid!)) this.enter(newest, node ?? this.ports.host().node);
   }
 
   /** Starts a static pod in any case. If there aren't enough resources, other pods are ended. */

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Node, Pod } from "@flotilla/api";
+import { FakeClock } from "@flotilla/testing";
+import { type GatePorts, PodGate } from "./gate.ts";
+
+/** Lets a pod enter that wants a label which the kubelet hasn't seen on its node. Returns what happens to the pod. */
+async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
+  const pod: Pod = { metadata: { name: "p", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
+  const happened: string[] = [];
+  const worker = { end: (_grace_s: number, { reason }: { reason: string }) => happened.push(reason) };
+  const ports = {
+    clock: new FakeClock(),
+    podCache: { peek() {} },
+    workers: { neighbours: () => [], update: () => happened.push("entered"), get: () => (happened.length > 0 ? worker : undefined) },
+    events: { emit() {} },
+    host: () => ({ node: { metadata: {} }, allocatable: {}, pressures: [], allowedUnsafeSysctls: [] }),
+    newest: () => pod,
+    readNode,
+  };
+  const gate = new PodGate(ports as unknown as GatePorts);
+  gate.enter(pod);
+  gate.enter(pod);
+  await new Promise(setImmediate);
+  return happened;
+}
+
+test("the node is read again before a pod is refused because of its labels", async () => {
+  assert.deepEqual(await outcome(async () => ({ metadata: { labels: { disk: "ssd" } } })), ["entered"]);
+  assert.deepEqual(await outcome(async () => ({ metadata: {} })), ["entered", "NodeAffinity"]);
+  assert.deepEqual(await outcome(() => Promise.reject(new Error("no answer"))), ["entered", "NodeAffinity"]);
+});
