@@ -52,12 +52,14 @@ export function containerStatuses(
   previous: readonly ContainerStatus[],
   list: ContainerList,
 ): ContainerStatus[] {
-  const initialized = list === "ephemeral" || (list === "main" && initContainers(pod).length === 0);
+  const initialized = initContainers(pod).length === 0;
+  // No container of a deleted pod is started any more, so it doesn't matter why one couldn't be.
+  const shown = pod.metadata.deletionTimestamp ? { ...facts, startFailure: () => undefined } : facts;
   return LISTS[list](pod).map((container) => {
     const mine = observed.containers.filter((c) => c.name === container.name);
     const before = previous.find((s) => s.name === container.name);
     const waiting: State = { waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" } };
-    const status = statusOf(pod, container, mine, facts, before, waiting, list);
+    const status = statusOf(pod, container, mine, shown, before, waiting, list);
     // The field "started" reports the startup probe, which ephemeral containers can't have.
     if (list === "ephemeral") delete status.started;
     return status;

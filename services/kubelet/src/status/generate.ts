@@ -81,7 +81,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     startTime: input.previous.startTime ?? rfc3339(input.now_ms),
     ...(initContainers(pod).length ? { initContainerStatuses: init } : {}),
     containerStatuses: byName(main),
-    ...wholePod(pod, input.resize),
+    ...wholePod(pod, input),
     ...(ephemeralContainers(pod).length
       ? {
           ephemeralContainerStatuses: byName(
@@ -96,13 +96,16 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
 
 /**
  * Returns the resources that the pod as a whole was given, and those that it really has (KEP-5419). Without values for the whole pod,
- * these are the sums of its containers. A pod only has a limit if each of its containers has one.
+ * these are the sums of its containers.
  */
-function wholePod({ spec }: Pod, resize: ResizeFacts | undefined): Pick<PodStatus, "allocatedResources" | "resources"> {
+function wholePod({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
   if (spec!.resources) return { allocatedResources: spec!.resources.requests, resources: resize?.appliedTo?.() ?? spec!.resources };
   const requests = podRequests(spec!);
-  const isLimited = (name: string) => spec!.containers.every(({ resources }) => resources?.limits?.[name] !== undefined);
-  const limits = Object.fromEntries(Object.entries(podLimits(spec!)).filter(([name]) => isLimited(name)));
+  // If one container has no limit, the pod's cgroup has none. Upstream then goes on showing the sum from the pod's start, even after a resize.
+  const containers = [...(spec!.initContainers ?? []), ...spec!.containers];
+  const isUnenforced = (name: string) => containers.some(({ resources }) => resources?.limits?.[name] === undefined);
+  const before = previous.phase === "Running" ? Object.entries(previous.resources?.limits ?? {}) : [];
+  const limits = { ...podLimits(spec!), ...Object.fromEntries(before.filter(([name]) => isUnenforced(name))) };
   const given = Object.keys(requests).length > 0 ? requests : undefined;
   return {
     ...(given ? { allocatedResources: given } : {}),

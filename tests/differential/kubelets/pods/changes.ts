@@ -58,6 +58,7 @@ const CASES: Record<string, [Json, Change]> = {
     pod(FOREVER, { initContainers: [sidecar(FOREVER, amounts("200m", "40Mi"))] }),
     resize({ initContainers: [{ name: "side", ...amounts("300m", "50Mi") }] }),
   ],
+  "larger-after-init": [{ ...sized(), initContainers: [init("exit 0")] }, resizeTo(amounts("300m", "50Mi"))],
   "larger-before-its-start": [sized(absent), resizeTo(amounts("300m", "50Mi"))],
   "larger-as-a-whole": [pod(FOREVER, amounts("200m", "40Mi")), resize(amounts("300m", "50Mi"))],
 };

@@ -69,6 +69,7 @@ export const LIVES: Pods = {
   "no-such-claim": mounted({ persistentVolumeClaim: { claimName: "nothing" } }),
   "bad-sub-path": mounted({ emptyDir: {} }, { subPathExpr: "$(NOTHING)" }),
 
+  "post-start-fails-to-connect": pod(FOREVER, {}, { lifecycle: { postStart: { httpGet: { port: 81 } } } }),
   "post-start-fails": pod(FOREVER, {}, { lifecycle: { postStart: exec("echo why; exit 4") } }),
   "pre-stop-fails": pod(FOREVER, {}, { lifecycle: { preStop: exec("echo why; exit 4") } }),
   "pre-stop-too-long": pod(FOREVER, { terminationGracePeriodSeconds: 2 }, { lifecycle: { preStop: exec("sleep 60") } }),

@@ -37,6 +37,7 @@ export const PROBES: Pods = {
     pod(SERVER, {}, { ports, env: [{ name: "E", value: "set" }], readinessProbe: { ...timing, ...probe } }),
   ),
   "ready-much-later": probed("readinessProbe", { ...passes, initialDelaySeconds: 3600 }),
+  "ready-much-later-than-started": pod(FOREVER, {}, { startupProbe: passes, readinessProbe: { ...passes, initialDelaySeconds: 3600 } }),
   "ready-after-its-start": pod(FOREVER, {}, { startupProbe: passes, readinessProbe: passes, livenessProbe: passes }),
   "ready-but-not-started": pod(
     FOREVER,

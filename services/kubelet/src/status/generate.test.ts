@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Pod, PodStatus } from "@flotilla/api";
+import { emptyObservation } from "../cri/observed.ts";
+import { generatePodStatus, type StatusInput } from "./generate.ts";
+
+function statusOf(pod: Pod, previous: PodStatus = {}, failure?: { reason: string; message: string }): PodStatus {
+  const input = { previous, hostIPs: [], now_ms: 0, runtimeName: "fake", startFailure: () => failure };
+  return generatePodStatus(pod, emptyObservation("u"), input as unknown as StatusInput);
+}
+
+test("the limits of a pod are the sums of its containers, and only follow a resize if each container has one", () => {
+  const limitsOf = (side: string, main: object, previous?: PodStatus) => {
+    const initContainers = [{ name: "side", restartPolicy: "Always", resources: { limits: { cpu: side } } }];
+    const spec = { initContainers, containers: [{ name: "c", resources: { limits: { ...main } } }] };
+    return statusOf({ metadata: {}, spec }, previous).resources?.limits;
+  };
+  const running = { phase: "Running", resources: { limits: { cpu: "200m" } } };
+  assert.deepEqual(limitsOf("200m", {}), { cpu: "200m" });
+  assert.deepEqual(limitsOf("300m", {}, running), { cpu: "200m" });
+  assert.deepEqual(limitsOf("300m", { cpu: "100m" }, running), { cpu: "400m" });
+});
+
+test("a deleted pod doesn't show any more why a container couldn't be started", () => {
+  const spec = { containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
+  const reasonWith = (metadata: Pod["metadata"]) =>
+    statusOf({ metadata, spec }, {}, { reason: "ErrImageNeverPull", message: "" }).ephemeralContainerStatuses![0]!.state!.waiting!.reason;
+  assert.deepEqual([reasonWith({}), reasonWith({ deletionTimestamp: "2026-01-01T00:00:00Z" })], ["ErrImageNeverPull", "ContainerCreating"]);
+});
+
+test("an ephemeral container of a pod with init containers waits with the same reason as the others", () => {
+  const spec = { initContainers: [{ name: "i" }], containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
+  assert.deepEqual(statusOf({ metadata: {}, spec }).ephemeralContainerStatuses![0]!.state, { waiting: { reason: "PodInitializing" } });
+});
