@@ -10,6 +10,7 @@ export interface Change {
 }
 
 const amounts = (cpu: string, memory: string) => ({ resources: { requests: { cpu: "5m", memory: "20Mi" }, limits: { cpu, memory } } });
+const onlyCpu = (cpu: string) => ({ resources: { requests: { cpu: "5m" }, limits: { cpu } } });
 const sized = (more: object = {}) => pod(FOREVER, {}, { ...amounts("200m", "40Mi"), ...more });
 const inSpec = (spec: object): Change => ({ patch: { spec } });
 const resize = (spec: object): Change => ({ subresource: "resize", patch: { spec } });
@@ -58,7 +59,7 @@ const CASES: Record<string, [Json, Change]> = {
     pod(FOREVER, { initContainers: [sidecar(FOREVER, amounts("200m", "40Mi"))] }),
     resize({ initContainers: [{ name: "side", ...amounts("300m", "50Mi") }] }),
   ],
-  "larger-after-init": [{ ...sized(), initContainers: [init("exit 0")] }, resizeTo(amounts("300m", "50Mi"))],
+  "larger-after-init": [pod(FOREVER, { initContainers: [init("exit 0")] }, onlyCpu("200m")), resizeTo(onlyCpu("300m"))],
   "larger-before-its-start": [sized(absent), resizeTo(amounts("300m", "50Mi"))],
   "larger-as-a-whole": [pod(FOREVER, amounts("200m", "40Mi")), resize(amounts("300m", "50Mi"))],
 };
