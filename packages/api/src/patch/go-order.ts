@@ -22,7 +22,8 @@ function member(field: Field, value: unknown): unknown {
 }
 
 function element(field: Field, value: unknown): unknown {
-  if (field.scalar === "fields") return deeplySorted(value);
+  // Go keeps a field set as a text, so its members stay in the order in which they are stored.
+  if (field.scalar === "fields") return value;
   return field.ref !== undefined && isObject(value) ? inGoOrder(structOf(field.ref), value) : value;
 }
 

@@ -3,7 +3,8 @@
  * merged by the merge key in their schema, or as sets. Directives ($patch, $setElementOrder, $retainKeys,
  * $deleteFromPrimitiveList) change that.
  */
-import { cloneJson, jsonEqual, setMember } from "../json-equal.ts";
+import { cloneJson, setMember } from "../json-equal.ts";
+import { jsonText } from "../json-text.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, findStruct, type StructType, structOf } from "../schema/schema.ts";
 import { addNulls } from "../schema/unset.ts";
@@ -97,8 +98,7 @@ const goTypeOf = (value: unknown) => (Array.isArray(value) ? "list" : value === 
 function mergeList(field: Field, live: unknown[], patch: unknown[], order: unknown): unknown[] {
   const mergeKey = field.patchMergeKey;
   if (mergeKey === undefined || field.ref === undefined) {
-    const all = [...live, ...patch];
-    const different = all.filter((item, index) => all.findIndex((other) => jsonEqual(item, other)) === index);
+    const different = [...new Map([...live, ...patch].map((item) => [idOf(item, undefined), item])).values()];
     return inOrder(different, checkedOrder(patch, order, undefined), live, undefined);
   }
   if (new Set([...live, ...patch].map(goTypeOf)).size > 1)
@@ -106,20 +106,21 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
   const items = patch as Obj[];
   const replaces = items.some((item) => item[DIRECTIVE] === "replace");
   if (replaces) return items.filter((item) => item[DIRECTIVE] !== "replace").map(withoutDirectives);
-  let result = [...live] as Obj[];
   const type = findStruct(field.ref);
-  const named: Obj[] = [];
   for (const item of items) {
-    const id = item[mergeKey];
-    if (id === undefined) throw withoutKey(item, mergeKey);
-    if (item[DIRECTIVE] === "delete") {
-      result = result.filter((other) => !jsonEqual(other[mergeKey], id));
-      continue;
-    }
-    named.push(item);
-    const at = result.findIndex((other) => isObject(other) && jsonEqual(other[mergeKey], id));
-    if (at >= 0) result[at] = applyStrategicPatch(type, result[at]!, item);
-    else result.push(applyStrategicPatch(type, {}, item));
+    if (item[mergeKey] === undefined) throw withoutKey(item, mergeKey);
+    if (item[DIRECTIVE] === "merge") throw errorWithoutReason("merging lists cannot yet be specified in the patch");
+  }
+  // Items are deleted first, wherever the patch names them.
+  const deleted = new Set(items.filter((item) => item[DIRECTIVE] === "delete").map((item) => idOf(item, mergeKey)));
+  const named = items.filter((item) => item[DIRECTIVE] !== "delete");
+  const result = (live as Obj[]).filter((item) => !deleted.has(idOf(item, mergeKey)));
+  const places = placesIn(result, mergeKey);
+  for (const item of named) {
+    const id = idOf(item, mergeKey);
+    const at = places.get(id) ?? result.length;
+    places.set(id, at);
+    result[at] = applyStrategicPatch(type, result[at] ?? {}, item);
   }
   const keyless = (live as Obj[]).find((item) => item[mergeKey] === undefined);
   if (keyless) throw withoutKey(keyless, mergeKey);
@@ -129,11 +130,24 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
 const withoutKey = (item: Obj, mergeKey: string) =>
   errorWithoutReason(`map: ${goFormat(item)} does not contain declared merge key: ${mergeKey}`);
 
-/** A patch may set the key to null, which the merged item doesn't have. */
-const idOf = (item: unknown, mergeKey: string | undefined) => (mergeKey !== undefined && isObject(item) ? (item[mergeKey] ?? null) : item);
+/** Returns a text by which items are told apart. A patch may set the key to null, which the merged item doesn't have. */
+function idOf(item: unknown, mergeKey: string | undefined): string {
+  const id = mergeKey !== undefined && isObject(item) ? (item[mergeKey] ?? null) : item;
+  return typeof id === "string" ? `"${id}` : jsonText(id);
+}
 
-const indexIn = (list: readonly unknown[], item: unknown, mergeKey: string | undefined): number =>
-  list.findIndex((each) => jsonEqual(idOf(each, mergeKey), idOf(item, mergeKey)));
+/** Returns for each ID where the list has it first. Searching the list for each item would take too long with a hostile patch. */
+function placesIn(list: readonly unknown[], mergeKey: string | undefined): Map<string, number> {
+  const places = new Map<string, number>();
+  for (let at = list.length - 1; at >= 0; at--) places.set(idOf(list[at], mergeKey), at);
+  return places;
+}
+
+/** Returns a function that finds the index of an item in the list, or -1. */
+function finderOf(list: readonly unknown[], mergeKey: string | undefined): (item: unknown) => number {
+  const places = placesIn(list, mergeKey);
+  return (item) => places.get(idOf(item, mergeKey)) ?? -1;
+}
 
 function orderOf(order: unknown): unknown[] {
   if (!Array.isArray(order)) throw apiError("BadRequest", `the value of ${ORDER} must be a list`);
@@ -147,10 +161,11 @@ function orderOf(order: unknown): unknown[] {
 function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: string | undefined): readonly unknown[] {
   if (order === undefined) return items;
   const wanted = orderOf(order);
-  const ranks = items.map((item) => indexIn(wanted, item, mergeKey));
+  if (wanted.length === 0) return wanted;
+  const ranks = items.map(finderOf(wanted, mergeKey));
   if (ranks.every((rank, at) => rank >= 0 && (at === 0 || ranks[at - 1]! <= rank))) return wanted;
   const lists = `The order in patch list:\n${goFormat(items)}\n doesn't match $setElementOrder list:\n${goFormat(wanted)}\n`;
-  throw apiError("BadRequest", lists);
+  throw errorWithoutReason(lists);
 }
 
 /**
@@ -159,31 +174,36 @@ function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: strin
  * patch's order [b, a], the result is [x, b, a].
  */
 function inOrder(merged: readonly unknown[], order: readonly unknown[], live: readonly unknown[], mergeKey: string | undefined): unknown[] {
-  const rank = (item: unknown) => indexIn(order, item, mergeKey);
+  const rank = finderOf(order, mergeKey);
   const ordered = merged.filter((item) => rank(item) >= 0).sort((a, b) => rank(a) - rank(b));
   const others = merged.filter((item) => rank(item) < 0);
+  if (others.length === 0) return ordered;
+  const placeBefore = finderOf(live, mergeKey);
   const result: unknown[] = [];
-  while (ordered.length > 0 && others.length > 0) {
-    const [left, right] = [indexIn(live, others[0], mergeKey), indexIn(live, ordered[0], mergeKey)];
-    result.push(left >= 0 && right >= 0 && left < right ? others.shift() : ordered.shift());
+  let [nextOrdered, nextOther] = [0, 0];
+  while (nextOrdered < ordered.length && nextOther < others.length) {
+    const [left, right] = [placeBefore(others[nextOther]), placeBefore(ordered[nextOrdered])];
+    result.push(left >= 0 && right >= 0 && left < right ? others[nextOther++] : ordered[nextOrdered++]);
   }
-  return [...result, ...ordered, ...others];
+  return [...result, ...ordered.slice(nextOrdered), ...others.slice(nextOther)];
 }
 
 /** Removes all members that $retainKeys doesn't name. Fields with the patch strategy retainKeys use it. */
 function retainKeys(result: Obj, patch: Obj): void {
   const keep = patch[RETAIN];
   if (keep === undefined) return;
-  if (!Array.isArray(keep)) throw apiError("BadRequest", "invalid patch format of retainKeys: the value must be a list");
-  if (Object.keys(patch).some((key) => !key.startsWith("$") && !keep.includes(key)))
-    throw apiError("BadRequest", "invalid patch format of retainKeys: the patch has fields that the list does not name");
-  for (const key of Object.keys(result)) if (!keep.includes(key)) delete result[key];
+  const kept = new Set(Array.isArray(keep) ? keep : []);
+  // kubectl also sets the members that it drops to null, such as rollingUpdate when a Deployment changes to Recreate.
+  const setsOthers = Object.keys(patch).some((key) => !key.startsWith("$") && patch[key] !== null && !kept.has(key));
+  if (!Array.isArray(keep) || setsOthers) throw apiError("BadRequest", "invalid patch format of retainKeys");
+  for (const key of Object.keys(result)) if (!kept.has(key)) delete result[key];
 }
 
 function deletePrimitives(result: Obj, key: string, values: unknown): void {
   const live = result[key];
   if (!Array.isArray(live) || !Array.isArray(values)) return;
-  result[key] = live.filter((item) => !values.some((value) => jsonEqual(item, value)));
+  const find = finderOf(values, undefined);
+  result[key] = live.filter((item) => find(item) < 0);
 }
 
 function withoutDirectives(value: Obj): Obj {
