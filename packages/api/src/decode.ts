@@ -17,8 +17,10 @@ export interface ExpectedKind {
   version: string;
   kind: string;
   custom?: CustomSchema;
-  /** Other group versions in which clients may send this kind. For example, every API group has its own DeleteOptions. */
+  /** Other group versions in which clients may send this kind. */
   alsoIn?: readonly string[];
+  /** Whether clients may send this kind with any apiVersion. Every API group has its own DeleteOptions. */
+  inEveryGroup?: boolean;
 }
 
 /**
@@ -138,7 +140,7 @@ function cannotHandle(expected: ExpectedKind, problem: string): ApiError {
 function checkKind(expected: ExpectedKind, tree: Record<string, unknown>): void {
   const { kind, apiVersion } = tree;
   const wantedVersion = groupVersion(expected.group, expected.version);
-  const wanted = apiVersion === wantedVersion || expected.alsoIn?.includes(apiVersion as string);
+  const wanted = apiVersion === wantedVersion || expected.inEveryGroup || expected.alsoIn?.includes(apiVersion as string);
   if (typeof apiVersion === "string" && apiVersion !== "" && !wanted) {
     throw apiError("BadRequest", `the API version in the data (${apiVersion}) does not match the expected API version (${wantedVersion})`);
   }

@@ -52,6 +52,8 @@ export interface UpdateStrategy<T = any> {
   finish?(obj: T, old: T | undefined): void;
   prepareForUpdate?(obj: T, old: T, ctx: WriteContext): void;
   validateUpdate?(obj: T, old: T, errors: FieldErrors, ctx: WriteContext): void;
+  /** Returns texts for Warning headers. */
+  warnings?(obj: T, old?: T): string[];
 }
 
 export interface Strategy<T = any> extends UpdateStrategy<T> {
@@ -68,8 +70,6 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
   readonly checksUpdateFirst?: boolean;
   /** Runs on create only. */
   validateCreate?(obj: T, errors: FieldErrors): void;
-  /** Returns texts for Warning headers. */
-  warnings?(obj: T, old?: T): string[];
   /**
    * Whether objects have a metadata.generation. It rises whenever `specChanged` returns true. It starts at 1, or with
    * "changes" at 0, which objects don't show.
@@ -130,7 +130,7 @@ export interface SubresourceDefinition<T = any> {
    * - connect: log, exec, attach, portforward, proxy.
    */
   readonly style: "status" | "object" | "scale" | "create" | "connect";
-  /** Members of the status that have no field managers after an update of the status, because only other subresources may change them. */
+  /** Members of the status that get no field managers by this subresource, because only other subresources may change them. */
   readonly unowned?: readonly string[];
   /** Members of the metadata that an update of the status can't change. By default, it can change all that clients may write. */
   readonly fixedMetadata?: readonly WritableMetadata[];

@@ -48,10 +48,6 @@ export function checkIdentity(def: ResourceDefinition, obj: KubeObject, url: { n
   const meta = (obj.metadata ??= {});
   if (def.namespaced) {
     meta.namespace ||= url.namespace;
-    if (meta.namespace !== url.namespace && url.name !== undefined) {
-      const asked = `does not match the namespace on the request (${url.namespace})`;
-      throw apiError("BadRequest", `the namespace of the object (${meta.namespace}) ${asked}`);
-    }
     if (meta.namespace !== url.namespace) {
       throw apiError("BadRequest", "the namespace of the provided object does not match the namespace sent on the request");
     }
@@ -147,7 +143,7 @@ export function beforeUpdate(
   const remaining = errors.withoutStored(old);
   if (!remaining.empty) throw invalidError(def.storage?.group ?? def.group, def.kind, obj.metadata.name ?? "", remaining);
   strategy.finish?.(obj, old);
-  return style === "main" ? (def.strategy.warnings?.(obj, old) ?? []) : [];
+  return strategy.warnings?.(obj, old) ?? [];
 }
 
 function strategyOf(
@@ -239,15 +235,21 @@ export function beforeDelete(def: ResourceDefinition, live: KubeObject, options:
   const { strategy } = def;
   const finalizers = finalizersFor(def, live, options);
   const held = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
-  const grace_seconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
-  const { deletionTimestamp, deletionGracePeriodSeconds } = live.metadata;
+  const { deletionTimestamp, deletionGracePeriodSeconds: running_seconds = 0 } = live.metadata;
   if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live)) return { action: "none", object: live };
-  if (deletionTimestamp !== undefined) {
-    const shorter = grace_seconds < (deletionGracePeriodSeconds ?? 0);
-    if (!held && grace_seconds === 0) return { action: "remove", object: shorter ? marked(def, live, [], 0, ctx) : live };
-    if (!shorter && jsonEqual(finalizers, live.metadata.finalizers ?? [])) return { action: "none", object: live };
-    return { action: "mark", object: marked(def, live, finalizers, shorter ? grace_seconds : (deletionGracePeriodSeconds ?? 0), ctx) };
+  if (deletionTimestamp !== undefined && running_seconds > 0) {
+    // During the grace period, only a request for a shorter one changes anything.
+    const { gracePeriodSeconds: asked_seconds = running_seconds } = options;
+    const shorter_seconds = asked_seconds < 0 ? 1 : asked_seconds;
+    if (shorter_seconds >= running_seconds) return { action: "none", object: live };
+    return { action: held || shorter_seconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorter_seconds, ctx) };
   }
+  if (deletionTimestamp !== undefined) {
+    if (!held) return { action: "remove", object: live };
+    if (jsonEqual(finalizers, live.metadata.finalizers ?? [])) return { action: "none", object: live };
+    return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
+  }
+  const grace_seconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
   // Clients read from the last version of a pod when it was deleted. Other kinds aren't marked before they are removed.
   if (!held && grace_seconds === 0) return { action: "remove", object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live };
   return { action: "mark", object: marked(def, live, finalizers, grace_seconds, ctx) };
@@ -279,11 +281,11 @@ function graceOf({ deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: 
 function checkPreconditions(def: ResourceDefinition, live: KubeObject, { preconditions }: DeleteOptionsBody): void {
   const { uid, resourceVersion } = live.metadata;
   if (isNamespace(def)) return checkOfNamespace(def, live, preconditions);
-  if (preconditions?.uid && preconditions.uid !== uid) {
+  if (preconditions?.uid !== undefined && preconditions.uid !== uid) {
     const problem = `the UID in the precondition (${preconditions.uid}) does not match the UID in record (${uid})`;
     throw kindConflict(def, live, `${problem}. The object might have been deleted and then recreated`);
   }
-  if (preconditions?.resourceVersion && preconditions.resourceVersion !== resourceVersion) {
+  if (preconditions?.resourceVersion !== undefined && preconditions.resourceVersion !== resourceVersion) {
     const asked = preconditions.resourceVersion;
     const problem = `the ResourceVersion in the precondition (${asked}) does not match the ResourceVersion in record (${resourceVersion})`;
     throw kindConflict(def, live, `${problem}. The object might have been modified`);
@@ -299,7 +301,7 @@ function checkOfNamespace(def: ResourceDefinition, live: KubeObject, preconditio
     ["ResourceVersion", "resourceVersion"],
   ] as const) {
     const [asked, present] = [preconditions[key], live.metadata[key]];
-    if (asked && asked !== present)
+    if (asked !== undefined && asked !== present)
       throw conflict(def, live, `Precondition failed: ${name} in precondition: ${asked}, ${name} in object meta: ${present}`);
   }
 }
@@ -317,8 +319,9 @@ function finalizersFor(def: ResourceDefinition, live: KubeObject, options: Delet
   const asked = def.strategy.ignoresPropagation ? "Background" : (propagationOf(options) ?? defaultPropagation(def, present));
   if (asked === undefined) return [...present];
   const others = present.filter((finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER);
-  if (asked === "Orphan") return [...others, ORPHAN_FINALIZER];
-  return asked === "Foreground" ? [...others, FOREGROUND_FINALIZER] : others;
+  if (asked !== "Orphan" && asked !== "Foreground") return others;
+  const wanted = asked === "Orphan" ? ORPHAN_FINALIZER : FOREGROUND_FINALIZER;
+  return present.includes(wanted) ? [...present] : [...others, wanted];
 }
 
 function propagationOf({ propagationPolicy, orphanDependents }: DeleteOptionsBody): string | undefined {

@@ -18,6 +18,11 @@ export function ipWarnings(text: string, field: string): string[] {
   return [`${field}: IPv6 address ${said} should be in RFC 5952 canonical format (${better})`];
 }
 
+/** Warns about the addresses that a Service or an Ingress has got from its load balancer. */
+export function loadBalancerWarnings({ status }: { status?: { loadBalancer?: { ingress?: readonly { ip?: string }[] } } }): string[] {
+  return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = "" }, index) => ipWarnings(ip, `status.loadBalancer.ingress[${index}]`));
+}
+
 export function cidrWarnings(text: string, field: string): string[] {
   const [ip = "", prefix = ""] = text.split("/");
   const address = usualIp(ip);

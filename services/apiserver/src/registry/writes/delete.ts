@@ -3,7 +3,6 @@ import {
   type DeleteOptionsBody,
   decodeAs,
   FieldErrors,
-  groupVersion,
   isNotFound,
   type KubeObject,
   type ResourceDefinition,
@@ -16,7 +15,7 @@ import type { Reply } from "../../request/reply.ts";
 import { isTrue } from "../../request/request-info.ts";
 import { storedBytes, viewOf } from "../../storage/views.ts";
 import { type Kernel, writeContext } from "../kernel.ts";
-import { checkDryRun, integerOf, invalidOptions, writeOptions } from "../options.ts";
+import { checkDryRun, integerOf, invalidOptions } from "../options.ts";
 import { list } from "../reads/list.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import { checkIgnoreReadError, IGNORE_READ_ERROR, removeUnreadable } from "./delete-unreadable.ts";
@@ -42,7 +41,8 @@ const RETURNS_OBJECT = new Set([
   "resourceclaimtemplates",
   "resourceslices",
 ]);
-const DELETE_OPTIONS = { schema: "meta/v1.DeleteOptions", group: "", version: "v1", kind: "DeleteOptions" };
+/** Typed clients set apiVersion to the group of the object that they delete. Dynamic clients set it to meta.k8s.io. */
+const DELETE_OPTIONS = { schema: "meta/v1.DeleteOptions", group: "", version: "v1", kind: "DeleteOptions", inEveryGroup: true };
 /** How many objects of a collection are deleted at the same time. */
 const COLLECTION_WORKERS = 16;
 
@@ -75,38 +75,46 @@ function deletedStatus(def: ResourceDefinition, object: KubeObject): object {
 /** Reads DeleteOptions from the body, or from the query if there is no body. */
 export async function deleteOptions(call: Call, def: ResourceDefinition): Promise<{ options: DeleteOptionsBody; dryRun: boolean }> {
   const body = await call.body();
-  let options: DeleteOptionsBody = {};
-  if (body.length > 0) {
-    // Typed clients set apiVersion to the group of the object that they delete. Dynamic clients set it to meta.k8s.io.
-    const expected = { ...DELETE_OPTIONS, alsoIn: [groupVersion(def.group, def.version), "meta.k8s.io/v1"] };
-    options = decodeAs(expected, body, call.contentType ? { contentType: call.contentType } : {}).object as DeleteOptionsBody;
-  } else {
-    const grace_seconds = integerOf(call.query, "gracePeriodSeconds");
-    const policy = call.query.get("propagationPolicy");
-    const orphan = call.query.get("orphanDependents");
-    const ignore = call.query.get(IGNORE_READ_ERROR);
-    options = {
-      ...(grace_seconds === undefined ? {} : { gracePeriodSeconds: grace_seconds }),
-      ...(policy === null ? {} : { propagationPolicy: policy }),
-      ...(orphan === null ? {} : { orphanDependents: isTrue(orphan) }),
-      ...(ignore === null ? {} : { [IGNORE_READ_ERROR]: isTrue(ignore) }),
-    };
-  }
-  checkDeleteOptions(options);
+  const options = body.length > 0 ? optionsInBody(body, call.contentType) : optionsInQuery(call.query);
+  // Upstream ignores the query if there is a body. But who asks for a dry run must never delete anything.
+  const dryRun = [...(options.dryRun ?? []), ...(body.length > 0 ? call.query.getAll("dryRun") : [])];
+  checkDeleteOptions({ ...options, dryRun });
   const { deletionWarning } = def.strategy;
   if (deletionWarning && !options.propagationPolicy && options.orphanDependents === undefined) call.warnings.push(deletionWarning);
-  return { options, dryRun: writeOptions(call).dryRun || (options.dryRun ?? []).length > 0 };
+  return { options, dryRun: dryRun.length > 0 };
+}
+
+const optionsInBody = (body: Uint8Array, contentType: string | undefined): DeleteOptionsBody =>
+  decodeAs(DELETE_OPTIONS, body, contentType ? { contentType } : {}).object as DeleteOptionsBody;
+
+function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
+  const grace_seconds = integerOf(query, "gracePeriodSeconds");
+  const policy = query.get("propagationPolicy");
+  const orphan = query.get("orphanDependents");
+  const ignore = query.get(IGNORE_READ_ERROR);
+  const uid = query.get("uid");
+  const resourceVersion = query.get("resourceVersion");
+  const preconditions = { ...(uid === null ? {} : { uid }), ...(resourceVersion === null ? {} : { resourceVersion }) };
+  return {
+    ...(grace_seconds === undefined ? {} : { gracePeriodSeconds: grace_seconds }),
+    ...(policy === null ? {} : { propagationPolicy: policy }),
+    ...(orphan === null ? {} : { orphanDependents: isTrue(orphan) }),
+    ...(ignore === null ? {} : { [IGNORE_READ_ERROR]: isTrue(ignore) }),
+    ...(uid === null && resourceVersion === null ? {} : { preconditions }),
+    dryRun: query.getAll("dryRun"),
+  };
 }
 
 const POLICIES = ["Foreground", "Background", "Orphan"];
 
-function checkDeleteOptions(options: DeleteOptionsBody): void {
+/** @throws ApiError Invalid */
+export function checkDeleteOptions(options: DeleteOptionsBody): void {
   const { orphanDependents, propagationPolicy: policy } = options;
   const errors = new FieldErrors();
-  if (policy && orphanDependents !== undefined) {
+  if (policy !== undefined && orphanDependents !== undefined) {
     errors.invalid("propagationPolicy", policy, "orphanDependents and deletionPropagation cannot be both set");
   }
-  if (policy && !POLICIES.includes(policy)) errors.notSupported("propagationPolicy", policy, [...POLICIES, "nil"]);
+  if (policy !== undefined && !POLICIES.includes(policy)) errors.notSupported("propagationPolicy", policy, [...POLICIES, "nil"]);
   checkDryRun(options.dryRun ?? [], errors);
   checkIgnoreReadError(options, errors);
   if (!errors.empty) throw invalidOptions("DeleteOptions", errors);
@@ -128,8 +136,9 @@ export async function deleteObject(
     });
   return compareAndSwap<Deletion>(kernel, def, namespace, name, async (stored) => {
     const live = (await viewOf(def, stored)).object;
-    await admit(live);
     const { action, object } = beforeDelete(def, live, options, writeContext(kernel, namespace, call));
+    // Admission isn't asked again about a pod that is only waiting for the end of its grace period.
+    if (action !== "none" || !live.metadata.deletionGracePeriodSeconds) await admit(live);
     if (action === "none") return { result: { object, removed: false }, unchanged: true };
     if (dryRun) return { result: { object, removed: action === "remove" } };
     if (action === "mark") {

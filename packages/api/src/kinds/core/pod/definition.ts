@@ -3,6 +3,7 @@ import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideC
 import type { SubresourceDefinition } from "../../../definition.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import type { RowCondition } from "../../../table-types.ts";
+import { ipWarnings } from "../../../validation/ip-warnings.ts";
 import { NONE } from "../../cells.ts";
 import { appArmorWarnings, applyAppArmorAnnotations, containersOf } from "../pod-spec/app-armor.ts";
 import { defaultPodOnly, defaultPodTemplate } from "../pod-spec/defaults.ts";
@@ -10,7 +11,7 @@ import { podQosClass } from "../pod-spec/resources.ts";
 import { type Pod, Pods } from "../types.ts";
 import { summarizePod } from "./columns.ts";
 import { mergeLabelKeys } from "./match-label-keys.ts";
-import { keepAllButResources, validatePodResize } from "./resize.ts";
+import { keepAllButResources, keepMetadata, validatePodResize } from "./resize.ts";
 import { isPodTerminal } from "./state.ts";
 import { validatePodStatusUpdate } from "./status-validation.ts";
 import { podWarnings, validateEphemeralUpdate, validatePod, validatePodCreate, validatePodUpdate } from "./validation.ts";
@@ -46,7 +47,7 @@ export const pods = defineResource(Pods, {
           const { ephemeralContainers: _, ...others } = old.spec!;
           pod.spec = { ...others, ...(added ? { ephemeralContainers: added } : {}) };
           pod.status = old.status;
-          pod.metadata = { ...old.metadata, resourceVersion: pod.metadata.resourceVersion };
+          keepMetadata(pod, old);
         },
         validateUpdate: validateEphemeralUpdate,
       },
@@ -70,6 +71,7 @@ export const pods = defineResource(Pods, {
           keepObservedGenerations(pod, old);
         },
         validateUpdate: validatePodStatusUpdate,
+        warnings: addressWarnings,
       }),
       fixedMetadata: ["ownerReferences"],
     },
@@ -137,6 +139,12 @@ export const pods = defineResource(Pods, {
 function syncAddresses({ status }: Pod): void {
   if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }];
   else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;
+}
+
+function addressWarnings({ status }: Pod): string[] {
+  return (["podIPs", "hostIPs"] as const).flatMap((list) =>
+    (status?.[list] ?? []).flatMap(({ ip = "" }, index) => ipWarnings(ip, `status.${list}[${index}].ip`)),
+  );
 }
 
 /** Keeps the stored observedGenerations (KEP-5067) if an older client sends a status without them. */

@@ -24,8 +24,13 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
     else if (before.length > 0) spec[list] = before.map((c, i) => withMembersOf(asked[i]!, c, ["resources", "resizePolicy"]));
   }
   pod.spec = withMembersOf(pod.spec!, spec, ["resources"]);
-  pod.metadata = withMembersOf(old.metadata, pod.metadata, ["labels", "annotations", "finalizers", "ownerReferences"]);
+  keepMetadata(pod, old);
   pod.status = old.status;
+}
+
+/** Restores the metadata that clients may write. The field managers stay, since they record this request. */
+export function keepMetadata(pod: Pod, old: Pod): void {
+  pod.metadata = withMembersOf(old.metadata, pod.metadata, ["labels", "annotations", "finalizers", "ownerReferences"]);
 }
 
 /** Returns a copy of `base` whose named members are those of `source`. They are missing if `source` doesn't have them. */

@@ -1,5 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
 import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
+import { loadBalancerWarnings } from "../../../validation/ip-warnings.ts";
 import { balancerAddresses, formatLabels, NONE } from "../../cells.ts";
 import { type Service, Services } from "../types.ts";
 import { refuseWrongAddresses } from "./addresses.ts";
@@ -15,7 +16,7 @@ export const services = defineResource(Services, {
   verbs: ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"],
   subresources: [
     { name: "proxy", kind: "ServiceProxyOptions", verbs: ["create", "delete", "get", "patch", "update"], style: "connect" },
-    statusSubresource<Service>("Service", { validateUpdate: validateServiceStatus }),
+    statusSubresource<Service>("Service", { validateUpdate: validateServiceStatus, warnings: loadBalancerWarnings }),
   ],
   table: [
     nameColumn(),

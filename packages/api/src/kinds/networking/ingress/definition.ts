@@ -1,11 +1,12 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import { loadBalancerWarnings } from "../../../validation/ip-warnings.ts";
 import { balancerAddresses, NONE } from "../../cells.ts";
 import { type Ingress, Ingresses } from "../types.ts";
 import { CLASS_ANNOTATION, validateIngress, validateIngressCreate, validateIngressStatus } from "./validation.ts";
 
 export const ingresses = defineResource(Ingresses, {
   shortNames: ["ing"],
-  subresources: [statusSubresource<Ingress>("Ingress", { validateUpdate: validateIngressStatus })],
+  subresources: [statusSubresource<Ingress>("Ingress", { validateUpdate: validateIngressStatus, warnings: loadBalancerWarnings })],
   table: [
     nameColumn(),
     column("Class", ({ spec }) => spec?.ingressClassName ?? NONE),
