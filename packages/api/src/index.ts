@@ -36,6 +36,7 @@ export { parseRequirements } from "./label-selector-parser.ts";
 export * from "./lifecycle.ts";
 export * from "./meta/conditions.ts";
 export * from "./meta/owners.ts";
+export { validateMeta } from "./meta/validate.ts";
 export * from "./names.ts";
 export { encodeSwagger, OPENAPI_PROTOBUF } from "./openapi/gnostic.ts";
 export { openApiV2 } from "./openapi/v2.ts";

@@ -179,10 +179,11 @@ function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource
  * malformed ones, the stored ones stay.
  */
 function managersGiven(obj: KubeObject, old: KubeObject | undefined, subresource: string | undefined): ManagerEntry[] {
-  const given = managersOf(obj);
-  if (subresource !== undefined || obj.metadata.managedFields === undefined) return managersOf(old);
+  const given = obj.metadata.managedFields as Partial<ManagerEntry>[] | undefined;
+  if (subresource !== undefined || given === undefined) return managersOf(old);
   if (given.length === 0 || (given.length === 1 && Object.keys(given[0]!).length === 0)) return [];
-  return given.every(isEntry) ? given : managersOf(old);
+  if (!given.every(isEntry)) return managersOf(old);
+  return managersOf(obj).map((entry) => (entry.fieldsV1 ? entry : { ...entry, fieldsV1: {} }));
 }
 
 const hasStatus = (def: ResourceDefinition): boolean => def.subresources.some(({ style }) => style === "status");
@@ -198,16 +199,18 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
     return spec && !def.strategy.specHasNoManagers ? { ...others, "f:spec": spec } : others;
   }
   const { "f:status": status, "f:metadata": metadata } = fields;
-  if (subresource !== "status") return fields;
+  if (subresource === "finalize") return without(fields, ["status"]);
+  if (subresource !== "status" && subresource !== "approval") return fields;
   const { unowned = [], fixedMetadata = [] } = def.subresources.find(({ name }) => name === subresource) ?? {};
-  const without = (set: FieldSet = {}, names: readonly string[]): FieldSet =>
-    Object.fromEntries(Object.entries(set).filter(([element]) => !names.some((name) => element === `f:${name}`)));
   const [owned, meta] = [without(status, unowned), without(metadata, fixedMetadata)];
   return {
     ...(status && (unowned.length === 0 || !isEmptySet(owned)) ? { "f:status": owned } : {}),
     ...(isEmptySet(meta) ? {} : { "f:metadata": meta }),
   };
 }
+
+const without = (set: FieldSet = {}, names: readonly string[]): FieldSet =>
+  Object.fromEntries(Object.entries(set).filter(([element]) => !names.some((name) => element === `f:${name}`)));
 
 function changesWithin(def: ResourceDefinition, subresource: string | undefined, { added, modified, removed }: Comparison): Comparison {
   const [a, m, r] = [added, modified, removed].map((fields) => within(def, subresource, fields));

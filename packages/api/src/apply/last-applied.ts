@@ -6,6 +6,9 @@ import { readJson } from "@flotilla/base";
 import { groupVersion } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
 import { cloneJson } from "../json-equal.ts";
+import { jsonText } from "../json-text.ts";
+import { areTooLarge } from "../meta/validate.ts";
+import { deeplySorted } from "../patch/go-order.ts";
 import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
 import { problemsOf } from "./check.ts";
@@ -32,7 +35,10 @@ export function rememberLastApplied(object: KubeObject, configuration: KubeObjec
   if (!annotations?.[ANNOTATION]) return;
   const copy = cloneJson(configuration);
   if (copy.metadata?.annotations) delete copy.metadata.annotations[ANNOTATION];
-  annotations[ANNOTATION] = `${JSON.stringify(copy)}\n`;
+  annotations[ANNOTATION] = `${jsonText(deeplySorted(copy))}\n`;
+  // Server-side apply is the way to apply objects that are too large for the annotation, so this must not make it fail.
+  if (areTooLarge(annotations)) delete annotations[ANNOTATION];
+  if (Object.keys(annotations).length === 0) delete object.metadata.annotations;
 }
 
 function parsed(text: string | undefined): unknown {

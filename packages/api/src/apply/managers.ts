@@ -22,12 +22,21 @@ export type ManagerId = Pick<ManagerEntry, "manager" | "operation" | "apiVersion
  */
 export function managersOf(obj: KubeObject | undefined): ManagerEntry[] {
   const entries = (obj?.metadata.managedFields ?? []) as ManagerEntry[];
-  return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));
+  if (entries.length <= FEW) return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));
+  const last = new Set(new Map(entries.map((entry) => [identityOf(entry), entry])).values());
+  return entries.filter((entry) => last.has(entry));
 }
+
+/** Up to so many entries, it is quickest to compare each with each. A client may send a hundred thousand. */
+const FEW = 16;
+
+/** Returns a text that is equal for two entries if `isSame` holds for them. */
+const identityOf = ({ manager, operation, apiVersion, subresource = "" }: ManagerId): string =>
+  JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
 
 /** Returns whether an entry that a client sent is well formed. */
 export const isEntry = ({ operation, apiVersion, fieldsType, fieldsV1 }: Partial<ManagerEntry>): boolean =>
-  (operation === "Apply" || operation === "Update") && !!apiVersion && fieldsType === "FieldsV1" && isFieldSet(fieldsV1);
+  (operation === "Apply" || operation === "Update") && !!apiVersion && fieldsType === "FieldsV1" && isFieldSet(fieldsV1 ?? {});
 
 const ELEMENT = /^(\.|[fkvi]:.*)$/s;
 

@@ -43,12 +43,15 @@ export function validateLabels(labels: Record<string, string> | undefined, field
 }
 
 export function validateAnnotations(annotations: Record<string, string> | undefined, field: string, errors: FieldErrors): void {
+  if (!annotations) return;
+  for (const key of Object.keys(annotations)) errors.invalidEach(field, key, qualifiedNameErrors(key.toLowerCase()));
+  if (areTooLarge(annotations)) errors.tooLong(field, ANNOTATIONS_BYTES_MAX);
+}
+
+export function areTooLarge(annotations: Record<string, string>): boolean {
   let size_bytes = 0;
-  for (const [key, value] of Object.entries(annotations ?? {})) {
-    errors.invalidEach(field, key, qualifiedNameErrors(key.toLowerCase()));
-    size_bytes += byteLength(key) + byteLength(value);
-  }
-  if (size_bytes > ANNOTATIONS_BYTES_MAX) errors.tooLong(field, ANNOTATIONS_BYTES_MAX);
+  for (const key of Object.keys(annotations)) size_bytes += byteLength(key) + byteLength(annotations[key]!);
+  return size_bytes > ANNOTATIONS_BYTES_MAX;
 }
 
 function validateOwners(owners: readonly OwnerReference[], errors: FieldErrors): void {

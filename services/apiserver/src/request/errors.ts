@@ -22,6 +22,14 @@ export const alreadyExists = (def: Named, name: string): ApiError =>
 export const conflict = (def: Named, name: string, why: string): ApiError =>
   apiError("Conflict", `Operation cannot be fulfilled on ${qualified(def)} ${JSON.stringify(name)}: ${why}`, details(def, name));
 
+/** Says that an object has another UID or version than the client expects. */
+export const unexpected = (field: "UID" | "ResourceVersion", expected: string, actual: string): string =>
+  `Precondition failed: ${field} in precondition: ${expected}, ${field} in object meta: ${actual}`;
+
+/** Returns the conflict about a precondition that upstream leaves to its store. @param key the object's key in upstream's store */
+export const failedPrecondition = (def: Named, name: string, key: string, problem: string): ApiError =>
+  conflict(def, name, `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: ${problem}`);
+
 export const MODIFIED = "the object has been modified; please apply your changes to the latest version and try again";
 
 export const forbidden = (def: Named, name: string, why: string): ApiError =>

@@ -2,11 +2,11 @@ import { type Convert, type CustomResourceDefinition, customDefinitions, isApiEr
 import type { Call } from "../../request/call.ts";
 import type { EventType, Reply, StoredObject, WatchSink } from "../../request/reply.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
-import { dispatch } from "../dispatch.ts";
+import { dispatch, type SpecialOperations } from "../dispatch.ts";
 import { kernelRig } from "./kernel.ts";
 
 /** A server's registry without network, authentication and authorization. */
-export function apiRig() {
+export function apiRig(special: SpecialOperations = new Map()) {
   const rig = kernelRig();
   const { kernel } = rig;
 
@@ -23,7 +23,7 @@ export function apiRig() {
       annotations: {},
       body: async () => bytes,
     };
-    return dispatch(kernel, new Map(), call as unknown as Call);
+    return dispatch(kernel, special, call as unknown as Call);
   };
 
   /** Sends a request. Returns the object or the list's items, or the error's reason and message. */

@@ -120,7 +120,7 @@ async function createOnce(
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
-  const result = await writeObject(kernel, def, object, { reservation });
+  const result = await writeObject(kernel, def, object, { reservation, mayDropManagers: !options.applied });
   if (!result.ok) throw taken(kernel, def, object);
   return entryReply(201, def, await viewOf(def, result.entry));
 }

@@ -1,13 +1,16 @@
-import { jsonEqual, type KubeObject } from "@flotilla/api";
+import type { KubeObject } from "@flotilla/api";
 
 /** Removes duplicate owner references and warns the client about them, as upstream since 1.20. */
 export function dedupOwners(object: KubeObject, warnings: string[], afterAdmission: boolean): void {
   const owners = object.metadata?.ownerReferences;
   if (owners === undefined || owners.length < 2) return;
   const repeated = new Set<string>();
-  const once = owners.filter((owner, at) => {
-    const before = owners.slice(0, at).some((other) => jsonEqual(other, owner));
-    if (before) repeated.add(owner.uid);
+  const seen = new Set<string>();
+  const once = owners.filter(({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }) => {
+    const text = JSON.stringify([apiVersion, kind, name, uid, controller, blockOwnerDeletion]);
+    const before = seen.has(text);
+    if (before) repeated.add(uid);
+    seen.add(text);
     return !before;
   });
   if (repeated.size === 0) return;

@@ -8,7 +8,7 @@ import {
   type ResourceDefinition,
 } from "@flotilla/api";
 import type { Call } from "../../request/call.ts";
-import { methodNotAllowed } from "../../request/errors.ts";
+import { conflict, methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
 import type { Kernel } from "../kernel.ts";
@@ -22,16 +22,15 @@ const TYPES: Record<string, PatchType> = {
   "application/merge-patch+json": "merge",
   "application/strategic-merge-patch+json": "strategic",
 };
-export const APPLY: ReadonlySet<string> = new Set(["application/apply-patch+yaml", "application/apply-patch+json"]);
+export const APPLY = "application/apply-patch+yaml";
 
 export async function patch(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
   const { namespace, name } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const contentType = mediaType(call.contentType);
-  const applies = APPLY.has(contentType);
-  const options = writeOptions(call, applies);
-  if (applies) return apply(kernel, call, def, options);
+  if (contentType === APPLY) return apply(kernel, call, def, writeOptions(call, true));
   const type = patchTypeOf(contentType, def);
+  const options = writeOptions(call);
   const body = await call.body();
   return modify(kernel, call, def, options, (current) => {
     const warn = (problem: string) => call.warnings.push(problem);
@@ -51,7 +50,7 @@ export function patchTypeOf(contentType: string, def?: ResourceDefinition): Patc
   const known = Object.keys(TYPES).filter((each) => !def?.custom || TYPES[each] !== "strategic");
   if (type && known.includes(contentType)) return type;
   // For an unknown patch type, upstream lists the accepted types only if the object is a custom resource.
-  const accepted = [...known, "application/apply-patch+yaml"].join(", ");
+  const accepted = [...known, APPLY].join(", ");
   const unknown = `the body of the request was in an unknown format - accepted media types include: ${accepted}`;
   throw def?.custom ? apiError("UnsupportedMediaType", unknown) : apiError("UnsupportedMediaType", "415: Unsupported Media Type", {});
 }
@@ -77,6 +76,9 @@ async function apply(kernel: Kernel, call: Call, def: ResourceDefinition, option
   const create = async () => {
     const { object, warnings } = applyServerSide(def, undefined, { ...request, now_ms: kernel.clock.now() });
     call.warnings.push(...warnings);
+    // With a UID, a client applies to one particular object. If that is gone, it must not come back.
+    const { uid } = object.metadata;
+    if (uid) throw conflict(def, name, `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`);
     checkIdentity(def, object, { namespace, name });
     return createInstead(kernel, call, def, { object }, { ...options, applied: true });
   };

@@ -3,6 +3,7 @@ import {
   applyServerSide,
   checkIdentity,
   cloneJson,
+  type Decoded,
   decodeAs,
   FieldErrors,
   invalidError,
@@ -11,13 +12,14 @@ import {
   type ResourceDefinition,
   scaleWithManagers,
   trackManagedFields,
+  validateMeta,
   writeScale,
 } from "@flotilla/api";
 import { scales } from "@flotilla/api/kinds/core/workload/scale.ts";
 import { nonNegative } from "@flotilla/api/validation/common.ts";
 import { throughView } from "../../admission/admission.ts";
 import type { Call } from "../../request/call.ts";
-import { conflict, MODIFIED, methodNotAllowed, notFound } from "../../request/errors.ts";
+import { conflict, methodNotAllowed, notFound, unexpected } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import type { Kernel } from "../kernel.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
@@ -35,22 +37,24 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
   if (!view) throw methodNotAllowed();
   if (call.info.verb === "get") {
     const entry = await getEntry(kernel, def, call.info.namespace, call.info.name, call.query.get("resourceVersion")).catch((error) => {
-      throw isNotFound(error) && !def.custom ? notFound({ ...def, resource: `${def.resource}/scale` }, call.info.name) : error;
+      throw isNotFound(error) && !def.custom ? notFound(scaleOf(def), call.info.name) : error;
     });
     return asScale(view.get(entry.object));
   }
-  const options = writeOptions(call, APPLY.has(mediaType(call.contentType)));
+  const options = writeOptions(call, mediaType(call.contentType) === APPLY);
   const change = await changeOf(kernel, call, def, options);
   // Admission plug-ins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
   const admitting: Kernel = { ...kernel, admission: throughView(kernel.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
     const wanted = change(scaleWithManagers(def, current));
-    const version = wanted.metadata.resourceVersion;
-    if (version && version !== current.metadata.resourceVersion) throw conflict(def, call.info.name, MODIFIED);
     // The validation of a custom resource checks the number where it is stored.
-    if (!def.custom) checkReplicas(call.info.name, wanted);
+    if (!def.custom) checkScale(def, wanted, current, call.info.verb);
     const object = cloneJson(current);
     writeScale(def, object, wanted);
+    // The Scale's version and UID are preconditions, as in an update of the object itself.
+    const { resourceVersion, uid } = wanted.metadata;
+    if (resourceVersion) object.metadata.resourceVersion = resourceVersion;
+    if (uid && call.info.verb === "update") object.metadata.uid = uid;
     return { object, applied: true };
   });
   return reply.type === "object" ? asScale(view.get(reply.object as KubeObject)) : reply;
@@ -60,11 +64,20 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
 type Change = (current: KubeObject) => KubeObject;
 
 async function changeOf(kernel: Kernel, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Change> {
-  const { manager, force } = options;
+  const { manager, force, fieldValidation } = options;
   const body = await call.body();
   const written = () => ({ manager, subresource: "scale", now_ms: kernel.clock.now() });
-  if (APPLY.has(mediaType(call.contentType))) return (current) => applyServerSide(scales, current, { body, force, ...written() }).object;
-  const next = call.info.verb === "update" ? fullScale(call, body, decodeOptionsOf(call, options)) : patchedScale(call, def, body);
+  const accepted = ({ object, warnings }: Decoded): KubeObject => {
+    call.warnings.push(...warnings);
+    checkIdentity(def, object, call.info);
+    return object;
+  };
+  const contentType = mediaType(call.contentType);
+  if (contentType === APPLY) return (current) => accepted(applyServerSide(scales, current, { body, force, fieldValidation, ...written() }));
+  const sent = call.info.verb === "update" ? accepted(decodeAs(SCALE, body, decodeOptionsOf(call, options))) : undefined;
+  const next: Change = sent
+    ? () => sent
+    : (current) => accepted(applyPatch(scales, current, { type: patchTypeOf(contentType), body, fieldValidation }));
   return (current) => {
     const wanted = cloneJson(next(current));
     // Zero is the same as no number (omitempty), so who scales an object down to zero doesn't own the field.
@@ -75,29 +88,17 @@ async function changeOf(kernel: Kernel, call: Call, def: ResourceDefinition, opt
 }
 
 /** Clients sent a Scale, so the error is about a Scale and not about the scaled object. */
-function checkReplicas(name: string, scale: KubeObject): void {
+function checkScale(def: ResourceDefinition, scale: KubeObject, current: KubeObject, verb: string): void {
+  const { name = "", uid } = scale.metadata;
   const errors = new FieldErrors();
+  validateMeta(scales, scale.metadata, errors);
   nonNegative("spec.replicas", (scale as { spec?: { replicas?: number } }).spec?.replicas, errors);
   if (!errors.empty) throw invalidError(SCALE.group, SCALE.kind, name, errors);
+  if (verb === "patch" && uid && uid !== current.metadata.uid)
+    throw conflict(scaleOf(def), name, unexpected("UID", uid, current.metadata.uid!));
 }
 
-function fullScale(call: Call, body: Uint8Array, options: Parameters<typeof decodeAs>[2]) {
-  const { object, warnings } = decodeAs(SCALE, body, options);
-  call.warnings.push(...warnings);
-  return (): KubeObject => object;
-}
-
-function patchedScale(call: Call, def: ResourceDefinition, body: Uint8Array) {
-  const type = patchTypeOf(mediaType(call.contentType));
-  // For a patch, a definition needs only the kind and its schema.
-  const { custom: _, ...rest } = def;
-  const definition: ResourceDefinition = { ...rest, ...SCALE, listKind: "ScaleList" };
-  return (current: KubeObject): KubeObject => {
-    const { object, warnings } = applyPatch(definition, current, { type, body });
-    call.warnings.push(...warnings);
-    checkIdentity(def, object, { namespace: call.info.namespace, name: call.info.name });
-    return object;
-  };
-}
+/** Names the subresource for error messages. */
+const scaleOf = ({ group, resource }: ResourceDefinition) => ({ group, resource: `${resource}/scale` });
 
 const asScale = (object: KubeObject): Reply => ({ type: "object", code: 200, definition: scales, object });

@@ -1,7 +1,7 @@
 import { apiError, cloneJson, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { isUnanswered } from "../../storage/etcd/client.ts";
+import { isTooLarge, isUnanswered } from "../../storage/etcd/client.ts";
 import type { Companion, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
 import { hookOf } from "../../storage/hooks.ts";
 import { keyOf } from "../../storage/keys.ts";
@@ -13,32 +13,47 @@ const COMPANIONS_MAX = 100;
 /** How often other servers may take the chosen addresses or ports first. */
 const RACES_MAX = 50;
 
+interface Write {
+  /** The version that the object replaces, or undefined to create it. */
+  stored?: Entry;
+  old?: KubeObject;
+  /** Holds what was reserved before, such as quota. It is confirmed if the object is written. */
+  reservation?: Reservation;
+  /** Whether the object is written without its field managers if it is too large for the store with them. */
+  mayDropManagers?: boolean;
+}
+
 /**
  * Writes an object together with the records that reserve its addresses and ports. Either all of them are stored or none, so nothing
  * has to be given back after a failure.
- * @param reservation holds what was reserved before, such as quota. It is confirmed if the object is written
- * @param stored the version that the object replaces, or undefined to create it
  * @returns the newer entry if another client has written the object first
  */
 export async function writeObject(
   kernel: Pick<Kernel, "store" | "hooks">,
   def: ResourceDefinition,
   object: KubeObject,
-  { stored, old, reservation }: { stored?: Entry; old?: KubeObject; reservation?: Reservation } = {},
+  { stored, old, reservation, mayDropManagers }: Write = {},
 ): Promise<WriteResult> {
   const { store } = kernel;
   const hook = hookOf(kernel.hooks, def);
   const key = stored?.key ?? keyOf(def, object.metadata.namespace ?? "", object.metadata.name!);
   const revision = stored?.revision ?? 0;
   const lease = stored ? stored.lease : await hook?.lease?.(object);
-  return untilSettled(store, revision, async () => {
+  const attempt = async () => {
     // The hook sets fields such as clusterIP, and another attempt has to choose them again.
     const complete = hook?.beforeWrite ? cloneJson(object) : object;
     const companions = (await hook?.beforeWrite?.(complete, old)) ?? [];
     const bytes = await storedBytes(def, complete);
     const write = (together: readonly Companion[]) => store.swap(key, revision, bytes, lease, together);
     return withCompanions(store, companions, (together) => (reservation ? confirming(reservation, write(together)) : write(together)));
-  });
+  };
+  try {
+    return await untilSettled(store, revision, attempt);
+  } catch (error) {
+    const { managedFields, ...metadata } = object.metadata;
+    if (!mayDropManagers || !managedFields || !isTooLarge(error)) throw error;
+    return writeObject(kernel, def, { ...object, metadata }, { stored, old, reservation });
+  }
 }
 
 /**

@@ -17,7 +17,7 @@ import {
 import { admissionAttributes } from "../../admission/attributes.ts";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Call } from "../../request/call.ts";
-import { conflict, MODIFIED, methodNotAllowed } from "../../request/errors.ts";
+import { conflict, failedPrecondition, MODIFIED, methodNotAllowed, unexpected } from "../../request/errors.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
 import type { RequestInfo } from "../../request/request-info.ts";
 import type { Attempt } from "../../storage/compare-and-swap.ts";
@@ -115,15 +115,12 @@ async function attemptUpdate(
   const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
   applyDefaults(def, object);
   const write = { manager: options.manager, now_ms: context.now_ms, ...(subresource === "" ? {} : { subresource }) };
-  // As in create, fields that admission and the strategy add belong to no field manager. But for subresources such as approval or
-  // resize, only the strategy knows which fields the request may change. So their field managers are recorded after it.
-  const early = subresource === "" || subresource === "status";
-  if (!applied && early) trackManagedFields(def, object, old, write);
+  // As in create, fields that admission and the strategy add belong to no field manager.
+  if (!applied) trackManagedFields(def, object, old, write);
   await kernel.admission.mutate(attributes, object, old);
   dedupOwners(object, call.warnings, true);
   const validate = () => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context);
   call.warnings.push(...(subresource === "" ? await validated(kernel, def, object, old, dryRun, validate) : validate()));
-  if (!applied && !early) trackManagedFields(def, object, old, write);
   await kernel.admission.validate(attributes, object, old);
   const reply = (of: KubeObject, at?: Entry): Reply => ({
     type: "object",
@@ -147,15 +144,14 @@ async function attemptUpdate(
   const isCompleted = stored.isFirst && def.strategy.isCompletedByUpdate?.(old) === true;
   const mustBeWritten = stored.stale || isCompleted || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
-  const result = await writeObject(kernel, def, object, { stored, old, reservation });
+  const result = await writeObject(kernel, def, object, { stored, old, reservation, mayDropManagers: !applied });
   if (!result.ok) return { newer: result.current };
   return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };
 }
 
 /** @param uid what the client expects, where the object has `actual` or isn't there */
 function otherUid(def: ResourceDefinition, name: string, key: string, uid: string, actual: string): ApiError {
-  const problem = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${actual}`;
-  return conflict(def, name, `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: ${problem}`);
+  return failedPrecondition(def, name, key, unexpected("UID", uid, actual));
 }
 
 function checkPreconditions(

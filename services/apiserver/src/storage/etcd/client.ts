@@ -41,6 +41,13 @@ const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.
 /** Whether a failed write may have been applied nevertheless, because only its answer was lost. */
 export const isUnanswered = (error: unknown): boolean => RETRIABLE.has((error as RpcError).code);
 
+/** Whether the store has refused a write because of its size. */
+export function isTooLarge(error: unknown): boolean {
+  const { code, message } = error as RpcError;
+  if (code === Code.INVALID_ARGUMENT) return message === "etcdserver: request is too large";
+  return code === Code.RESOURCE_EXHAUSTED && message.includes("message larger than max");
+}
+
 /** As the end of a range, this means that the range has no upper limit. */
 export const EVERYTHING = Buffer.from([0]);
 

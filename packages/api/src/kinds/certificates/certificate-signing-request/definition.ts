@@ -18,6 +18,7 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
       kind: "CertificateSigningRequest",
       verbs: ["get", "patch", "update"],
       style: "object",
+      unowned: ["certificate"],
       strategy: {
         // This subresource changes conditions and nothing else.
         prepareForUpdate(csr, old, { now_ms }) {

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Code, RpcError } from "@flotilla/rpc";
+import { apiRig } from "../testing/api.ts";
+
+const MAPS = "/api/v1/namespaces/ns/configmaps";
+const MERGE = "application/merge-patch+json";
+const configMap = (keys: number) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "a" },
+  data: Object.fromEntries(Array.from({ length: keys }, (_, index) => [`key-${index}`, ""])),
+});
+
+/** Returns a server whose store has room for 100 keys of a ConfigMap, but not for their field managers, too. */
+function withSmallStore() {
+  const api = apiRig();
+  const swap = api.store.swap.bind(api.store);
+  api.store.swap = async (key, revision, value, ...rest) => {
+    if (value.length > 2000) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
+    return swap(key, revision, value, ...rest);
+  };
+  return api;
+}
+
+test("an object that is only too large with its field managers is stored without them", async () => {
+  assert.equal((await withSmallStore().ask("POST", MAPS, configMap(100))).metadata.managedFields, undefined);
+  const { ask } = withSmallStore();
+  assert.equal((await ask("POST", MAPS, configMap(1))).metadata.managedFields.length, 1);
+  assert.equal((await ask("PATCH", `${MAPS}/a`, configMap(100), MERGE)).metadata.managedFields, undefined);
+  await assert.rejects(ask("PATCH", `${MAPS}/a`, configMap(1000), MERGE), /too large/);
+});
+
+test("an applied object never loses its field managers", async () => {
+  const applied = withSmallStore().ask("PATCH", `${MAPS}/a?fieldManager=m`, configMap(100), "application/apply-patch+yaml");
+  await assert.rejects(applied, /too large/);
+});
+
+test("very many field managers or owners don't keep the server busy", { timeout: 20_000 }, async () => {
+  const names = Array.from({ length: 50_000 }, (_, index) => `n${index}`);
+  const managedFields = names.map((manager) => ({ manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }));
+  const ownerReferences = names.map((uid) => ({ apiVersion: "v1", kind: "Pod", name: "a", uid }));
+  const created = await apiRig().ask("POST", MAPS, { metadata: { name: "a", managedFields, ownerReferences } });
+  assert.equal(created.metadata.ownerReferences.length, names.length);
+});
