@@ -91,7 +91,10 @@ const STEPS: [string, (client: ApiClient) => Promise<unknown>][] = [
   ["a selector that is none", (c) => c.list(ConfigMaps, { ...here, labelSelector: "a in" })],
   ["a page", async (c) => Boolean((await c.list(ConfigMaps, { ...here, limit: 1 })).continue)],
   ["watch", (c) => watched(c)],
-  ["bind a pod that is not there", (c) => c.createSubresource(Pods, "none", "binding", { target: { kind: "Node", name: "n" } }, here)],
+  [
+    "bind a pod that is not there",
+    (c) => c.createSubresource(Pods, "none", "binding", { metadata: { name: "none" }, target: { kind: "Node", name: "n" } }, here),
+  ],
   ["delete with another uid", (c) => c.delete(ConfigMaps, "a", { ...here, preconditions: { uid: "x" } })],
   ["delete", (c) => c.delete(ConfigMaps, "a", here)],
   ["delete what is gone", (c) => c.delete(ConfigMaps, "a", here)],

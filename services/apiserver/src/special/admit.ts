@@ -1,4 +1,4 @@
-import type { ExpectedKind, KubeObject, ResourceDefinition } from "@flotilla/api";
+import { checkIdentity, decodeAs, type ExpectedKind, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { admissionAttributes } from "../admission/attributes.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
 import { reserving } from "../admission/reservation.ts";
@@ -6,6 +6,8 @@ import { attributesOf } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Kernel } from "../registry/kernel.ts";
+import type { WriteOptions } from "../registry/options.ts";
+import { decodeOptionsOf } from "../registry/writes/create.ts";
 import type { Call } from "../request/call.ts";
 import { accessDenied } from "../request/errors.ts";
 import { isTrue } from "../request/request-info.ts";
@@ -26,6 +28,23 @@ export async function admitSubresource(
   await admit(kernel, call, { operation: "CREATE", definition, dryRun }, kind, object);
 }
 
+/**
+ * Reads the body of such a request, and gives it the namespace of the path.
+ * @throws ApiError BadRequest
+ */
+export function decodeSubresource(
+  call: Call,
+  def: ResourceDefinition,
+  kind: ExpectedKind,
+  body: Uint8Array,
+  options: WriteOptions,
+): KubeObject {
+  const { object, warnings } = decodeAs(kind, body, decodeOptionsOf(call, options));
+  call.warnings.push(...warnings);
+  checkIdentity(def, object, { namespace: call.info.namespace });
+  return object;
+}
+
 /** Runs admission for an object that isn't stored. So whatever a plug-in reserves for it is given back at once. */
 function admit(
   { admission }: Pick<Kernel, "admission">,
@@ -34,7 +53,8 @@ function admit(
   kind: Pick<ExpectedKind, "kind" | "schema">,
   object: KubeObject,
 ): Promise<void> {
-  const { namespace, name, subresource } = call.info;
+  const { namespace, subresource } = call.info;
+  const name = call.info.name || (object.metadata?.name ?? "");
   return reserving(async (reservation) => {
     const attributes = admissionAttributes(call, { ...asked, namespace, name, subresource, reservation });
     await admission.mutate({ ...attributes, shown: shownAs(asked.definition, kind) }, object, undefined);

@@ -1,12 +1,12 @@
-import { apiError, bindingProblem, boundPod, decodeAs, type KubeObject, type Pod, type ResourceDefinition } from "@flotilla/api";
+import { apiError, bindingProblem, boundPod, errorWithoutReason, type KubeObject, type Pod, type ResourceDefinition } from "@flotilla/api";
 import type { Kernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
-import { decodeOptionsOf } from "../registry/writes/create.ts";
 import type { Call } from "../request/call.ts";
-import { conflict } from "../request/errors.ts";
+import { aggregate, conflict, failedPrecondition, unexpected } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { admitSubresource } from "./admit.ts";
+import { keyOf, shownKey } from "../storage/keys.ts";
+import { admitSubresource, decodeSubresource } from "./admit.ts";
 
 const BINDING = { schema: "core/v1.Binding", group: "", version: "v1", kind: "Binding" };
 
@@ -17,31 +17,50 @@ const success: Reply = {
   object: { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 },
 };
 
-/** Handles POST pods/NAME/binding, by which the scheduler assigns a pod to a node. A pod can be assigned only once. */
-export async function bindPod(kernel: Kernel, call: Call, pods: ResourceDefinition): Promise<Reply> {
+/**
+ * Handles POST pods/NAME/binding, by which the scheduler assigns a pod to a node. A pod can be assigned only once.
+ * @param def the pods, or the resource "bindings", whose requests name the pod only in their body
+ */
+export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
   const options = writeOptions(call);
-  const { object: binding, warnings } = decodeAs(BINDING, await call.body(), decodeOptionsOf(call, options));
-  call.warnings.push(...warnings);
-  const name = call.info.name || binding.metadata?.name || "";
-  const target = binding["target"] as { kind?: string; name?: string } | undefined;
-  if (!target?.name || (target.kind && target.kind !== "Node")) {
-    throw apiError("Invalid", `Binding ${JSON.stringify(name)} is invalid: target: Required value`, {
-      name,
-      kind: "Binding",
-      causes: [{ reason: "FieldValueRequired", message: "Required value", field: "target.name" }],
-    });
-  }
-  await admitSubresource(kernel, call, pods, BINDING, binding, options.dryRun);
-  if (options.dryRun) return success;
-  await modifyStored(kernel, pods, call.info.namespace, name, (current) => {
-    const { uid } = binding.metadata ?? {};
-    if (uid && uid !== current.metadata.uid) {
-      throw conflict(pods, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`);
-    }
+  const binding = decodeSubresource(call, def, BINDING, await call.body(), options);
+  const { name = "" } = binding.metadata;
+  if (call.info.name !== "" && call.info.name !== name) throw apiError("BadRequest", "name in URL does not match name in Binding object");
+  nodeOf(binding);
+  await admitSubresource(kernel, call, def, BINDING, binding, options.dryRun);
+  if (name === "") throw apiError("BadRequest", "Name parameter required.");
+  // Admission may have chosen another node.
+  const node = nodeOf(binding);
+  const pods = kernel.definitions.find("", "v1", "pods")!;
+  const { namespace } = call.info;
+  // A real write would find out whether the cache is outdated.
+  if (options.dryRun) await kernel.store.fresh();
+  await modifyStored(kernel, pods, namespace, name, (current) => {
+    const unmet = unmetPrecondition(binding, current);
+    if (unmet) throw failedPrecondition(pods, name, shownKey(pods, keyOf(pods, namespace, name), options.dryRun), unmet);
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
     if (problem) throw conflict({ group: "", resource: "pods/binding" }, name, problem);
-    return boundPod(pod, binding, target.name!, kernel.clock.now()) as KubeObject;
+    return options.dryRun ? undefined : (boundPod(pod, binding, node, kernel.clock.now()) as KubeObject);
   });
   return success;
+}
+
+/** Returns the name of the node. @throws ApiError without a reason, as upstream, if the target isn't a node */
+function nodeOf(binding: KubeObject): string {
+  const { kind, name } = (binding["target"] ?? {}) as { kind?: string; name?: string };
+  const problems: string[] = [];
+  if (kind && kind !== "Node")
+    problems.push(`target.kind: Unsupported value: ${JSON.stringify(kind)}: supported values: "Node", "<empty>"`);
+  if (!name) problems.push("target.name: Required value");
+  if (problems.length > 0) throw errorWithoutReason(aggregate(problems));
+  return name!;
+}
+
+/** A binding with a UID or a version is only meant for the pod that has them. */
+function unmetPrecondition({ metadata: { uid, resourceVersion } }: KubeObject, { metadata: pod }: KubeObject): string | undefined {
+  if (uid && uid !== pod.uid) return unexpected("UID", uid, pod.uid!);
+  if (resourceVersion && resourceVersion !== pod.resourceVersion)
+    return unexpected("ResourceVersion", resourceVersion, pod.resourceVersion!);
+  return undefined;
 }

@@ -43,7 +43,7 @@ function rig(budget: object, status: object) {
     );
   };
   const left = () => [...store.cache("pods").scan(folderPrefix("pods"))].filter(({ object }) => !object.metadata.deletionTimestamp).length;
-  return { evict, left };
+  return { evict, left, kernel };
 }
 
 test("of several evictions at the same time, only as many succeed as the budget allows", async () => {
@@ -60,4 +60,12 @@ test("a dry run uses up nothing, and says whether the budget allows the eviction
   assert.equal(allowed.left(), 4);
   const refused = rig({}, { disruptionsAllowed: 0, currentHealthy: 4, desiredHealthy: 4 });
   assert.equal(await refused.evict("a", "dryRun=All"), "429 The disruption budget web needs 4 healthy pods and has 4 currently");
+});
+
+test("admission is asked about the eviction, and not about the deletion", async () => {
+  const { evict, kernel } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
+  const seen: string[] = [];
+  kernel.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);
+  assert.equal(await evict("a"), "evicted");
+  assert.deepEqual(seen, ["CREATE eviction"]);
 });

@@ -2,22 +2,24 @@ import {
   type ApiError,
   apiError,
   type DeleteOptionsBody,
-  decodeAs,
   errorWithoutReason,
+  FieldErrors,
+  invalidError,
   isConflict,
   type KubeObject,
   matchesLabelSelector,
   type Pod,
   type PodDisruptionBudget,
   type ResourceDefinition,
+  replaceCondition,
 } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { createAdmission } from "../admission/admission.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
 import { getEntry } from "../registry/reads/get.ts";
-import { decodeOptionsOf } from "../registry/writes/create.ts";
-import { deleteObject } from "../registry/writes/delete.ts";
+import { checkDeleteOptions, deleteObject } from "../registry/writes/delete.ts";
+import { IGNORE_READ_ERROR } from "../registry/writes/delete-unreadable.ts";
 import type { Call } from "../request/call.ts";
 import { conflict, MODIFIED } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
@@ -25,10 +27,12 @@ import { type Attempt, compareAndSwap } from "../storage/compare-and-swap.ts";
 import type { Entry } from "../storage/entry.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
-import { admitSubresource } from "./admit.ts";
+import { admitSubresource, decodeSubresource } from "./admit.ts";
 import { beingProcessed, priceOf } from "./budget.ts";
 
 const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
+/** Admission judges the Eviction, and isn't asked about the deletion that follows from it. */
+const NO_ADMISSION = createAdmission([]);
 const RACES_MAX = 20;
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };
 
@@ -36,13 +40,15 @@ const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Succe
 export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinition): Promise<Reply> {
   const { namespace, name } = call.info;
   const write = writeOptions(call);
-  const { object: eviction } = decodeAs(EVICTION, await call.body(), decodeOptionsOf(call, write));
-  if (eviction.metadata?.name !== name) throw apiError("BadRequest", "name in URL does not match name in Eviction object");
-  const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
-  const dryRun = write.dryRun || (options.dryRun ?? []).includes("All");
+  const eviction = decodeSubresource(call, pods, EVICTION, await call.body(), write);
+  if (eviction.metadata.name !== name) throw apiError("BadRequest", "name in URL does not match name in Eviction object");
+  const dryRun = write.dryRun || (optionsOf(eviction).dryRun ?? []).length > 0;
+  // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(kernel, pods, namespace, name);
   await admitSubresource(kernel, call, pods, EVICTION, eviction, dryRun);
-  const scoped = Object.create(call, { info: { value: { ...call.info, subresource: "" } } }) as Call;
+  // Admission may have changed the options.
+  const options = optionsOf(eviction);
+  const admitted = { ...kernel, admission: NO_ADMISSION };
   for (let race = 0; race < RACES_MAX; race++) {
     const pod = (await getEntry(kernel, pods, namespace, name)).object as Pod;
     const permit = await permitFor(kernel, namespace, pod, dryRun);
@@ -51,7 +57,7 @@ export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinit
     try {
       const preconditions = { ...options.preconditions, ...(version ? { resourceVersion: version } : {}) };
       const marked = dryRun ? preconditions : await markPod(kernel, pods, pod, preconditions);
-      await deleteObject(kernel, scoped, pods, namespace, name, { ...options, preconditions: marked }, dryRun);
+      await deleteObject(admitted, call, pods, namespace, name, { ...options, preconditions: marked }, dryRun);
       return { type: "object", code: 201, definition: undefined, object: SUCCESS };
     } catch (error) {
       // The pod has changed since the budget was checked. If it is
@@ -61,6 +67,18 @@ export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinit
     }
   }
   throw conflict(pods, name, MODIFIED);
+}
+
+/** @throws ApiError Invalid */
+function optionsOf(eviction: KubeObject): DeleteOptionsBody {
+  const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
+  if (options[IGNORE_READ_ERROR]) {
+    const errors = new FieldErrors();
+    errors.invalid(`deleteOptions.${IGNORE_READ_ERROR}`, true, "can not be set for pod eviction, try after removing the option");
+    throw invalidError(EVICTION.group, EVICTION.kind, eviction.metadata.name!, errors);
+  }
+  checkDeleteOptions(options);
+  return options;
 }
 
 type Preconditions = NonNullable<DeleteOptionsBody["preconditions"]>;
@@ -88,11 +106,10 @@ async function markPod(
 }
 
 function withTarget(current: KubeObject, now_ms: number): KubeObject {
-  const { status, metadata } = current as Pod;
-  const others = (status?.conditions ?? []).filter(({ type }) => type !== "DisruptionTarget");
-  const why = { reason: "EvictionByEvictionAPI", message: "Eviction API: evicting", observedGeneration: metadata.generation };
-  const condition = { type: "DisruptionTarget", status: "True", ...why, lastProbeTime: null, lastTransitionTime: rfc3339(now_ms) };
-  return { ...current, status: { ...status, conditions: [...others, condition] } };
+  const { status } = current as Pod;
+  const why = { reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
+  const conditions = replaceCondition(status?.conditions, { type: "DisruptionTarget", status: "True", ...why }, now_ms);
+  return { ...current, status: { ...status, conditions } };
 }
 
 /**

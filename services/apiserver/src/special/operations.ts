@@ -30,11 +30,10 @@ export interface SpecialPorts {
 
 /** Returns all operations that the generic ones don't cover. */
 export function specialOperations(ports: SpecialPorts): SpecialOperations {
-  const bindByBody: Operation = (kernel, call) => bindPod(kernel, call, kernel.definitions.find("", "v1", "pods")!);
   return new Map<string, Operation>([
     ["*/scale", scale],
     ["/pods/binding", bindPod],
-    ["/bindings:create", bindByBody],
+    ["/bindings:create", bindPod],
     ["/pods/eviction", evictPod],
     ["/pods/log", logs(ports.kubelets)],
     ["/pods/exec", connecting(ports.authorizer, "PodExecOptions", execOperation(ports.kubelets))],

@@ -1,5 +1,6 @@
 import {
   apiError,
+  checkIdentity,
   decodeBody,
   FieldErrors,
   invalidError,
@@ -73,8 +74,7 @@ function review(answer: (call: Call, object: KubeObject, def: ResourceDefinition
     const options = writeOptions(call);
     const { object, warnings } = decodeBody(def, await call.body(), decodeOptionsOf(call, options));
     call.warnings.push(...warnings);
-    const { name, ...others } = (object.metadata ??= {});
-    if (def.namespaced) object.metadata = { ...(name ? { name } : {}), namespace: call.info.namespace, ...others };
+    checkIdentity(def, object, { namespace: call.info.namespace });
     removeSystemFields(object.metadata);
     dedupOwners(object, call.warnings, false);
     trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: call.now_ms });

@@ -24,8 +24,11 @@ export interface Binding {
 /** Looks up the object to which a token for this service account shall be bound, and for a pod also its node (KEP-4193). */
 export async function bindingOf(kernel: Kernel, namespace: string, account: string, reference: BoundObjectReference): Promise<Binding> {
   const { kind = "", apiVersion = "", name = "", uid } = reference;
-  const resource = apiVersion === "v1" && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
-  if (!resource) throw apiError("BadRequest", `cannot bind token to object of type ${apiVersion}, Kind=${kind}`);
+  // Only the group counts. References without one are about the core group, whatever version they name.
+  const groupVersion = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;
+  const resource = groupVersion.startsWith("/") && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
+  if (!resource) throw apiError("BadRequest", `cannot bind token to object of type ${groupVersion}, Kind=${kind}`);
+  if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const def = kernel.definitions.find("", "v1", resource)!;
   const target = (await getEntry(kernel, def, def.namespaced ? namespace : "", name)).object;
   const own = { name, uid: target.metadata.uid! };
@@ -33,7 +36,7 @@ export async function bindingOf(kernel: Kernel, namespace: string, account: stri
     resource === "secrets" ? { secret: own } : resource === "nodes" ? { node: own } : podBinding(kernel, account, target as Pod, own);
   if (uid && uid !== own.uid) {
     const problem = `the UID in the bound object reference (${uid}) does not match the UID in record`;
-    throw conflict(def, name, `${problem}. The object might have been deleted and then recreated`);
+    throw conflict({ group: "", resource: kind }, name, `${problem}. The object might have been deleted and then recreated`);
   }
   return binding;
 }

@@ -1,15 +1,14 @@
-import { decodeAs, FieldErrors, invalidError, type ResourceDefinition } from "@flotilla/api";
+import { FieldErrors, invalidError, type ResourceDefinition } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { writeOptions } from "../registry/options.ts";
 import { getEntry } from "../registry/reads/get.ts";
-import { decodeOptionsOf } from "../registry/writes/create.ts";
 import type { Call } from "../request/call.ts";
 import { conflict } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { admitSubresource } from "./admit.ts";
+import { admitSubresource, decodeSubresource } from "./admit.ts";
 import { type BoundObjectReference, bindingOf } from "./token-binding.ts";
 
 const GROUP = "authentication.k8s.io";
@@ -43,17 +42,21 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
   return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { namespace, name } = call.info;
     const options = writeOptions(call);
-    const { object: request } = decodeAs(TOKEN_REQUEST, await call.body(), decodeOptionsOf(call, options));
-    const { metadata = {} } = request;
-    checkIdentity({ namespace, name }, metadata);
-    const spec = (request["spec"] ?? {}) as Spec;
+    const request = decodeSubresource(call, def, TOKEN_REQUEST, await call.body(), options);
+    const { metadata } = request;
+    checkName(name, metadata.name);
     const account = (await getEntry(kernel, def, namespace, name)).object;
     const uid = account.metadata.uid!;
     if (metadata.uid && metadata.uid !== uid) {
       const problem = `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`;
       throw conflict({ group: GROUP, resource: "TokenRequest" }, name, problem);
     }
+    const now_ms = kernel.clock.now();
+    request.metadata = { ...metadata, name, uid, creationTimestamp: rfc3339(now_ms) };
+    request["spec"] = { expirationSeconds: SECONDS_DEFAULT, ...(request["spec"] as Spec | undefined) };
     await admitSubresource(kernel, call, def, TOKEN_REQUEST, request, options.dryRun);
+    // Admission may have changed the spec.
+    const spec = (request["spec"] ?? {}) as Spec;
     const asked = spec.expirationSeconds ?? SECONDS_DEFAULT;
     checkSeconds(asked);
     const binding = spec.boundObjectRef ? await bindingOf(kernel, namespace, name, spec.boundObjectRef) : {};
@@ -62,7 +65,6 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
     const audiences = spec.audiences?.length ? spec.audiences : tokens.audiences;
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
     const extended = extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
-    const now_ms = kernel.clock.now();
     const { token, id } = await tokens.issue({
       namespace,
       serviceAccount: { name, uid },
@@ -75,7 +77,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
     const object = {
       kind: "TokenRequest",
       apiVersion: `${GROUP}/v1`,
-      metadata: { name, namespace, uid, creationTimestamp: rfc3339(now_ms) },
+      metadata: request.metadata,
       spec: { ...spec, audiences, expirationSeconds: seconds },
       // The kubelet renews the token by this time, so an extended token has its usual lifetime here.
       status: { token, expirationTimestamp: rfc3339(now_ms + seconds * 1000) },
@@ -85,13 +87,11 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
 }
 
 /** A request may name the service account also in its metadata. Then it must be the one in the path. */
-function checkIdentity(url: { namespace: string; name: string }, given: { namespace?: string; name?: string }): void {
-  for (const field of ["name", "namespace"] as const) {
-    const errors = new FieldErrors();
-    if (!given[field] || given[field] === url[field]) continue;
-    errors.invalid(`metadata.${field}`, given[field], `must match the service account ${field} if specified`);
-    throw invalidError(GROUP, "TokenRequest", url.name, errors);
-  }
+function checkName(account: string, given: string | undefined): void {
+  if (!given || given === account) return;
+  const errors = new FieldErrors();
+  errors.invalid("metadata.name", given, "must match the service account name if specified");
+  throw invalidError(GROUP, "TokenRequest", account, errors);
 }
 
 function checkSeconds(asked: number): void {
