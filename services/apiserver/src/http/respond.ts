@@ -1,8 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { promisify } from "node:util";
 import { constants, gzip } from "node:zlib";
-import { ApiError, apiError, indentJson, type Status } from "@flotilla/api";
+import { ApiError, apiError, errorWithoutReason, indentJson, type Status } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
+import { isTooLarge } from "../storage/etcd/client.ts";
 
 const gzipAsync = promisify(gzip);
 /** Smaller bodies aren't compressed, since that would take longer than sending them. The limit is upstream's. */
@@ -49,6 +50,7 @@ export function statusOf(error: unknown, log: Logger): Status {
   // can't be reached. This isn't a bug, and the client may try again.
   if (code === 14 || code === 4)
     return apiError("ServiceUnavailable", `the store does not answer: ${details}`, { retryAfterSeconds: 1 }).status;
+  if (isTooLarge(error)) return errorWithoutReason(message!).status;
   // Only a client's object that is nested too deeply can cause a stack overflow here.
   if (error instanceof RangeError && /call stack/.test(error.message)) {
     return apiError("BadRequest", "the object provided is unrecognized (it is nested too deeply)").status;
@@ -65,9 +67,28 @@ export function statusHeaders(status: Status): Record<string, string> {
 /** Node writes a header's characters as single bytes, so those of UTF-8 are given to it one by one. */
 const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 
+const WARNINGS_CHARS_MAX = 4096;
+const SHORT_WARNING_CHARS = 256;
+
+/** Clients and proxies refuse long headers. So if the warnings are too long together, each is cut and the last ones are left out. */
+function shortened(warnings: readonly string[]): readonly string[] {
+  const texts = warnings.map((text) => [...text]);
+  if (texts.reduce((sum, { length }) => sum + length, 0) <= WARNINGS_CHARS_MAX) return warnings;
+  const kept: string[] = [];
+  let written = 0;
+  for (const text of texts) {
+    if (written >= WARNINGS_CHARS_MAX) break;
+    written += Math.min(text.length, SHORT_WARNING_CHARS);
+    kept.push(text.slice(0, SHORT_WARNING_CHARS).join(""));
+  }
+  return kept;
+}
+
 /** Formats Warning headers as kubectl expects them: code 299, an agent, and the quoted text. */
 export function warningHeaders(warnings: readonly string[]): Record<string, string[]> {
   if (warnings.length === 0) return {};
-  const lines = [...new Set(warnings)].map((text) => `299 - "${asBytes(text.replace(/\p{Cc}/gu, "?")).replace(/(["\\])/g, "\\$1")}"`);
+  const lines = shortened([...new Set(warnings)]).map(
+    (text) => `299 - "${asBytes(text.replace(/\p{Cc}/gu, "?")).replace(/(["\\])/g, "\\$1")}"`,
+  );
   return { Warning: lines };
 }

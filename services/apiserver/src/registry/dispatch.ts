@@ -3,6 +3,7 @@ import type { Call } from "../request/call.ts";
 import { methodNotAllowed, noSuchPath, noSuchResource, notFound } from "../request/errors.ts";
 import { negotiate } from "../request/negotiate.ts";
 import type { Reply } from "../request/reply.ts";
+import { isLongRunning, isMutating } from "../request/request-info.ts";
 import type { Kernel } from "./kernel.ts";
 import { get } from "./reads/get.ts";
 import { list } from "./reads/list.ts";
@@ -37,6 +38,8 @@ export async function dispatch(kernel: Kernel, special: SpecialOperations, call:
   const clusterObject = !def.namespaced && info.namespace !== "" && info.resource !== "namespaces";
   const nameWithoutNamespace = def.namespaced && info.namespace === "" && info.name !== "";
   if (clusterObject || nameWithoutNamespace) throw noSuchResource(def.group);
+  // Only a proxy takes a path after its name. Upstream ignores such a path for custom resources.
+  if (info.rest !== "" && info.subresource !== "proxy" && !def.custom) throw noSuchResource(def.group);
   checkAcceptable(call, def);
   // For authorization, "/api/v1/namespaces/x" is a request in namespace x. But the Namespace object itself has no namespace.
   const scoped: Call = info.namespace === namespace ? call : withNamespace(call, namespace);
@@ -47,7 +50,10 @@ export async function dispatch(kernel: Kernel, special: SpecialOperations, call:
 
 /** Refuses a request if the client doesn't accept the format of the response. This must happen before anything is written. */
 function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void {
-  if (info.subresource !== "") return;
+  if (info.subresource !== "") {
+    if (isMutating(info) && !isLongRunning({ info })) negotiate(accept, def.custom === undefined || info.subresource === "scale");
+    return;
+  }
   const { as } = negotiate(accept, def.custom === undefined, def.verbs.includes("get") || def.verbs.includes("list"));
   const isList = info.verb === "list" || info.verb === "deletecollection";
   const unlike = (asked: string, found: string, kind: string) =>
@@ -64,6 +70,7 @@ function operationOf(special: SpecialOperations, call: Call, def: ResourceDefini
   const { info } = call;
   if (info.subresource === "") {
     const own = special.get(`${def.group}/${def.resource}:${info.verb}`);
+    if (own && info.verb === "create" && (info.name !== "" || (def.namespaced && info.namespace === ""))) throw noSuchResource(def.group);
     if (own) return own;
     if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb)) throw methodNotAllowed();
     return GENERIC[info.verb] ?? refuse;

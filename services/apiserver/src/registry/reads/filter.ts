@@ -1,4 +1,11 @@
-import { type FieldMatcher, type LabelMatcher, parseFieldSelector, parseLabelSelector, type ResourceDefinition } from "@flotilla/api";
+import {
+  apiError,
+  type FieldMatcher,
+  type LabelMatcher,
+  parseFieldSelector,
+  parseLabelSelector,
+  type ResourceDefinition,
+} from "@flotilla/api";
 import type { Entry } from "../../storage/entry.ts";
 import { keyPrefix } from "../../storage/keys.ts";
 
@@ -18,6 +25,9 @@ export interface Filter {
 export function filterOf(def: ResourceDefinition, namespace: string, name: string, query: URLSearchParams): Filter {
   const labels: LabelMatcher = parseLabelSelector(query.get("labelSelector") ?? "");
   const fields: FieldMatcher = parseFieldSelector(def, query.get("fieldSelector") ?? "");
+  if (name !== "" && !fields.empty && fields.exact("metadata.name") !== name) {
+    throw apiError("BadRequest", "fieldSelector metadata.name doesn't match requested name");
+  }
   const prefix = keyPrefix(def, namespace);
   const only = name !== "" ? name : fields.exact("metadata.name");
   const empty = labels.empty && fields.empty && name === "";

@@ -33,6 +33,7 @@ async function planOf(kernel: Kernel, call: Call, def: ResourceDefinition): Prom
   const { query } = call;
   const sendInitial = query.get("sendInitialEvents");
   const seconds = integerOf(query, "timeoutSeconds") ?? 0;
+  integerOf(query, "limit");
   checkMatch(query, sendInitial);
   const revision = parseRevision(query.get("resourceVersion"));
   const filter = filterOf(def, call.info.namespace, call.info.name, query);
