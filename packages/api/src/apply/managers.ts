@@ -72,30 +72,37 @@ const OLD_UPDATES = "ancient-changes";
 
 /** Merges the entries of the oldest updates of each version into one, so that managedFields can't grow for ever. */
 export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
-  const kept = [...entries];
-  const oldest = entries.filter(({ operation }) => operation === "Update").sort(byAge);
+  const oldest = entries.filter(({ operation }) => operation === "Update");
   let count = oldest.length;
-  /** For each version, the entry into which later ones are merged. */
-  const buckets = new Map<string, ManagerEntry>();
-  for (const entry of oldest) {
+  if (count <= UPDATERS_MAX) return [...entries];
+  /** For each version, the entries that become one. */
+  const buckets = new Map<string, ManagerEntry[]>();
+  const kept = new Set(entries);
+  for (const entry of oldest.sort(byAge)) {
     if (count <= UPDATERS_MAX) break;
+    kept.delete(entry);
     const bucket = buckets.get(entry.apiVersion);
-    const { time, apiVersion } = entry;
     if (bucket) {
-      const { subresource: _, ...rest } = bucket;
-      const merged = {
-        ...rest,
-        manager: OLD_UPDATES,
-        fieldsV1: inOrder(union(bucket.fieldsV1, entry.fieldsV1)),
-        ...(time ? { time } : {}),
-      };
-      kept.splice(kept.indexOf(entry), 1);
-      kept[kept.indexOf(bucket)] = merged;
-      buckets.set(apiVersion, merged);
+      bucket.push(entry);
       count--;
-    } else buckets.set(apiVersion, entry);
+    } else buckets.set(entry.apiVersion, [entry]);
   }
-  return kept;
+  return [...kept, ...[...buckets.values()].map(asOne)];
+}
+
+/** @param entries sorted by their age */
+function asOne(entries: readonly ManagerEntry[]): ManagerEntry {
+  if (entries.length === 1) return entries[0]!;
+  const { subresource: _, ...first } = entries[0]!;
+  const { time } = entries.at(-1)!;
+  return { ...first, manager: OLD_UPDATES, fieldsV1: inOrder(fieldsOfAll(entries)), ...(time ? { time } : {}) };
+}
+
+/** Unites the halves of the list, because adding one entry after the other would copy the growing set each time. */
+function fieldsOfAll(entries: readonly ManagerEntry[]): FieldSet {
+  if (entries.length === 1) return entries[0]!.fieldsV1;
+  const half = entries.length >> 1;
+  return union(fieldsOfAll(entries.slice(0, half)), fieldsOfAll(entries.slice(half)));
 }
 
 /** Stores the entries in the object, sorted: applies come before updates, then time and name count. */
