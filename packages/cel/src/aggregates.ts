@@ -2,7 +2,7 @@
 import type { Node } from "./ast.ts";
 import type { Compiled, Compiler } from "./compiler.ts";
 import { EvaluationError } from "./errors.ts";
-import { assignable, type Bindings, type CelType, DYN, isDyn, listOf, mapOf, NULL, typeText } from "./types.ts";
+import { areAlike, assignable, type Bindings, type CelType, DYN, isDyn, listOf, mapOf, OPEN, typeText } from "./types.ts";
 import { ArrayList, ConstantList, EntryMap, MessageValue, Optional, type Value } from "./values.ts";
 
 type Constant = Extract<Node, { kind: "const" }>;
@@ -16,22 +16,20 @@ export function join(a: CelType, b: CelType): CelType | undefined {
   const bindings: Bindings = new Map();
   const variable: CelType = { kind: "param", name: "A" };
   if (!assignable(variable, a, bindings) || !assignable(variable, b, bindings)) return undefined;
-  if (isDyn(a) || isDyn(b)) return DYN;
-  const bound = bindings.get("A")!;
-  return bound === NULL ? b : bound;
+  return bindings.get("A");
 }
 
 /** Returns the element type of a literal. If its elements have different types, reports an error or returns DYN. */
 function common(compiler: Compiler, parts: readonly { type: CelType; at: number }[]): CelType {
-  let found: CelType | undefined;
+  let found: CelType = OPEN;
   for (const { type, at } of parts) {
-    const joined: CelType | undefined = found === undefined ? type : join(found, type);
-    if (joined === undefined && compiler.homogeneous)
-      compiler.issue(at, `expected type '${typeText(found!)}' but found '${typeText(type)}'`);
-    found = joined ?? DYN;
-    if (joined === undefined) break;
+    const joined = join(found, type);
+    if (compiler.homogeneous && !(joined && areAlike(found, type)))
+      return compiler.issue(at, `expected type '${typeText(found)}' but found '${typeText(type)}'`).type;
+    if (!joined) return DYN;
+    found = joined;
   }
-  return found ?? DYN;
+  return found;
 }
 
 /** Returns the type of an element's value. An optional element is given as an optional, whose inner type counts. */
@@ -89,14 +87,14 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
     ),
   );
   return {
-    type: entries.length === 0 ? mapOf(DYN, DYN) : type,
+    type,
     run(evaluation) {
       evaluation.charge(MAP_COST + entries.length);
       const map = new EntryMap();
       for (const entry of entries) {
         const key = entry.key.run(evaluation);
         const value = unlessAbsent(entry.value.run(evaluation), entry.optional);
-        if (value !== undefined) map.add(key, value);
+        if (value !== undefined) map.set(key, value);
       }
       return map;
     },

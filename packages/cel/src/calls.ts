@@ -8,9 +8,9 @@ import { equal } from "./equal.ts";
 import { EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 import { accepts, type Overload } from "./functions.ts";
-import { compileRegex } from "./regex.ts";
+import { checkLiterals } from "./literal-checks.ts";
 import { assignable, type Bindings, BOOL, type CelType, DYN, isDyn, NULL, substitute, typeText } from "./types.ts";
-import type { Value } from "./values.ts";
+import { Optional, typeNameOf, type Value } from "./values.ts";
 
 export type Call = Extract<Node, { kind: "call" }>;
 
@@ -37,8 +37,8 @@ function equality(compiler: Compiler, node: Call): Compiled {
 }
 
 function resolved(compiler: Compiler, node: Call, name: string, argNodes: readonly Node[], member: boolean): Compiled {
-  const overloads = (compiler.functions.get(name) ?? []).filter((overload) => overload.member === member);
-  if (overloads.length === 0) {
+  const overloads = compiler.functions.get(name)?.filter((overload) => overload.member === member);
+  if (!overloads) {
     for (const arg of argNodes) compiler.compile(arg);
     return compiler.issue(node.at, `undeclared reference to '${name}' (in container '')`);
   }
@@ -52,13 +52,14 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   });
   const [first] = matching;
   if (!first) return mismatch(compiler, node, name, args, member);
-  checkPattern(compiler, name, argNodes);
+  checkLiterals(compiler, name, node.at, argNodes);
   const namespaced = !member && node.target !== undefined;
   compiler.calls.set(node, { name, overloads: matching.map(({ overload }) => overload), namespaced });
   const same = matching.every(({ result }) => typeText(result) === typeText(first.result));
   const certain = matching.length === 1 && args.every(({ type }, index) => isCertain(type, first.overload.parameters[index]!));
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
+  if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };
   return {
     type,
     run: certain
@@ -75,10 +76,21 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
  * overload is chosen at run time.
  */
 function isCertain(given: CelType, wanted: CelType): boolean {
-  return isDyn(wanted) || wanted.kind === "param" || (!isDyn(given) && given !== NULL);
+  return isDyn(wanted) || wanted.kind === "param" || (!isDyn(given) && given !== NULL && !("nullable" in given));
 }
 
 type Runs = readonly ((evaluation: Evaluation) => Value)[];
+
+/** `or` and `orValue` evaluate their argument only if the optional is empty. A receiver that isn't an optional is returned as it is. */
+function alternative(name: "or" | "orValue", [receiver, otherwise]: Runs) {
+  return (evaluation: Evaluation): Value => {
+    evaluation.charge(1);
+    const first = receiver!(evaluation);
+    if (!(first instanceof Optional)) return first;
+    if (first.value === undefined) return otherwise!(evaluation);
+    return name === "or" ? first : first.value;
+  };
+}
 
 function direct({ run }: Overload, runs: Runs) {
   return (evaluation: Evaluation): Value => {
@@ -95,25 +107,21 @@ function dispatched(overloads: readonly Overload[], runs: Runs) {
     evaluation.charge(1);
     const args = runs.map((arg) => arg(evaluation));
     const found = overloads.find(({ parameters }) => parameters.every((parameter, index) => accepts(parameter, args[index]!)));
-    if (!found) throw new EvaluationError("no such overload");
+    if (!found) throw noOverload(overloads[0]!.name, args);
     return found.run(args, evaluation);
   };
+}
+
+/** cel-go's errors about these functions and about operators don't name the arguments. */
+const BUILT_IN = new Set(["contains", "startsWith", "endsWith", "matches"]);
+
+function noOverload(name: string, args: readonly Value[]): EvaluationError {
+  if (BUILT_IN.has(name) || !/^[a-z]/.test(name)) return new EvaluationError("no such overload");
+  return new EvaluationError(`no such overload: ${name}${name === "size" ? "" : `(${args.map(typeNameOf).join(", ")})`}`);
 }
 
 function mismatch(compiler: Compiler, node: Call, name: string, args: readonly Compiled[], member: boolean): Compiled {
   const types = args.map(({ type }) => typeText(type));
   const applied = member ? `${types[0]}.(${types.slice(1).join(", ")})` : `(${types.join(", ")})`;
   return compiler.issue(node.at, `found no matching overload for '${name}' applied to '${applied}'`);
-}
-
-/** Checks a regular expression that is given as a constant, so that a wrong one causes an error at compile time. */
-function checkPattern(compiler: Compiler, name: string, args: readonly Node[]): void {
-  if (name !== "matches" && name !== "find" && name !== "findAll") return;
-  const pattern = args[1];
-  if (pattern?.kind !== "const" || typeof pattern.value !== "string") return;
-  try {
-    compileRegex(pattern.value);
-  } catch (error) {
-    compiler.issue(pattern.at, `invalid matches argument: ${(error as Error).message}`);
-  }
 }

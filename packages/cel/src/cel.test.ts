@@ -39,7 +39,7 @@ const evaluate = (
   expression: string,
   variables: Record<string, CelType> = { self: SELF },
   bindings: Record<string, unknown> = { self },
-): unknown => toJson(compile(expression, { variables }).evaluate(bindings));
+): unknown => toJson(compile(expression, { variables, binds: true }).evaluate(bindings));
 
 test("expressions over objects are evaluated", () => {
   for (const [expression, wanted] of [
@@ -73,7 +73,7 @@ test("the functions of Kubernetes' libraries work", () => {
     "url('https://[::1]:80/p').getHostname() == '::1' && url('http://e.com/a b').getEscapedPath() == '/a%20b'",
     "quantity('1Gi').isGreaterThan(quantity('900Mi')) && quantity('50k') == quantity('50000') && !isQuantity('x')",
     "quantity('200M').add(quantity('200M')).compareTo(quantity('400M')) == 0 && quantity('50k').asInteger() == 50000",
-    "quantity('9999').sub(9998).asInteger() == 1 && quantity('-1').sign() == -1 && !quantity('1500m').isInteger()",
+    "quantity('9999').sub(9998).asInteger() == 1 && sign(quantity('-1')) == -1 && !quantity('1500m').isInteger()",
     "ip('192.168.0.1').family() == 4 && ip('::1').isLoopback() && isIP('fe80::1') && !isIP('1.2.3') && ip('10.0.0.1').isGlobalUnicast()",
     "ip.isCanonical('2001:db8::68') && !ip.isCanonical('2001:DB8::68') && string(ip('2001:db8:0:0:0:0:0:1')) == '2001:db8::1'",
     "cidr('10.0.0.0/8').containsIP('10.1.2.3') && cidr('10.0.0.0/8').containsCIDR('10.1.0.0/16') && cidr('10.1.2.3/8').masked() == cidr('10.0.0.0/8')",
@@ -154,7 +154,7 @@ test("an invalid expression is refused with the position of the error", () => {
     ["self.a b", "1:8: Syntax error: extraneous input 'b' expecting <EOF>"],
     ["(self.a", "1:8: Syntax error: missing ')' at '<EOF>'"],
     ["[1 2]", "1:4: Syntax error: extraneous input '2' expecting {']', ','}"],
-    ["'a'.matches('(')", "1:13: invalid matches argument: error parsing regexp: missing closing ): `(`"],
+    ["'a'.matches('(')", "1:13: invalid matches argument"],
   ] as const) {
     assert.throws(
       () => evaluate(expression),
@@ -197,7 +197,7 @@ test("a failed evaluation has cel-go's error message", () => {
     ],
     ["[1, 2].slice(1, 3) == []", "cannot slice(1, 3), list is length 2"],
     ["[1, 2].slice(2, 1) == []", "cannot slice(2, 1), start index must be less than or equal to end index"],
-    ["[dyn(1), 'a'].sort() == []", "list elements must have the same type"],
+    ["[dyn(1), dyn('a')].sort() == []", "list elements must have the same type"],
     ["self.any.list.sortBy(n, self.any.list) == []", "list elements must be comparable"],
   ] as const) {
     assert.throws(
@@ -212,7 +212,7 @@ test("evaluations are charged for their work", () => {
   const numbers = Array.from({ length: 1000 }, (_, index) => index);
   const charged = (expression: string): number => {
     const budget = { left: 1e6 };
-    compile(expression, { variables: { self: DYN } }).evaluate({ self: { ...self, numbers } }, { budget, cost_max: 1e6 });
+    compile(expression, { variables: { self: DYN }, binds: true }).evaluate({ self: { ...self, numbers } }, { budget, cost_max: 1e6 });
     return 1e6 - budget.left;
   };
   for (const [expression, wanted] of [

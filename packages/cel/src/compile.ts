@@ -20,6 +20,8 @@ export interface CompileOptions {
   messages?: MessageTypes;
   /** Whether the elements of a literal may have different types (default false, as in Kubernetes). */
   heterogeneous?: boolean;
+  /** Whether cel.bind exists (default false). Kubernetes has it only in selectors for devices. */
+  binds?: boolean;
 }
 
 export interface EvaluateOptions {
@@ -61,7 +63,7 @@ export function compileWithCost(expression: string, options: CompileOptions, roo
 }
 
 function check(expression: string, options: CompileOptions): { program: Program; node: Node; compiler: Compiler } {
-  const node = parse(expression);
+  const node = parse(expression, options.binds);
   const names = Object.keys(options.variables);
   const variables = new Map<string, Variable>(names.map((name, slot) => [name, { slot, type: options.variables[name]! }]));
   const compiler = new Compiler(functionsOf(options.libraries ?? []), variables, {

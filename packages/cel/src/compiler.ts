@@ -13,7 +13,7 @@ import type { Evaluation } from "./evaluation.ts";
 import type { Overload } from "./functions.ts";
 import { logical } from "./logical.ts";
 import { readIndex, readOptionalIndex, selectField, testField } from "./select.ts";
-import { assignable, BOOL, type CelType, DYN, INT, isDyn, type ObjectType, optionalOf, TYPE, typeText } from "./types.ts";
+import { assignable, BOOL, type CelType, DYN, INT, isDyn, type ObjectType, OPEN, optionalOf, TYPE, typeText } from "./types.ts";
 import { TypeValue, type Value } from "./values.ts";
 
 export type Run = (evaluation: Evaluation) => Value;
@@ -84,7 +84,8 @@ export class Compiler {
 
   issue(at: number, message: string): Compiled {
     this.issues.push({ at, message });
-    return { type: DYN, run: () => null };
+    // The type fits everywhere, so that one mistake causes only one error.
+    return { type: OPEN, run: () => null };
   }
 
   /** Calls `body` with additional variables, and passes it their slots. */
@@ -253,7 +254,8 @@ export class Compiler {
     }
     const read = node.optional ? readOptionalIndex : readIndex;
     return {
-      type: chained || node.optional ? optionalOf(type) : type,
+      // A value of type dyn may be a list or a map. Then cel-go doesn't even know that the result is an optional.
+      type: (chained || node.optional) && !isDyn(inner) ? optionalOf(type) : type,
       run(evaluation) {
         evaluation.charge(1);
         return read(operand.run(evaluation), index.run(evaluation));

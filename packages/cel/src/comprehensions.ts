@@ -8,8 +8,8 @@ import { EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 import { COMPARABLE, sortedBy } from "./library/list-extension.ts";
 import { logical } from "./logical.ts";
-import { assignable, BOOL, type CelType, DYN, INT, isDyn, listOf, mapOf, STRING, typeText } from "./types.ts";
-import { ArrayList, EntryMap, ListValue, MapValue, type Value } from "./values.ts";
+import { assignable, BOOL, type CelType, DYN, INT, isDyn, listOf, mapOf, typeText } from "./types.ts";
+import { ArrayList, EntryMap, ListValue, MapValue, typeNameOf, type Value } from "./values.ts";
 
 /** A loop that is ready to run. */
 interface Loop {
@@ -147,18 +147,21 @@ function elementTypes(type: CelType, two: boolean): [CelType, CelType] | undefin
   if (isDyn(type)) return [DYN, DYN];
   if (type.kind === "list") return two ? [INT, type.element] : [type.element, type.element];
   if (type.kind === "map") return [type.key, type.value];
-  return type.kind === "object" ? [STRING, DYN] : undefined;
+  return undefined;
 }
 
 function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): CelType {
+  if (macro === "sortBy" && isDyn(first) && isDyn(body)) return DYN;
   if (macro === "filter" || macro === "sortBy") return listOf(first);
   if (macro === "map" || macro === "transformList") return listOf(body);
   if (macro === "transformMap") return mapOf(first, body);
-  return macro === "transformMapEntry" ? body : BOOL;
+  if (macro === "transformMapEntry") return isDyn(body) ? mapOf(DYN, DYN) : body;
+  return BOOL;
 }
 
 function turnsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
   if (range instanceof ListValue) return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
   if (range instanceof MapValue) return Array.from(range.keys(), (key) => [key, range.get(key)!]);
-  throw new EvaluationError("no such overload");
+  const type = range === null ? "Null" : typeNameOf(range).replace(/^./, (first) => first.toUpperCase());
+  throw new EvaluationError(`got 'types.${type}', expected iterable type`);
 }

@@ -33,6 +33,34 @@ const SUITES = [
 /** Matches the tests that are skipped: those with messages or enums, and those where Kubernetes behaves differently. */
 const NOT_HERE = /TestAllTypes|google\.protobuf\.(?!Timestamp\b|Duration\b)|cel\.expr|x\.y|NestedEnum/;
 
+/**
+ * The tests that Kubernetes 1.36 fails, too. It has an older version of the functions for strings, allows no names in backquotes, and
+ * is more lenient with repeated keys and with members of scalars. They must fail here as well. `kubernetes.test.ts` has the results.
+ */
+const FAIL_IN_KUBERNETES = new Set([
+  ...["slash", "dash", "dot"].flatMap((mark) => [`field_access_${mark}`, `has_field_${mark}`]),
+  "map_value_repeat_key",
+  "map_value_repeat_key_heterogeneous",
+  "map_null_entry_no_such_key",
+  "map_present_key_invalid_field",
+  "indexof_out_of_range",
+  "lastindexof_out_of_range",
+  "scientific notation formatting clause",
+  "scientific notation formatting clause in a string variable",
+  "default precision for scientific notation",
+  ...["scientific notation", "decimal", "fixed-point"].flatMap((clause) => [
+    `positive infinity support for ${clause}`,
+    `negative infinity support for ${clause}`,
+  ]),
+  "NaN support for decimal",
+  "NaN support for scientific notation",
+  "list support for string",
+  "map support for string",
+  "map support (all key types)",
+  "dyntype NaN/infinity support",
+  ...["scientific notation", "lists", "maps"].map((what) => `dyntype support for ${what}`),
+]);
+
 interface ProtoValue {
   kind: { case?: string; value?: unknown };
 }
@@ -119,7 +147,7 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
       const variables: Record<string, CelType> = Object.fromEntries(values.map(([variable]) => [variable, types.DYN]));
       let outcome: string;
       try {
-        const actual = compile(expr, { variables, heterogeneous: true }).evaluate(Object.fromEntries(values));
+        const actual = compile(expr, { variables, heterogeneous: true, binds: true }).evaluate(Object.fromEntries(values));
         const wanted =
           resultMatcher.case === "value" ? toValue(resultMatcher.value as ProtoValue) : resultMatcher.case === undefined ? true : undefined;
         outcome = wanted !== undefined && same(actual, wanted) ? "" : `got ${String(actual)}`;
@@ -128,6 +156,7 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
         if (!(error instanceof CompileError || error instanceof EvaluationError)) throw error;
         outcome = resultMatcher.case === "evalError" || resultMatcher.case === "anyEvalErrors" ? "" : `failed: ${error.message}`;
       }
+      if (FAIL_IN_KUBERNETES.has(name)) outcome = outcome === "" ? "passed, unlike in Kubernetes" : "";
       if (outcome !== "") failures.push(`${name}: ${expr} → ${outcome}`);
     }
     assert.deepEqual(failures, [], `${failures.length} of ${run} fail`);

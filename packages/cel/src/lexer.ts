@@ -33,9 +33,10 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     pattern.lastIndex = at;
     return pattern.exec(text);
   };
-  const fail = (message: string, where = at): never => {
-    throw new CompileError(text, [{ at: where, message: `Syntax error: ${message}` }]);
+  const refuse = (message: string, where: number): never => {
+    throw new CompileError(text, [{ at: where, message }]);
   };
+  const fail = (message: string, where: number): never => refuse(`Syntax error: ${message}`, where);
   const skip = (end: number) => {
     issues.push({ at, message: `Syntax error: token recognition error at: '${text.slice(at, end)}'` });
     at = end;
@@ -54,7 +55,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       }
     } else if ((found = take(NUMBER)) && !(found[0].startsWith(".") && tokens.at(-1)?.kind === "ident")) {
       at += found[0].length;
-      tokens.push({ kind: "const", text: found[0], at: start, value: numberOf(found[0], fail, start) });
+      tokens.push({ kind: "const", text: found[0], at: start, value: numberOf(found[0], refuse, start) });
     } else if ((found = take(IDENT))) {
       at += found[0].length;
       const word = found[0];
@@ -86,7 +87,7 @@ function numberOf(literal: string, fail: (message: string, at: number) => never,
     // 2^63 is accepted here, because it is valid after a minus. The parser checks this.
     return value <= INT_MAX ? value : fail("invalid int literal", at);
   }
-  return Number(literal);
+  return Number.isFinite(Number(literal)) ? Number(literal) : fail("invalid double literal", at);
 }
 
 /** Returns no value if the literal has no end. */

@@ -1,5 +1,6 @@
 /** Recognizes macros, which look like method calls: comprehensions, cel.bind and optMap. */
 import type { Macro, Node } from "./ast.ts";
+import type { Issue } from "./errors.ts";
 
 interface Shape {
   macro: Macro;
@@ -13,7 +14,6 @@ const SHAPES: Record<string, Shape> = {
   "all/2": { macro: "all", variables: 1, filtered: false },
   "exists/2": { macro: "exists", variables: 1, filtered: false },
   "exists_one/2": { macro: "existsOne", variables: 1, filtered: false },
-  "existsOne/2": { macro: "existsOne", variables: 1, filtered: false },
   "map/2": { macro: "map", variables: 1, filtered: false },
   "map/3": { macro: "map", variables: 1, filtered: true },
   "filter/2": { macro: "filter", variables: 1, filtered: false },
@@ -30,20 +30,28 @@ const SHAPES: Record<string, Shape> = {
   "transformMapEntry/4": { macro: "transformMapEntry", variables: 2, filtered: true },
 };
 
-/** Returns the macro's node, undefined if the call is an ordinary method, or an error message if the macro is used wrongly. */
-export function memberMacro(target: Node, name: string, args: readonly Node[], at: number): Node | string | undefined {
-  if (target.kind === "ident" && target.name === "cel" && name === "bind" && args.length === 3) return bind(args, at);
+/** The error about a macro that is used wrongly. */
+const misused = ({ at }: Node, message: string): Issue => ({ at, message });
+
+/**
+ * Returns the macro's node, undefined if the call is an ordinary method, or an error if the macro is used wrongly.
+ * @param binds whether cel.bind is a macro
+ */
+export function memberMacro(target: Node, name: string, args: readonly Node[], at: number, binds: boolean): Node | Issue | undefined {
+  if (binds && target.kind === "ident" && target.name === "cel" && name === "bind" && args.length === 3) return bind(args, at);
   if ((name === "optMap" || name === "optFlatMap") && args.length === 2) {
     const [variable, body] = args;
-    if (variable!.kind !== "ident") return "optMap() variable name must be a simple identifier";
+    if (variable!.kind !== "ident") return misused(variable!, `${name}() variable name must be a simple identifier`);
     return { kind: "optMap", at, target, name: variable.name, body: body!, flat: name === "optFlatMap" };
   }
   const shape = SHAPES[`${name}/${args.length}`];
   if (!shape) return undefined;
   const [first, second] = args;
-  if (first!.kind !== "ident") return "argument must be a simple name";
-  if (shape.variables === 2 && second!.kind !== "ident") return "argument must be a simple name";
-  if (shape.variables === 2 && second!.kind === "ident" && second.name === first.name) return "duplicate variable name";
+  if (first!.kind !== "ident") return misused(first!, "argument must be a simple name");
+  if (shape.variables === 2 && second!.kind !== "ident") return misused(second!, "argument must be a simple name");
+  if (shape.variables === 2 && second!.kind === "ident" && second.name === first.name)
+    return misused(second, `duplicate variable name: ${first.name}`);
+  if (first.name === "__result__") return misused(first, "iteration variable overwrites accumulator variable");
   return {
     kind: "comprehension",
     at,
@@ -56,7 +64,7 @@ export function memberMacro(target: Node, name: string, args: readonly Node[], a
   };
 }
 
-function bind([variable, value, body]: readonly Node[], at: number): Node | string {
-  if (variable!.kind !== "ident") return "cel.bind() variable names must be simple identifiers";
+function bind([variable, value, body]: readonly Node[], at: number): Node | Issue {
+  if (variable!.kind !== "ident") return misused(variable!, "cel.bind() variable names must be simple identifiers");
   return { kind: "bind", at, name: variable.name, value: value!, body: body! };
 }

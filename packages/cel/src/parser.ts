@@ -13,15 +13,18 @@ const CHAIN_MAX = 1_000;
 
 const RELATIONS = new Set(["==", "!=", "<", "<=", ">", ">=", "in"]);
 
-/** @throws CompileError with the first syntax error */
-export function parse(text: string): Node {
+/**
+ * @param binds whether cel.bind is a macro
+ * @throws CompileError with the first syntax error
+ */
+export function parse(text: string, binds = false): Node {
   if (text.length > LENGTH_MAX) {
     throw new CompileError("", [{ at: 0, message: `expression code point size exceeds limit: size: ${text.length}, limit ${LENGTH_MAX}` }]);
   }
   const unknown: Issue[] = [];
   const tokens = tokenize(text, unknown);
   try {
-    const node = new Parser(text, tokens).whole();
+    const node = new Parser(text, tokens, binds).whole();
     if (unknown.length === 0) return node;
   } catch (error) {
     if (!(error instanceof CompileError)) throw error;
@@ -36,10 +39,12 @@ export function parse(text: string): Node {
 class Parser {
   private readonly text: string;
   private readonly tokens: Token[];
+  private readonly binds: boolean;
   private next = 0;
   private depth = 0;
 
-  constructor(text: string, tokens: Token[]) {
+  constructor(text: string, tokens: Token[], binds: boolean) {
+    this.binds = binds;
     this.text = text;
     this.tokens = tokens;
   }
@@ -198,11 +203,12 @@ class Parser {
     if (name.kind !== "ident" && name.kind !== "quoted") {
       this.fail(name.at, `Syntax error: no viable alternative at input '${dot.text}${name.kind === "end" ? "" : name.text}'`);
     }
-    if (optional || name.kind === "quoted" || !this.is("(")) return { kind: "select", at: dot.at, operand, field: name.text, optional };
+    if (name.kind === "quoted") this.fail(name.at, "unsupported syntax: '`'");
+    if (optional || !this.is("(")) return { kind: "select", at: dot.at, operand, field: name.text, optional };
     const open = this.peek;
     const args = this.arguments();
-    const macro = memberMacro(operand, name.text, args, open.at);
-    if (typeof macro === "string") this.fail(args[0]!.at, macro);
+    const macro = memberMacro(operand, name.text, args, open.at, this.binds);
+    if (macro && "message" in macro) this.fail(macro.at, macro.message);
     return macro ?? { kind: "call", at: open.at, name: name.text, target: operand, args };
   }
 
@@ -223,7 +229,7 @@ class Parser {
     const token = this.peek;
     if (token.kind === "const") {
       this.next++;
-      if (token.value === 2n ** 63n) this.fail(token.at, "Syntax error: invalid int literal");
+      if (token.value === 2n ** 63n) this.fail(token.at, "invalid int literal");
       return { kind: "const", at: token.at, value: token.value! };
     }
     if (this.accept("(")) {
@@ -250,16 +256,18 @@ class Parser {
   private globalCall(name: Token): Node {
     const open = this.peek;
     const args = this.arguments();
-    if (name.text !== "has") return { kind: "call", at: open.at, name: name.text, target: undefined, args };
+    if (name.text !== "has" || args.length !== 1) return { kind: "call", at: open.at, name: name.text, target: undefined, args };
     const [only] = args;
-    if (args.length !== 1 || only?.kind !== "select" || only.optional) this.fail(open.at, "invalid argument to has() macro");
+    if (only?.kind !== "select" || only.optional) this.fail(only!.at, "invalid argument to has() macro");
     return { kind: "test", at: open.at, operand: only.operand, field: only.field };
   }
 
   private list(at: number, optionalFirst: boolean): Node {
     const elements: { node: Node; optional: boolean }[] = [];
     let optional = optionalFirst;
-    while (!this.is("]") && !(this.isOver && elements.length > 0)) {
+    if (this.isOver) this.unexpected(FIRST_ELEMENT);
+    const isEmpty = this.accept(",");
+    while (!isEmpty && !this.is("]") && !this.is(",") && !this.isOver) {
       if (this.accept("?")) optional = true;
       elements.push({ node: this.expression(), optional });
       optional = false;
@@ -271,7 +279,9 @@ class Parser {
 
   private map(at: number): Node {
     const entries: { key: Node; value: Node; optional: boolean }[] = [];
-    while (!this.is("}") && !(this.isOver && entries.length > 0)) {
+    if (this.isOver) this.unexpected(FIRST_ENTRY);
+    const isEmpty = this.accept(",");
+    while (!isEmpty && !this.is("}") && !this.is(",") && !this.isOver) {
       const optional = this.accept("?") !== undefined;
       const key = this.expression();
       this.expect(":");
@@ -294,6 +304,7 @@ class Parser {
     while (this.accept(".")) name += `.${this.take().text}`;
     const open = this.expect("{");
     const fields: MessageField[] = [];
+    if (this.isOver) this.unexpected("{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}");
     while (!this.is("}")) {
       const optional = this.accept("?") !== undefined;
       const field = this.take();
@@ -309,6 +320,9 @@ class Parser {
 
 /** What an expression can begin with. */
 const EXPRESSION = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+const AFTER_BRACKET = EXPRESSION.replace("'-', '!', ", "',', '-', '!', '?', ");
+const FIRST_ELEMENT = AFTER_BRACKET.replace("'[', ", "'[', ']', ");
+const FIRST_ENTRY = AFTER_BRACKET.replace("'{', ", "'{', '}', ");
 const isBeginning = (token: Token | undefined): boolean =>
   token !== undefined && (token.kind === "const" || token.kind === "ident" || (token.kind === "op" && "[{(.-!".includes(token.text)));
 

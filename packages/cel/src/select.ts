@@ -1,11 +1,10 @@
 /** Reads members at run time: a.b, has(a.b), a[b] and their optional forms. */
 import { EvaluationError } from "./errors.ts";
-import { ListValue, MapValue, Optional, Uint, type Value } from "./values.ts";
+import { ListValue, MapValue, Optional, typeNameOf, Uint, type Value } from "./values.ts";
 
 export function selectField(operand: Value, field: string, optional: boolean): Value {
   if (operand instanceof Optional) return operand.value === undefined ? operand : asOptional(selectField(operand.value, field, true));
-  if (!(operand instanceof MapValue)) throw new EvaluationError("no such overload");
-  const value = operand.get(field);
+  const value = lookUp(operand, field);
   if (optional) return new Optional(value);
   if (value === undefined) throw new EvaluationError(`no such key: ${field}`);
   return value;
@@ -13,8 +12,7 @@ export function selectField(operand: Value, field: string, optional: boolean): V
 
 export function testField(operand: Value, field: string): boolean {
   if (operand instanceof Optional) return operand.value !== undefined && testField(operand.value, field);
-  if (!(operand instanceof MapValue)) throw new EvaluationError("no such overload");
-  return operand.get(field) !== undefined;
+  return lookUp(operand, field) !== undefined;
 }
 
 export function readIndex(operand: Value, index: Value): Value {
@@ -30,9 +28,10 @@ export function readOptionalIndex(operand: Value, index: Value): Value {
   return new Optional(lookUp(operand, index));
 }
 
+/** Values that are neither maps nor lists have no members. So `has(oldObject.spec)` is false if there is no old object. */
 function lookUp(operand: Value, index: Value): Value | undefined {
   if (operand instanceof MapValue) return operand.get(index);
-  if (!(operand instanceof ListValue)) throw new EvaluationError("no such overload");
+  if (!(operand instanceof ListValue)) return undefined;
   const at = position(index);
   return at >= 0n && at < BigInt(operand.size) ? operand.at(Number(at)) : undefined;
 }
@@ -42,7 +41,8 @@ function position(index: Value): bigint {
   if (typeof index === "bigint") return index;
   if (index instanceof Uint) return index.value;
   if (typeof index === "number" && Number.isInteger(index)) return BigInt(index);
-  throw new EvaluationError("no such overload");
+  if (typeof index === "number") throw new EvaluationError(`unsupported index value ${index} in list`);
+  throw new EvaluationError(`unsupported index type '${typeNameOf(index)}' in list`);
 }
 
 const asOptional = (value: Value): Optional => (value instanceof Optional ? value : new Optional(value));

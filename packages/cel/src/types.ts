@@ -4,7 +4,8 @@
  */
 
 export type CelType =
-  | { kind: "simple"; name: SimpleName; size_max?: number }
+  /** A `nullable` type is checked like any other, but its values may be null at run time. */
+  | { kind: "simple"; name: SimpleName; size_max?: number; nullable?: true }
   | { kind: "list"; element: CelType; unordered?: boolean; size_max?: number }
   // With `sizedFields`, estimates know the size of `map.key`, too, and not only that of `map["key"]`.
   | { kind: "map"; key: CelType; value: CelType; size_max?: number; sizedFields?: true }
@@ -20,6 +21,8 @@ type SimpleName = "dyn" | "bool" | "int" | "uint" | "double" | "string" | "bytes
 export interface ObjectType {
   kind: "object";
   name: string;
+  /** Tells types apart that have the same name, such as the objects of a schema. */
+  origin?: object;
   /** Finds a field by its name in expressions. This is a function because types may contain themselves. */
   field(name: string): FieldType | undefined;
 }
@@ -40,6 +43,8 @@ type Sized = Extract<CelType, { size_max?: number }>;
 const simple = (name: SimpleName): Simple => ({ kind: "simple", name });
 
 export const DYN = simple("dyn");
+/** The type of values that nothing is known about yet, such as the elements of []. Unlike DYN, it gives way to any other type. */
+export const OPEN = simple("dyn");
 export const BOOL = simple("bool");
 export const INT = simple("int");
 export const UINT = simple("uint");
@@ -95,15 +100,13 @@ export type Bindings = Map<string, CelType>;
  * fits everywhere.
  */
 export function assignable(wanted: CelType, given: CelType, bindings: Bindings): boolean {
-  if (isDyn(wanted) || isDyn(given)) return true;
   if (wanted.kind === "param") {
-    const bound = bindings.get(wanted.name);
-    if (bound === undefined || isOpen(bound)) {
-      bindings.set(wanted.name, given);
-      return bound === undefined || assignable(bound, given, bindings);
-    }
-    return assignable(bound, given, bindings);
+    const bound = bindings.get(wanted.name) ?? OPEN;
+    if (!assignable(bound, given, bindings)) return false;
+    bindings.set(wanted.name, general(bound, given));
+    return true;
   }
+  if (isDyn(wanted) || isDyn(given)) return true;
   if (isNull(given)) return isNull(wanted) || !SCALARS.has(nameOf(wanted));
   if (isNull(wanted)) return !SCALARS.has(nameOf(given));
   if (wanted.kind !== given.kind) {
@@ -119,16 +122,30 @@ export function assignable(wanted: CelType, given: CelType, bindings: Bindings):
       return (
         assignable(wanted.key, (given as typeof wanted).key, bindings) && assignable(wanted.value, (given as typeof wanted).value, bindings)
       );
+    case "object":
+      return wanted.name === (given as ObjectType).name && wanted.origin === (given as ObjectType).origin;
     default:
       return wanted.name === (given as typeof wanted).name;
   }
 }
 
-/** Tells whether the type is still undetermined: dyn, or a container of it (the type of []). */
-function isOpen(type: CelType): boolean {
-  if (type.kind === "list") return isOpen(type.element);
-  if (type.kind === "map") return isOpen(type.value);
-  return isDyn(type) || (type.kind === "optional" && isOpen(type.value));
+/** Returns the type that covers two types which fit each other. */
+function general(a: CelType, b: CelType): CelType {
+  if (a === OPEN || b === OPEN) return a === OPEN ? b : a;
+  if (isDyn(a) || isDyn(b)) return DYN;
+  if (a.kind === "list" && b.kind === "list") return listOf(general(a.element, b.element));
+  if (a.kind === "map" && b.kind === "map") return mapOf(general(a.key, b.key), general(a.value, b.value));
+  if (a.kind === "optional" && b.kind === "optional") return optionalOf(general(a.value, b.value));
+  return isNull(a) || (b.kind === "simple" && b.nullable) ? b : a;
+}
+
+/** Tells whether two types that fit each other have dyn and null in the same places. Only then they may be mixed in a literal. */
+export function areAlike(a: CelType, b: CelType): boolean {
+  if (a === OPEN || b === OPEN) return true;
+  if (a.kind === "list" && b.kind === "list") return areAlike(a.element, b.element);
+  if (a.kind === "map" && b.kind === "map") return areAlike(a.key, b.key) && areAlike(a.value, b.value);
+  if (a.kind === "optional" && b.kind === "optional") return areAlike(a.value, b.value);
+  return isDyn(a) === isDyn(b) && isNull(a) === isNull(b);
 }
 
 const SCALARS = new Set<string>(["bool", "int", "uint", "double", "string", "bytes", "type", "list", "map"]);
@@ -138,7 +155,7 @@ const isNull = (type: CelType): boolean => type.kind === "simple" && type.name =
 export function substitute(type: CelType, bindings: Bindings): CelType {
   switch (type.kind) {
     case "param":
-      return bindings.get(type.name) ?? DYN;
+      return bindings.get(type.name) ?? OPEN;
     case "list":
       return listOf(substitute(type.element, bindings));
     case "map":

@@ -115,9 +115,14 @@ export class EntryMap extends MapValue {
 
   /** @throws EvaluationError if the key exists already or its type isn't allowed for keys */
   add(key: Value, value: Value): void {
+    const { size } = this;
+    this.set(key, value);
+    if (this.size === size) throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
+  }
+  /** @throws EvaluationError if the key's type isn't allowed for keys */
+  set(key: Value, value: Value): void {
     const name = keyName(key);
     if (name === undefined || typeof key === "number") throw new EvaluationError(`unsupported key type: ${typeNameOf(key)}`);
-    if (this.entries.has(name)) throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
     this.entries.set(name, { key, value });
   }
   override get size(): number {

@@ -38,7 +38,7 @@ const DEVICE = objectType("kubernetes.DRADevice", {
 
 /** The type of an attribute is only known when a device is compared, so a selector may return one. */
 export function compileDeviceSelector(expression: string): Compiled {
-  const compiled = compileTo(expression, { device: DEVICE }, []);
+  const compiled = compileTo(expression, { device: DEVICE }, [], { binds: true });
   if ("error" in compiled) return compiled;
   const type = returnTypeOf(compiled.program);
   return type === "bool" || type === "dyn" ? compiled : { expression, error: `must evaluate to bool or the unknown type, not ${type}` };

@@ -9,6 +9,8 @@ import {
   compile,
   DYN,
   type FieldType,
+  listOf,
+  mapOf,
   NULL,
   type ObjectType,
   type Program,
@@ -67,6 +69,13 @@ export const compileWebhookCondition = (expression: string): Compiled => compile
 const PATCHES = { ApplyConfiguration: "Object", JSONPatch: "list(JSONPatch)" } as const;
 export type PatchType = keyof typeof PATCHES;
 
+/** Returns the type that later expressions see of a variable. Objects, optionals and the types of libraries become dyn. */
+function variableType(type: CelType): CelType {
+  if (type.kind === "list") return listOf(variableType(type.element));
+  if (type.kind === "map") return mapOf(variableType(type.key), variableType(type.value));
+  return type.kind === "simple" && type.name !== "type" && type.name !== "dyn" ? type : DYN;
+}
+
 /** Compiles the expressions of one policy. Variables must come first and in order, because each may use the earlier ones. */
 export class PolicyCompiler {
   private readonly names: Record<string, CelType>;
@@ -82,7 +91,7 @@ export class PolicyCompiler {
   variable(name: string, expression: string): Compiled {
     const compiled = this.compile(expression, []);
     // An invalid variable is reported itself, so expressions that use it need no error of their own.
-    this.variables.set(name, { json: name, type: "program" in compiled ? compiled.program.type : DYN });
+    this.variables.set(name, { json: name, type: "program" in compiled ? variableType(compiled.program.type) : DYN });
     return compiled;
   }
 

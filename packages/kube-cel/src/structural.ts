@@ -41,8 +41,7 @@ export function typeOf(schema: Structural, resource = false): CelType | undefine
 function makeType(schema: Structural, resource: boolean): CelType | undefined {
   if (schema.intOrString) return atMost(DYN, textSizeMax(schema));
   const type = baseType(schema, resource);
-  // Rules may compare a nullable scalar with null, so its type is only known at run time.
-  return schema.nullable && type?.kind === "simple" ? atMost(DYN, type.size_max ?? 0) : type;
+  return schema.nullable && type?.kind === "simple" ? { ...type, nullable: true } : type;
 }
 
 function baseType(schema: Structural, resource: boolean): CelType | undefined {
@@ -79,6 +78,13 @@ const RESOURCE_FIELDS: Record<string, FieldType> = {
   metadata: { type: METADATA, json: "metadata" },
 };
 
+/** Returns whether a schema has all of RESOURCE_FIELDS itself. Only then its limits for them count. */
+function describesResource({ properties }: Structural): boolean {
+  const metadata = properties.get("metadata")?.properties;
+  const texts = [properties.get("apiVersion"), properties.get("kind"), metadata?.get("name"), metadata?.get("generateName")];
+  return texts.every((text) => text?.type === "string");
+}
+
 function objectOf(schema: Structural, resource: boolean): CelType | undefined {
   if (typeof schema.additional === "object") {
     const value = typeOf(schema.additional);
@@ -90,6 +96,7 @@ function objectOf(schema: Structural, resource: boolean): CelType | undefined {
     const type = typeOf(property);
     if (name !== undefined && type) fields.set(name, { type, json, nullIsAbsent: true });
   }
-  if (resource || schema.embedded) for (const [name, field] of Object.entries(RESOURCE_FIELDS)) fields.set(name, field);
-  return { kind: "object", name: "object", field: memberByName((name) => fields.get(name)) };
+  if ((resource || schema.embedded) && !describesResource(schema))
+    for (const [name, field] of Object.entries(RESOURCE_FIELDS)) fields.set(name, field);
+  return { kind: "object", name: "object", origin: schema, field: memberByName((name) => fields.get(name)) };
 }

@@ -7,7 +7,7 @@ import type { Overload } from "../functions.ts";
 import { type CelType, typeText } from "../types.ts";
 import { type Estimate, type Estimator, inner } from "./estimate.ts";
 import { FUNCTIONS } from "./functions.ts";
-import { eitherSize, PATTERN, plus, type Size, scaled, TRAVERSAL, times } from "./size.ts";
+import { eitherSize, MAX, PATTERN, plus, type Size, scaled, TRAVERSAL, times } from "./size.ts";
 
 /** The cost of a call without its arguments. */
 export interface CallCost {
@@ -43,9 +43,10 @@ export function estimateCall(estimator: Estimator, node: Extract<Node, { kind: "
   return estimator.made(node, plus(argsCost, cost), size, joined(resolved.name, args));
 }
 
-/** The cost of comparing two values. For the libraries' own types it is constant. */
+/** The cost of comparing two values. For the libraries' own types it is constant, except for URLs. */
 function equalityCost(a: Estimate, b: Estimate): number {
   if (a.type.kind !== "opaque" || typeText(a.type) !== typeText(b.type)) return compareCost(a, b);
+  if (a.type.name === "kubernetes.URL" && b.size.max < MAX) return textCost(b);
   return OPAQUE_EQUALITY[a.type.name] ?? 1;
 }
 
@@ -57,9 +58,12 @@ function joined(name: string, [a, b]: readonly Estimate[]): Estimate["entries"] 
   return { key: eitherSize(a.entries.key, b.entries.key), value: eitherSize(a.entries.value, b.entries.value) };
 }
 
-/** Returns the type and the greatest size of a list's elements. Each is undefined if it is unknown. */
-export function elementOf({ declared, entries, type }: Estimate): { type: CelType | undefined; max: number | undefined } {
+/**
+ * Returns the type and the greatest size of a list's elements. Each is undefined if it is unknown. As in Kubernetes' libraries, only
+ * a declaration can limit the size, even if the expression itself creates the list.
+ */
+export function elementOf({ declared, type }: Estimate): { type: CelType | undefined; max: number | undefined } {
   const of = declared && inner(declared);
-  const max = of && "size_max" in of ? of.size_max : entries?.value.max;
+  const max = of && "size_max" in of ? of.size_max : undefined;
   return { type: type.kind === "list" ? type.element : undefined, max };
 }

@@ -17,7 +17,7 @@ const SELF = objectType("Self", {
   any: atMost(DYN, 200),
   free: DYN,
 });
-const cost = (expression: string): number => compileWithCost(expression, { variables: { self: SELF } }, "self").cost;
+const cost = (expression: string): number => compileWithCost(expression, { variables: { self: SELF }, binds: true }, "self").cost;
 
 /** A size that is unknown leads to at least this cost, which exceeds every budget. */
 const NEVER = MAX / 10;
@@ -88,7 +88,7 @@ test("evaluating the largest object that the types allow costs at most about as 
     free: "y",
   };
   for (const [expression] of COSTS) {
-    const { program, cost: most } = compileWithCost(expression, { variables: { self: SELF } }, "self");
+    const { program, cost: most } = compileWithCost(expression, { variables: { self: SELF }, binds: true }, "self");
     const budget = { left: 1e6 };
     try {
       program.evaluate({ self }, { budget });
@@ -145,7 +145,7 @@ test("any text quickly gets a finite cost or is refused", () => {
       ),
       (text) => {
         try {
-          const found = compileWithCost(text, { variables: { self: SELF, x: DYN } }, "self").cost;
+          const found = compileWithCost(text, { variables: { self: SELF, x: DYN }, binds: true }, "self").cost;
           assert.ok(Number.isFinite(found) && found >= 0 && found <= MAX, `${text}: ${found}`);
         } catch (error) {
           assert.ok(error instanceof CompileError, String((error as Error).stack));

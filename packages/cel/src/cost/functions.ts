@@ -87,7 +87,9 @@ const splits: CallEstimator = ([text, , limit]) => {
 };
 
 const joins: CallEstimator = ([list, separator]) => {
-  const items = multiplySizes(list!.size, upTo(elementOf(list!).max ?? MAX));
+  const { type, max = MAX } = elementOf(list!);
+  // The elements of a value that isn't known to be a list count as empty.
+  const items = multiplySizes(list!.size, upTo(type ? max : 0));
   const between = { min: Math.max(list!.size.min - 1, 0), max: Math.max(list!.size.max - 1, 0) };
   const size = separator ? addSizes(items, multiplySizes(separator.size, between)) : items;
   return { cost: scaled(size.max, TRAVERSAL), size };
@@ -134,7 +136,7 @@ export const FUNCTIONS: ReadonlyMap<string, CallEstimator> = new Map<string, Cal
   ["upperAscii", rewrites],
   ["substring", rewrites],
   ["trim", rewrites],
-  ["reverse", (args, overload) => (first(args) === "string" ? rewrites(args, overload) : makesList(args[0]!.size))],
+  ["reverse", ([list]) => makesList(list!.size)],
   ["replace", replaces],
   ["split", splits],
   ["join", joins],

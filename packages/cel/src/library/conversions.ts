@@ -42,7 +42,7 @@ export function doubleText(value: number): string {
   if (!Number.isFinite(value)) return value > 0 ? "+Inf" : "-Inf";
   if (Object.is(value, -0)) return "-0";
   const magnitude = Math.abs(value);
-  if (magnitude !== 0 && (magnitude < 1e-4 || magnitude >= 1e21)) {
+  if (magnitude !== 0 && (magnitude < 1e-4 || magnitude >= 1e6)) {
     const [digits, exponent] = value.toExponential().split("e") as [string, string];
     return `${digits}e${exponent[0]}${exponent.slice(1).padStart(2, "0")}`;
   }

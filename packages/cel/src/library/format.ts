@@ -1,90 +1,146 @@
-/** Implements "%s has %d".format([…]) of cel-go's strings extension, with the clauses s, d, f, e, b, o, x, X and %%. */
+/** Implements "%s has %d".format([…]) of cel-go's strings extension in version 2, with the clauses s, d, f, e, b, o, x, X and %%. */
 import { EvaluationError } from "../errors.ts";
 import { formatDuration, formatTimestamp } from "../time.ts";
 import { Duration, ListValue, MapValue, Timestamp, TypeValue, typeNameOf, Uint, type Value } from "../values.ts";
+import { doubleText } from "./conversions.ts";
 
-const CLAUSE = /%(?:%|(?:\.(\d+))?([a-zA-Z]))|%/g;
+const CLAUSE = /%(?:%|(?:\.(\d+))?(.))|%/gs;
 const PRECISION_MAX = 100;
+
+const INTEGERS = ["int", "uint"];
+const TIMES = ["google.protobuf.Timestamp", "google.protobuf.Duration"];
+
+interface Verb {
+  types: readonly string[];
+  /** The error about other types. */
+  only: string;
+  write(value: any, precision?: number): string;
+}
+
+const HEX = { types: [...INTEGERS, "string", "bytes"], only: "only integers, byte buffers, and strings can be formatted as hex" };
+const VERBS: Record<string, Verb> = {
+  s: {
+    types: [...INTEGERS, ...TIMES, "string", "bool", "bytes", "double", "map", "list", "type", "null", "null_type"],
+    only: "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
+    write: textOf,
+  },
+  d: { types: INTEGERS, only: "decimal clause can only be used on integers", write: (value) => based(value, 10) },
+  f: {
+    types: ["double"],
+    only: "fixed-point clause can only be used on doubles",
+    write: (value, precision = 6) => fixed(value, precision),
+  },
+  e: { types: ["double"], only: "scientific clause can only be used on doubles", write: scientific },
+  b: { types: [...INTEGERS, "bool"], only: "only integers and bools can be formatted as binary", write: (value) => based(value, 2) },
+  o: { types: INTEGERS, only: "octal clause can only be used on integers", write: (value) => based(value, 8) },
+  x: { ...HEX, write: hex },
+  X: { ...HEX, write: (value) => hex(value).toUpperCase() },
+};
+
+/** @throws EvaluationError if the clause is unknown, or if no argument is left for it */
+function checkClause(verb: string | undefined, index: number, count: number): asserts verb is string {
+  if (index >= count) throw new EvaluationError(`index ${index} out of range`);
+  if (verb === undefined) throw new EvaluationError("unexpected end of string");
+  if (!Object.hasOwn(VERBS, verb)) throw new EvaluationError(`could not parse formatting clause: unrecognized formatting clause "${verb}"`);
+}
+
+/**
+ * Yields the letter of each clause.
+ * @param count the number of arguments
+ * @throws EvaluationError
+ */
+export function* clausesOf(text: string, count: number): Generator<string> {
+  let index = 0;
+  for (const [whole, , verb] of text.matchAll(CLAUSE)) {
+    if (whole === "%%") continue;
+    checkClause(verb, index++, count);
+    yield verb;
+  }
+}
+
+/**
+ * Says why a clause can't format a value of this type, or returns undefined.
+ * @param mayBeSpecial whether a string may be the name of a double, such as "NaN"
+ */
+export function typeProblem(verb: string, type: string, mayBeSpecial: boolean): string | undefined {
+  const { types, only } = VERBS[verb]!;
+  const fits = types.includes(type) || (type === "string" && mayBeSpecial && types.includes("double"));
+  return fits ? undefined : `error during formatting: ${only}, was given ${type}`;
+}
 
 export function format(text: string, args: ListValue): string {
   let next = 0;
   return text.replace(CLAUSE, (whole, precision: string | undefined, verb: string | undefined) => {
     if (whole === "%%") return "%";
-    if (verb === undefined) throw new EvaluationError("could not parse formatting clause: unexpected end of string");
-    const write = Object.hasOwn(VERBS, verb) ? VERBS[verb] : undefined;
-    if (!write) throw new EvaluationError(`could not parse formatting clause: unrecognized formatting clause "${verb}"`);
-    if (next >= args.size) throw new EvaluationError(`index ${next} out of range`);
-    const digits = precision === undefined ? undefined : Math.min(Number(precision), PRECISION_MAX);
-    return write(args.at(next++), digits);
+    checkClause(verb, next, args.size);
+    const value = args.at(next++);
+    const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
+    const problem = typeProblem(verb, value instanceof MapValue ? "map" : typeNameOf(value), isSpecial);
+    if (problem) throw new EvaluationError(problem);
+    return VERBS[verb]!.write(value, precision === undefined ? undefined : Math.min(Number(precision), PRECISION_MAX));
   });
 }
 
-const wrong = (verb: string, value: Value, wanted: string): EvaluationError =>
-  new EvaluationError(`error during formatting: ${verb} clause can only be used on ${wanted}, was given ${typeNameOf(value)}`);
+/** Writes a number as in American English, with commas between the thousands. */
+function fixed(value: number | string, precision: number): string {
+  const number = Number(value);
+  if (!Number.isFinite(number)) return special(number);
+  return toFixedEven(number, precision).replace(/\d+/, (whole) => BigInt(whole).toLocaleString("en-US"));
+}
 
-const VERBS: Record<string, (value: Value, precision: number | undefined) => string> = {
-  s: (value) => textOf(value),
-  d(value) {
-    if (typeof value === "bigint") return String(value);
-    if (value instanceof Uint) return String(value.value);
-    if (typeof value === "number" && !Number.isFinite(value)) return special(value);
-    throw wrong("decimal", value, "integers");
-  },
-  f: (value, precision = 6) => fixed(value, (number) => toFixedEven(number, precision)),
-  e: (value, precision = 6) => fixed(value, (number) => number.toExponential(precision).replace(/e([+-])(\d)$/, "e$10$2")),
-  b: (value) => (typeof value === "boolean" ? (value ? "1" : "0") : based("binary", value, 2)),
-  o: (value) => based("octal", value, 8),
-  x: (value) => hex(value),
-  X: (value) => hex(value).toUpperCase(),
-};
-
-function fixed(value: Value, write: (number: number) => string): string {
-  const number =
-    typeof value === "number" ? value : typeof value === "bigint" ? Number(value) : value instanceof Uint ? Number(value.value) : undefined;
-  if (number === undefined) throw wrong("fixed-point", value, "doubles");
-  return Number.isFinite(number) ? write(number) : special(number);
+/** Writes a number such as 1.500000×10⁰³. Upstream takes the precision for a width. */
+function scientific(value: number | string, width = 6): string {
+  const number = Number(value);
+  if (!Number.isFinite(number)) return special(number).padStart(width);
+  const [digits, exponent = ""] = number.toExponential(6).split("e");
+  const raised = exponent
+    .slice(1)
+    .padStart(2, "0")
+    .replace(/\d/g, (digit) => "⁰¹²³⁴⁵⁶⁷⁸⁹"[Number(digit)]!);
+  return `${digits}×10${exponent.startsWith("-") ? "⁻" : ""}${raised}`.padStart(width);
 }
 
 /** Formats a number. As in Go, a tie is rounded to the even neighbour, while JavaScript rounds it up. */
 function toFixedEven(number: number, precision: number): string {
+  // JavaScript writes larger numbers with an exponent.
+  if (Math.abs(number) >= 1e21) return `${BigInt(number)}${(0).toFixed(precision).slice(1)}`;
   const scaled = number * 10 ** precision;
   const whole = Math.trunc(scaled);
   const tie = Math.abs(scaled - whole) === 0.5 && scaled / 10 ** precision === number;
   return (tie && whole % 2 === 0 ? whole / 10 ** precision : number).toFixed(precision);
 }
 
-const special = (value: number): string => (Number.isNaN(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity");
+const special = (value: number): string => (Number.isNaN(value) ? "NaN" : value > 0 ? "∞" : "-∞");
 
-function based(name: string, value: Value, base: number): string {
-  if (typeof value === "bigint") return value.toString(base);
-  if (value instanceof Uint) return value.value.toString(base);
-  throw wrong(name, value, name === "binary" ? "integers and bools" : "integers");
-}
+const based = (value: bigint | boolean | Uint, base: number): string => BigInt(value instanceof Uint ? value.value : value).toString(base);
 
-function hex(value: Value): string {
+function hex(value: bigint | Uint | string | Uint8Array): string {
   const bytes = typeof value === "string" ? new TextEncoder().encode(value) : value;
-  if (bytes instanceof Uint8Array) return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  return based("hex", value, 16);
+  return bytes instanceof Uint8Array ? Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("") : based(bytes, 16);
 }
 
 /** Formats any value for %s. Lists and maps show their elements, and maps are sorted by key. */
 function textOf(value: Value): string {
-  if (value === null) return "null";
-  if (typeof value === "string") return value;
-  if (typeof value === "boolean" || typeof value === "bigint") return String(value);
-  if (typeof value === "number") return Number.isFinite(value) ? String(value) : special(value);
+  if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "bigint") return String(value);
+  if (typeof value === "number") return doubleText(value);
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Uint8Array) return new TextDecoder().decode(value);
   if (value instanceof Timestamp) return formatTimestamp(value);
   if (value instanceof Duration) return formatDuration(value);
   if (value instanceof TypeValue) return value.type;
-  if (value instanceof ListValue) return `[${Array.from(value, textOf).join(", ")}]`;
-  if (value instanceof MapValue) {
-    const entries = Array.from(value.keys(), (key) => [textOf(key), textOf(value.get(key)!)] as const);
-    return `{${entries
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, text]) => `${key}: ${text}`)
-      .join(", ")}}`;
-  }
-  throw wrong("string", value, "strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps");
+  if (value instanceof ListValue) return `[${Array.from(value, elementText).join(", ")}]`;
+  if (!(value instanceof MapValue)) throw new EvaluationError(`error during formatting: no formatting function for ${typeNameOf(value)}`);
+  const entries = Array.from(value.keys(), (key) => [elementText(key), elementText(value.get(key)!)] as const);
+  entries.sort(([a], [b]) => (a < b ? -1 : 1));
+  return `{${entries.map((entry) => entry.join(":")).join(", ")}}`;
+}
+
+/** Inside of lists and maps, values are written as in an expression. */
+function elementText(value: Value): string {
+  if (typeof value === "number" && Number.isFinite(value)) return toFixedEven(value, 6);
+  const text = textOf(value);
+  if (typeof value === "string" || typeof value === "number") return JSON.stringify(text);
+  if (value instanceof Uint8Array) return `b${JSON.stringify(text)}`;
+  if (value instanceof Timestamp) return `timestamp("${text}")`;
+  return value instanceof Duration ? `duration("${text}")` : text;
 }

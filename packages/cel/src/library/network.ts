@@ -70,10 +70,12 @@ function parseCidr(text: string): CidrValue | undefined {
 
 function ip(text: string): IpValue {
   const address = parseAddress(text);
+  const shown = JSON.stringify(text);
+  if (!address && parseIp(text)) throw new EvaluationError(`IPv4-mapped IPv6 address ${shown} is not allowed`);
+  if (!address && parseIp(text.split("%")[0]!)?.bits === 128)
+    throw new EvaluationError(`IP address ${shown} with zone value is not allowed`);
   if (!address)
-    throw new EvaluationError(
-      `IP Address ${JSON.stringify(text)} parse error during conversion from string: ParseAddr(${JSON.stringify(text)}): unable to parse IP`,
-    );
+    throw new EvaluationError(`IP Address ${shown} parse error during conversion from string: ParseAddr(${shown}): unable to parse IP`);
   return new IpValue(address);
 }
 

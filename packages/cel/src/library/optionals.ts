@@ -14,6 +14,11 @@ function isZero(value: Value, evaluation: Evaluation): boolean {
   return equal(value, 0n, evaluation);
 }
 
+/** Stands for functions that don't always evaluate their argument, so that calls.ts has to run them. */
+function compiledApart(): never {
+  throw new EvaluationError("no such overload");
+}
+
 export const OPTIONALS: Library = [
   fn("optional.of", "A -> optional<A>", ([value]) => new Optional(value)),
   fn("optional.none", "-> optional<A>", () => Optional.none),
@@ -22,13 +27,15 @@ export const OPTIONALS: Library = [
   ),
   fn("optional.unwrap", "list<optional<A>> -> list<A>", ([list]) => unwrapped(list)),
   method("unwrapOpt", "list<optional<A>> -> list<A>", ([list]) => unwrapped(list)),
+  method("first", "list<A> -> optional<A>", ([list]) => (list.size === 0 ? Optional.none : new Optional(list.at(0)))),
+  method("last", "list<A> -> optional<A>", ([list]) => (list.size === 0 ? Optional.none : new Optional(list.at(list.size - 1)))),
   method("hasValue", "optional<A> -> bool", ([{ value }]) => value !== undefined),
   method("value", "optional<A> -> A", ([{ value }]) => {
     if (value === undefined) throw new EvaluationError("optional.none() dereference");
     return value;
   }),
-  method("or", "optional<A>, optional<A> -> optional<A>", ([first, second]) => (first.value === undefined ? second : first)),
-  method("orValue", "optional<A>, A -> A", ([{ value }, otherwise]) => (value === undefined ? otherwise : value)),
+  method("or", "optional<A>, optional<A> -> optional<A>", compiledApart),
+  method("orValue", "optional<A>, A -> A", compiledApart),
 ];
 
 function unwrapped(list: ListValue): ListValue {

@@ -48,7 +48,7 @@ function integer(quantity: Quantity): bigint {
 export const QUANTITIES: Library = [
   fn("quantity", "string -> kubernetes.Quantity", ([text]) => quantityOf(text)),
   fn("isQuantity", "string -> bool", ([text]) => parsed(text) !== undefined),
-  method("sign", `${NAME} -> int`, ([{ quantity }]) => BigInt(compareQuantity(quantity, ofInt(0n)))),
+  fn("sign", `${NAME} -> int`, ([{ quantity }]) => BigInt(compareQuantity(quantity, ofInt(0n)))),
   method("isInteger", `${NAME} -> bool`, ([{ quantity }]) => isWhole(quantity)),
   method("asInteger", `${NAME} -> int`, ([{ quantity }]) => integer(quantity)),
   method("asApproximateFloat", `${NAME} -> double`, ([{ quantity }]) => Number(quantity.nanos) / Number(NANO)),

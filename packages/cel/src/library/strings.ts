@@ -19,6 +19,12 @@ const unitsBefore = (text: string, rune: bigint): number => {
   return all.slice(0, position(rune, all.length)).join("").length;
 };
 
+/** An empty text is found at any position. Nothing else is found from the end on, in either direction. */
+function search(text: string, part: string, from: bigint, direction: "indexOf" | "lastIndexOf"): bigint {
+  if (part === "") return from;
+  return from >= runes(text).length ? -1n : runesBefore(text, text[direction](part, unitsBefore(text, from)));
+}
+
 const ASCII_UPPER = (text: string): string => text.replace(/[a-z]+/g, (part) => part.toUpperCase());
 const ASCII_LOWER = (text: string): string => text.replace(/[A-Z]+/g, (part) => part.toLowerCase());
 /** Matches the same white space as Go's unicode.IsSpace. */
@@ -73,15 +79,12 @@ const plain: Library = [
 const extension: Library = [
   method("charAt", "string, int -> string", ([text, at]) => runes(text)[position(at, runes(text).length)] ?? ""),
   method("indexOf", "string, string -> int", ([text, part]) => runesBefore(text, text.indexOf(part))),
-  method("indexOf", "string, string, int -> int", ([text, part, from]) => runesBefore(text, text.indexOf(part, unitsBefore(text, from)))),
+  method("indexOf", "string, string, int -> int", ([text, part, from]) => search(text, part, from, "indexOf")),
   method("lastIndexOf", "string, string -> int", ([text, part]) => runesBefore(text, text.lastIndexOf(part))),
-  method("lastIndexOf", "string, string, int -> int", ([text, part, from]) =>
-    runesBefore(text, text.lastIndexOf(part, unitsBefore(text, from))),
-  ),
+  method("lastIndexOf", "string, string, int -> int", ([text, part, from]) => search(text, part, from, "lastIndexOf")),
   method("lowerAscii", "string -> string", ([text]) => ASCII_LOWER(text)),
   method("upperAscii", "string -> string", ([text]) => ASCII_UPPER(text)),
   method("trim", "string -> string", ([text]) => text.replace(TRIM, "")),
-  method("reverse", "string -> string", ([text]) => runes(text).reverse().join("")),
   method("replace", "string, string, string -> string", ([text, old, by]) => replace(text, old, by, -1n)),
   method("replace", "string, string, string, int -> string", ([text, old, by, count]) => replace(text, old, by, count)),
   method("split", "string, string -> list<string>", ([text, separator]) => split(text, separator, -1n)),

@@ -45,7 +45,7 @@ const DURATION_PARTS: Record<string, (nanos: bigint) => bigint> = {
   getHours: (nanos) => nanos / 3_600_000_000_000n,
   getMinutes: (nanos) => nanos / 60_000_000_000n,
   getSeconds: (nanos) => nanos / 1_000_000_000n,
-  getMilliseconds: (nanos) => (nanos / MILLI) % 1000n,
+  getMilliseconds: (nanos) => nanos / MILLI,
 };
 
 export const TIMES: Library = [
