@@ -45,11 +45,14 @@ export class Reinvocation {
 
   /** Notes that the webhook or policy has seen the object. `policy` is its reinvocationPolicy. */
   done(id: string, changed: boolean, policy: string | undefined): void {
-    if (changed) {
-      this.rounds.again = true;
-      this.callBack();
-    }
+    if (changed) this.repeat();
     if (policy === "IfNeeded") this.waiting.push(id);
+  }
+
+  /** Asks for a second round, with all those that have seen the object so far and have IfNeeded. */
+  repeat(): void {
+    this.rounds.again = true;
+    this.callBack();
   }
 
   end(object: object): void {

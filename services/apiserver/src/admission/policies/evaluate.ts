@@ -76,7 +76,15 @@ function findingsOf(policy: CompiledValidation, names: Record<string, unknown>, 
 /** Adds the policy's variables. Each is only evaluated when it is first used, and its cost counts towards the policy's budget. */
 function withVariables({ variables }: CompiledMatch, names: Record<string, unknown>, budget: Budget): Record<string, unknown> {
   const bindings: Record<string, unknown> = { ...names };
-  bindings["variables"] = new LazyObject(new Map(variables.map(({ name, value }) => [name, () => run(value, bindings, budget)])));
+  const compute = ({ name, value }: CompiledMatch["variables"][number]): Value => {
+    try {
+      return run(value, bindings, budget);
+    } catch (error) {
+      if (!(error instanceof EvaluationError)) throw error;
+      throw new EvaluationError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`);
+    }
+  };
+  bindings["variables"] = new LazyObject(new Map(variables.map((variable) => [variable.name, () => compute(variable)])));
   return bindings;
 }
 

@@ -68,7 +68,7 @@ function checkCommon({ spec = {} }: Policy, compiler: PolicyCompiler, errors: Fi
     report(expression, `${at}.expression`, errors, () => compiler.variable(name, expression));
   });
   each(spec.matchConditions, "matchConditions", ({ expression = "" }, at) => {
-    report(expression, `${at}.expression`, errors, () => compiler.condition(expression));
+    report(expression.trim(), `${at}.expression`, errors, () => compiler.condition(expression.trim()));
   });
 }
 
@@ -76,7 +76,7 @@ function checkMutations(policy: MutatingAdmissionPolicy, errors: FieldErrors): v
   const compiler = compilerFor(policy);
   checkCommon(policy, compiler, errors);
   each(policy.spec?.mutations, "mutations", (mutation, at) => {
-    const expression = patchExpression(mutation);
+    const expression = patchExpression(mutation).trim();
     const fields = ["jsonPatch", "applyConfiguration"];
     const [field, other] = mutation.patchType === "JSONPatch" ? fields : fields.reverse();
     const found = new FieldErrors();
@@ -94,7 +94,7 @@ function checkValidations(policy: ValidatingAdmissionPolicy, errors: FieldErrors
     report(messageExpression, `${at}.messageExpression`, errors, () => compiler.message(messageExpression));
   });
   each(spec.auditAnnotations, "auditAnnotations", ({ valueExpression }, at) => {
-    report(valueExpression, `${at}.valueExpression`, errors, () => compiler.annotation(valueExpression));
+    report(valueExpression, `${at}.valueExpression`, errors, () => compiler.annotation(valueExpression.trim()));
   });
 }
 
@@ -103,7 +103,7 @@ function checkWebhooks({ webhooks = [] }: { webhooks?: { matchConditions?: Match
     for (const [j, { expression = "" }] of matchConditions.entries()) {
       const at = `webhooks[${i}].matchConditions[${j}]`;
       const found = new FieldErrors();
-      report(expression, `${at}.expression`, found, () => compileWebhookCondition(expression));
+      report(expression.trim(), `${at}.expression`, found, () => compileWebhookCondition(expression.trim()));
       errors.insert(found, (error) => isAfterExpression(error, i, j));
     }
   }

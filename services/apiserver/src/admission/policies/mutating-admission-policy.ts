@@ -34,13 +34,17 @@ async function mutateAll(
   const reinvocation = (attributes.rounds ?? new MutationRounds()).of("MutatingAdmissionPolicy");
   reinvocation.begin(object);
   const problems: Problem[] = [];
+  let isPatched = false;
   for (const application of applications) {
     const { policy, binding } = application;
-    const found = await mutate(ports, application, request, reinvocation);
+    const { found, applied } = await mutate(ports, application, request, reinvocation);
+    isPatched ||= applied > 0;
     if (policy.spec?.failurePolicy === "Ignore") continue;
     const by = binding ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'` : `policy "${policy.metadata.name}"`;
     problems.push(...found.map(({ message, reason }) => ({ message: `${by} denied request: ${message}`, reason })));
   }
+  // As in upstream, any patch causes a second round, even if it changes nothing. So a policy with IfNeeded also sees its own changes.
+  if (isPatched) reinvocation.repeat();
   reinvocation.end(object);
   const [first, ...others] = problems;
   if (first) throw refusal(request, [first, ...others]);
@@ -58,16 +62,21 @@ interface Problem {
 
 type MutatedRequest = PolicyRequest & { object: KubeObject };
 
-/** Applies a policy's mutations one after the other. They change the request's object in place. */
-async function mutate(ports: PolicyPorts, application: Applied, request: MutatedRequest, reinvocation: Reinvocation): Promise<Problem[]> {
-  if ("error" in application) return [{ message: application.error, reason: "Forbidden" }];
+/** Applies a policy's mutations one after the other, and counts those that don't fail. They change the request's object in place. */
+async function mutate(
+  ports: PolicyPorts,
+  application: Applied,
+  request: MutatedRequest,
+  reinvocation: Reinvocation,
+): Promise<{ found: Problem[]; applied: number }> {
+  if ("error" in application) return { found: [{ message: application.error, reason: "Forbidden" }], applied: 0 };
   const { policy, binding, compiled, param } = application;
   const names = compiled.conditions.empty ? {} : await namesFor(ports, request, application);
   const verdict = compiled.conditions.check(() => names);
-  if (verdict === "no match") return [];
-  if (verdict !== "match") return [{ message: verdict.error, reason: "Invalid" }];
+  if (verdict === "no match") return { found: [], applied: 0 };
+  if (verdict !== "match") return { found: [{ message: verdict.error, reason: "Invalid" }], applied: 0 };
   const id = [policy, binding, param].map((one) => `${one?.metadata.namespace ?? ""}/${one?.metadata.name ?? ""}`).join(" ");
-  if (!reinvocation.isDue(id)) return [];
+  if (!reinvocation.isDue(id)) return { found: [], applied: 0 };
   const problems: Problem[] = [];
   let changed = false;
   for (const mutation of compiled.mutations) {
@@ -79,7 +88,7 @@ async function mutate(ports: PolicyPorts, application: Applied, request: Mutated
     }
   }
   reinvocation.done(id, changed, policy.spec?.reinvocationPolicy);
-  return problems;
+  return { found: problems, applied: compiled.mutations.length - problems.length };
 }
 
 /** Returns whether the mutation has changed the object. */
