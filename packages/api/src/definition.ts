@@ -142,6 +142,8 @@ export interface ScaleView<T = any> {
   /** Where the object has the number that the Scale has in spec.replicas, such as ["spec", "replicas"]. */
   readonly path: readonly string[];
   get(obj: T): KubeObject;
+  /** Says why a client can't read the object's Scale, although it can write one. Returns undefined if it can. */
+  whyUnreadable?(obj: T): string | undefined;
   /** Writes spec.replicas of `scale` into `obj`. */
   set(obj: T, scale: KubeObject): void;
 }
@@ -164,9 +166,11 @@ export interface StorageView {
   fromStored?(obj: KubeObject): KubeObject;
   /**
    * Converts the objects to a version and returns them in the same order. It is set if another program (a webhook) does the
-   * conversion. The API server calls it before toStored and fromStored, which then get the object in the right version.
+   * conversion. The API server then calls it instead of toStored and fromStored for objects of other versions.
    */
   convert?(objects: readonly KubeObject[], version: string): Promise<readonly KubeObject[]>;
+  /** Returns a copy of a stored object that fits the present schema of its own version. `convert` gets this copy. */
+  refresh?(obj: KubeObject): KubeObject;
 }
 
 /** A CustomResourceDefinition's schema, prepared for the parts of this library that need it. */
@@ -196,6 +200,8 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
   readonly verbs: readonly Verb[];
+  /** The verbs that discovery names, if these are fewer. */
+  readonly advertisedVerbs?: readonly Verb[];
   /** Name of the schema, such as "core/v1.Pod". */
   readonly schema: string;
   /** Set for custom resources, whose schema comes from their definition and not from the folder `schema`. */

@@ -264,7 +264,8 @@ function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[],
   const { end_ms, period_seconds } = graceOf(metadata, grace_seconds, ctx.now_ms);
   metadata.deletionTimestamp = rfc3339(Math.min(end_ms, LAST_TIME_MS));
   metadata.deletionGracePeriodSeconds = period_seconds;
-  if (!again && !isNamespace(def) && (metadata.generation ?? 0) > 0) metadata.generation = incremented(metadata.generation!);
+  // Kinds that mark their deletion in their own way keep their generation.
+  if (!again && !def.strategy.markDeleted && (metadata.generation ?? 0) > 0) metadata.generation = incremented(metadata.generation!);
   def.strategy.markDeleted?.(object);
   return object;
 }

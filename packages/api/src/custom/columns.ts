@@ -1,6 +1,9 @@
 /** Makes table columns from additionalPrinterColumns (apiextensions-apiserver/pkg/registry/customresource/tableconvertor). */
+import { parseRfc3339 } from "@flotilla/base";
 import { createdColumn, nameColumn, type TableColumn } from "../define.ts";
 import { humanDuration } from "../duration.ts";
+import { jsonText } from "../json-text.ts";
+import { deeplySorted } from "../patch/go-order.ts";
 import type { Cell, Column } from "../table-types.ts";
 import type { KubeObject } from "../types.ts";
 import { parseJsonPath } from "./jsonpath.ts";
@@ -42,10 +45,10 @@ function columnOf({ name, type, jsonPath, format = "", description = "", priorit
   return { ...column, cell: (obj, now_ms) => cellOf(path(obj), type, now_ms) };
 }
 
-/** Returns the cell for the values at a column's path. Several values become one text, as in kubectl's JSONPath output. */
+/** Returns the cell for the values at a column's path. As in upstream, it shows only the first value. */
 function cellOf(found: readonly unknown[], type: string, now_ms: number): Cell {
   const [value] = found;
-  if (value === undefined || value === null) return null;
+  if (value === undefined) return null;
   switch (type) {
     case "integer":
       return typeof value === "bigint" ? value : typeof value === "number" ? Math.trunc(value) : null;
@@ -56,13 +59,14 @@ function cellOf(found: readonly unknown[], type: string, now_ms: number): Cell {
     case "date":
       return typeof value === "string" ? ageText(value, now_ms) : null;
     default:
-      return found.map(textOf).join(" ");
+      return value === null ? "<no value>" : textOf(value);
   }
 }
 
 function ageText(value: string, now_ms: number): string {
-  const time_ms = Date.parse(value);
+  if (value === "" || value === "null") return "<unknown>";
+  const time_ms = parseRfc3339(value);
   return Number.isNaN(time_ms) ? "<invalid>" : humanDuration(now_ms - time_ms);
 }
 
-const textOf = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
+const textOf = (value: unknown): string => (typeof value === "string" ? value : jsonText(deeplySorted(value)));

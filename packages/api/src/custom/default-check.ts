@@ -38,5 +38,5 @@ function validateDefault(schema: Structural, path: string, errors: FieldErrors, 
     validateEmbedded(schema, defaultValue, path, found);
     errors.list.push(...found.list);
   }
-  if (found.empty) validatePart(source, defaultValue, path, errors, { hasFormats: () => true });
+  if (found.empty) validatePart(source, defaultValue, path, errors, { isDefault: true });
 }

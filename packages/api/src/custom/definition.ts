@@ -1,8 +1,8 @@
 /** Turns each version of a CustomResourceDefinition into a ResourceDefinition, like that of a built-in kind. */
 import { ALL_VERBS, defineResource, scaleSubresource, statusOnlySubresource } from "../define.ts";
-import type { ResourceDefinition, StorageView, Strategy } from "../definition.ts";
+import type { ResourceDefinition, Strategy, WriteContext } from "../definition.ts";
 import { type FieldError, FieldErrors, type FieldErrorType } from "../field-error.ts";
-import { cloneJson, jsonEqual } from "../json-equal.ts";
+import { jsonEqual } from "../json-equal.ts";
 import { finalizerWarnings } from "../meta/validate.ts";
 import { resourceType } from "../resource-type.ts";
 import type { Shape } from "../schema/shape.ts";
@@ -14,16 +14,19 @@ import { validateEmbedded } from "./embedded.ts";
 import { validateLists } from "./lists.ts";
 import { publishedSchema } from "./openapi.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
-import { type ScalePaths, scaleView, validateReplicas } from "./scale.ts";
+import { type ScalePaths, scaleView, validateScale, validateScaleStatus } from "./scale.ts";
 import { selectableFields } from "./selectable-fields.ts";
 import { customShape } from "./shape.ts";
+import { type Convert, storageOf } from "./storage.ts";
 import { type JsonSchema, type Structural, structuralOf } from "./structural.ts";
 import { validatePart, validateValue } from "./validate.ts";
 
-export type Convert = NonNullable<StorageView["convert"]>;
-
-/** Runs the x-kubernetes-validations of a schema on an object. `old` is the stored object if this is an update. */
-export type RuleCheck = (obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors) => void;
+/**
+ * Runs the x-kubernetes-validations of a schema on an object.
+ * @param old the stored object if this is an update
+ * @param warn takes the errors about values that the update leaves as they were
+ */
+export type RuleCheck = (obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors, warn?: WriteContext["warn"]) => void;
 
 export interface CustomPorts {
   /** Returns undefined if the schema has no rules. */
@@ -67,13 +70,27 @@ class LazySchema {
 
 /** Returns a definition for each version that is served. */
 export function customDefinitions(crd: CustomResourceDefinition, ports: CustomPorts): ResourceDefinition[] {
-  return crd.spec.versions.filter(({ served }) => served).map((version) => customDefinition(crd, version, ports));
+  const { group, versions } = crd.spec;
+  const schemas = new Map(
+    versions.map(({ name, schema, subresources }) => [
+      `${group}/${name}`,
+      new LazySchema((schema?.openAPIV3Schema ?? {}) as JsonSchema, ports, subresources?.scale),
+    ]),
+  );
+  return versions.filter(({ served }) => served).map((version) => customDefinition(crd, version, schemas, ports));
 }
 
-function customDefinition(crd: CustomResourceDefinition, version: CrdVersion, ports: CustomPorts): ResourceDefinition {
+/** @param schemas those of all versions, by apiVersion */
+function customDefinition(
+  crd: CustomResourceDefinition,
+  version: CrdVersion,
+  schemas: ReadonlyMap<string, LazySchema>,
+  ports: CustomPorts,
+): ResourceDefinition {
   const { spec, status } = crd;
   const names = { ...spec.names, ...withoutEmpty(status?.acceptedNames) };
-  const lazy = new LazySchema((version.schema?.openAPIV3Schema ?? {}) as JsonSchema, ports, version.subresources?.scale);
+  const lazy = schemas.get(`${spec.group}/${version.name}`)!;
+  const webhook = spec.conversion?.strategy === "Webhook" ? ports.converter(crd) : undefined;
   const hasStatus = version.subresources?.status !== undefined;
   const { scale } = lazy;
   const type = resourceType(spec.group, version.name, names.plural, names.kind, spec.scope === "Namespaced");
@@ -82,7 +99,7 @@ function customDefinition(crd: CustomResourceDefinition, version: CrdVersion, po
     shortNames: names.shortNames ?? [],
     categories: names.categories ?? [],
     verbs: ALL_VERBS,
-    storage: storageOf(crd, version, lazy, ports),
+    storage: storageOf(crd, version.name, (apiVersion = "") => schemas.get(apiVersion)?.schema, webhook),
     subresources: [
       ...(hasStatus ? [statusOnlySubresource<KubeObject>(names.kind, statusStrategy(lazy))] : []),
       ...(scale ? [scaleSubresource<KubeObject>()] : []),
@@ -124,28 +141,34 @@ function withoutEmpty(names: object | undefined): Partial<CustomResourceDefiniti
   return Object.fromEntries(Object.entries(names ?? {}).filter(([, value]) => value !== "" && value !== undefined));
 }
 
-function validateObject(lazy: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors): void {
+function validateObject(lazy: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors, ctx?: WriteContext): void {
   const { schema, scale } = lazy;
   // Errors about values that were wrong before and did not change are ignored, except for the object's type (KEP-4008).
   validateValue(schema.source, obj, "", errors, { old: old && { ...old, apiVersion: undefined, kind: undefined } });
-  if (scale) validateReplicas(scale, obj, errors);
+  if (scale) validateScale(scale, obj, errors);
   validateEmbedded(schema, obj, "", errors);
-  validateListsAndRules(lazy, obj, old, errors);
+  validateListsAndRules(lazy, obj, old, errors, ctx);
 }
 
 /** Only the schema of the status counts, so that a controller can report on an object whose other parts are wrong. */
-function validateStatus(lazy: LazySchema, obj: KubeObject, old: KubeObject, errors: FieldErrors): void {
+function validateStatus(lazy: LazySchema, obj: KubeObject, old: KubeObject, errors: FieldErrors, ctx: WriteContext): void {
   const status = lazy.schema.properties.get("status");
   if (status && obj["status"] !== undefined) validatePart(status.source, obj["status"], "status", errors, { old: old["status"] });
-  if (lazy.scale) validateReplicas(lazy.scale, obj, errors);
-  validateListsAndRules(lazy, obj, old, errors);
+  if (lazy.scale) validateScaleStatus(lazy.scale, obj, errors);
+  validateListsAndRules(lazy, obj, old, errors, ctx);
 }
 
-function validateListsAndRules({ schema, rules }: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors): void {
+function validateListsAndRules(
+  { schema, rules }: LazySchema,
+  obj: KubeObject,
+  old: KubeObject | undefined,
+  errors: FieldErrors,
+  ctx?: WriteContext,
+): void {
   errors.list.push(...doubleItems(schema, obj, old));
   if (!rules) return;
   if (errors.list.some(({ type }) => BLOCKS_RULES.has(type))) errors.invalid("<nil>", undefined, RULES_SKIPPED);
-  else rules(obj, old, errors);
+  else rules(obj, old, errors, ctx?.warn);
 }
 
 /** Returns errors about items that a list may have only once, unless the old object had such errors. */
@@ -182,7 +205,7 @@ function strategyOf(lazy: LazySchema, hasStatus: boolean): Strategy<KubeObject> 
       if (hasStatus && old["status"] === undefined) delete obj["status"];
     },
     validateCreate: (obj, errors) => validateObject(lazy, obj, undefined, errors),
-    validateUpdate: (obj, old, errors) => validateObject(lazy, obj, old, errors),
+    validateUpdate: (obj, old, errors, ctx) => validateObject(lazy, obj, old, errors, ctx),
     warnings: finalizerWarnings,
   };
 }
@@ -196,28 +219,7 @@ function differs(obj: KubeObject, old: KubeObject, hasStatus: boolean): boolean 
 
 function statusStrategy(lazy: LazySchema) {
   return {
-    validateUpdate: (obj: KubeObject, old: KubeObject, errors: FieldErrors) => validateStatus(lazy, obj, old, errors),
-  };
-}
-
-/** Reading converts, prunes and defaults an object again, because the schema may have changed since the object was written. */
-function storageOf(crd: CustomResourceDefinition, version: CrdVersion, lazy: LazySchema, ports: CustomPorts): StorageView {
-  const { spec } = crd;
-  const stored = spec.versions.find(({ storage }) => storage)!.name;
-  const apiVersion = `${spec.group}/${version.name}`;
-  const storedVersion = `${spec.group}/${stored}`;
-  return {
-    group: spec.group,
-    resource: spec.names.plural,
-    version: stored,
-    toStored: (obj) => (obj.apiVersion === storedVersion ? obj : { ...obj, apiVersion: storedVersion }),
-    fromStored(obj) {
-      const view = cloneJson(obj);
-      view.apiVersion = apiVersion;
-      pruneObject(lazy.schema, view);
-      defaultObject(lazy.schema, view);
-      return jsonEqual(view, obj) ? obj : view;
-    },
-    ...(spec.conversion?.strategy === "Webhook" ? { convert: ports.converter(crd) } : {}),
+    validateUpdate: (obj: KubeObject, old: KubeObject, errors: FieldErrors, ctx: WriteContext) =>
+      validateStatus(lazy, obj, old, errors, ctx),
   };
 }

@@ -1,7 +1,8 @@
 export * from "./definition.ts";
-export { oldItem } from "./ratchet.ts";
+export { isUnchanged, oldItems, ownMember } from "./ratchet.ts";
 export { compilePattern } from "./regex.ts";
 export { ruleFieldPath } from "./rule-field-path.ts";
 export { schemaPaths } from "./schema-paths.ts";
+export type { Convert } from "./storage.ts";
 export * from "./structural.ts";
 export { isStructural } from "./validate-schema.ts";

@@ -1,5 +1,5 @@
 /**
- * The JSONPaths that CustomResourceDefinitions use, such as `.spec.replicas`, `.list[0]`, `['a']`, `*` and
+ * The JSONPaths that CustomResourceDefinitions use, such as `.spec.replicas`, `.list[0]`, `['a']`, `*`, `..a`, `[0,1]` and
  * `.status.conditions[?(@.type=="Ready")].status`.
  */
 import { wholeNumber } from "@flotilla/base";
@@ -13,7 +13,7 @@ export type JsonPath = (root: unknown) => unknown[];
 
 const NAME = /^\.?((?:[^.[\]\\'"()?@*\s]|\\.)+)/;
 const QUOTED = /^\[(?:'((?:[^'\\]|\\.)*)'|"((?:[^"\\]|\\.)*)")\]/;
-const INDEX = /^\[(-?\d+)\]/;
+const INDEXES = /^\[(-?\d+(?:, *-?\d+)*)\]/;
 const SLICE = /^\[(-?\d*):(-?\d*)(?::(\d+))?\]/;
 const WILD = /^(?:\.?\*|\[\*\])/;
 const FILTER = /^\[\?\(\s*@((?:\.[^.\s=!<>()]+|\[[^\]]+\])*)\s*(?:(==|!=|<=|>=|<|>)\s*("[^"]*"|'[^']*'|[^\s)]+))?\s*\)\]/;
@@ -23,6 +23,8 @@ const FILTER = /^\[\?\(\s*@((?:\.[^.\s=!<>()]+|\[[^\]]+\])*)\s*(?:(==|!=|<=|>=|<
  * @throws Error that says what is not understood
  */
 export function parseJsonPath(text: string): JsonPath {
+  // Each of these steps visits everything below each value, so several of them would multiply the work.
+  if (text.indexOf("..") !== text.lastIndexOf("..")) throw new Error(`invalid multiple recursive descent in ${text}`);
   const steps: Step[] = [];
   let rest = text.replace(/^\$/, "");
   while (rest !== "" && rest !== ".") {
@@ -34,6 +36,7 @@ export function parseJsonPath(text: string): JsonPath {
 }
 
 function nextStep(rest: string, whole: string): [Step, number] {
+  if (rest.startsWith("..")) return [(values) => values.flatMap(containersIn), 2];
   const wild = WILD.exec(rest);
   if (wild)
     return [
@@ -42,9 +45,12 @@ function nextStep(rest: string, whole: string): [Step, number] {
     ];
   const filter = FILTER.exec(rest);
   if (filter) return [filterStep(filter), filter[0].length];
-  const index = INDEX.exec(rest);
-  if (index)
-    return [(values) => values.flatMap((value) => (Array.isArray(value) ? present(value.at(Number(index[1]))) : [])), index[0].length];
+  const indexes = INDEXES.exec(rest);
+  if (indexes) {
+    const itemsAt = (values: unknown[], at: string) =>
+      values.flatMap((value) => (Array.isArray(value) ? present(value.at(Number(at))) : []));
+    return [(values) => indexes[1]!.split(",").flatMap((at) => itemsAt(values, at)), indexes[0].length];
+  }
   const slice = SLICE.exec(rest);
   if (slice) return [sliceStep(slice), slice[0].length];
   const name = NAME.exec(rest) ?? QUOTED.exec(rest);
@@ -60,6 +66,10 @@ function nextStep(rest: string, whole: string): [Step, number] {
 }
 
 const present = (value: unknown): unknown[] => (value === undefined ? [] : [value]);
+
+/** Returns a list or an object, and all lists and objects inside of it. */
+const containersIn = (value: unknown): unknown[] =>
+  typeof value === "object" && value !== null ? [value, ...Object.values(value).flatMap(containersIn)] : [];
 
 function sliceStep([, from, to, by]: RegExpExecArray): Step {
   return (values) =>

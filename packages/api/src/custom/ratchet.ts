@@ -13,22 +13,36 @@ export function memberSchema({ properties, additionalProperties }: JsonSchema, n
   return isObject(member) ? member : undefined;
 }
 
-/** Finds the previous version of an item. Only items of lists of type map have one. They are found by their keys. */
-export function oldItem(list: JsonSchema, item: unknown, old: unknown): unknown {
-  if (list["x-kubernetes-list-type"] !== "map" || !isObject(item) || !Array.isArray(old)) return undefined;
+/**
+ * Returns a function that finds the previous version of an item. Only items of lists of type map have one. They are found by their
+ * keys, and the first one counts if several have the same keys.
+ */
+export function oldItems(list: JsonSchema, old: unknown): (item: unknown) => unknown {
+  if (list["x-kubernetes-list-type"] !== "map" || !Array.isArray(old)) return () => undefined;
   const keys: string[] = list["x-kubernetes-list-map-keys"] ?? [];
-  return old.find((other) => isObject(other) && keys.every((key) => jsonEqual(other[key], item[key])));
+  const keyOf = (item: unknown) => JSON.stringify(keys.map((key) => ownMember(item, key)));
+  const byKey = new Map(
+    old
+      .filter(isObject)
+      .reverse()
+      .map((item) => [keyOf(item), item]),
+  );
+  return (item) => (isObject(item) ? byKey.get(keyOf(item)) : undefined);
 }
 
-/** Returns whether an update leaves a value as it was. The order of the items in lists of type map doesn't count. */
+/**
+ * Returns whether an update leaves a value as it was. The order of the items in lists of type map doesn't count. As in upstream, an
+ * object with a member that its schema doesn't describe always counts as changed. So does every whole resource, because of its
+ * metadata.
+ */
 export function isUnchanged(schema: JsonSchema | undefined, value: unknown, old: unknown): boolean {
-  if (old === undefined) return false;
-  if (schema && isObject(value) && isObject(old)) {
+  if (!schema || old === undefined) return false;
+  if (isObject(value) && isObject(old)) {
     const names = Object.keys(value);
     const isSame = (name: string) => isUnchanged(memberSchema(schema, name), value[name], ownMember(old, name));
     return names.length === Object.keys(old).length && names.every(isSame);
   }
-  if (jsonEqual(value, old)) return true;
-  if (!schema || !Array.isArray(value) || !Array.isArray(old)) return false;
-  return value.length === old.length && value.every((item) => isUnchanged(schema["items"], item, oldItem(schema, item, old)));
+  if (schema["x-kubernetes-list-type"] !== "map" || !Array.isArray(value) || !Array.isArray(old)) return jsonEqual(value, old);
+  const oldItem = oldItems(schema, old);
+  return value.length === old.length && value.every((item) => isUnchanged(schema["items"], item, oldItem(item)));
 }

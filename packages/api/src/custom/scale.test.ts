@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FieldErrors } from "../field-error.ts";
-import { validateReplicas } from "./scale.ts";
+import { validateScale } from "./scale.ts";
 
 const PATHS = { specReplicasPath: ".spec.ships", statusReplicasPath: ".status.ships", labelSelectorPath: ".status.selector" };
 
 test("what the paths of the scale subresource lead to must have the right types, whatever the schema allows", () => {
   const problems = (object: object) => {
     const errors = new FieldErrors();
-    validateReplicas(PATHS, { metadata: {}, ...object } as never, errors);
+    validateScale(PATHS, { metadata: {}, ...object } as never, errors);
     return errors.list.map(({ field, message }) => `${field}: ${message}`);
   };
   assert.deepEqual(problems({}), []);

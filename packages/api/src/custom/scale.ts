@@ -25,12 +25,14 @@ export function scaleView(paths: ScalePaths): ScaleView {
       return {
         kind: "Scale",
         apiVersion: "autoscaling/v1",
-        metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
+        metadata: { name, ...(namespace ? { namespace } : {}), uid, resourceVersion, creationTimestamp },
         // Zero is left out, as by upstream.
         spec: numberAt(obj, spec) === 0 ? {} : { replicas: numberAt(obj, spec) },
         status: { replicas: numberAt(obj, status), ...(typeof text === "string" && text !== "" ? { selector: text } : {}) },
       };
     },
+    whyUnreadable: (obj) =>
+      readPath(obj, spec) === undefined ? `the spec replicas field ${JSON.stringify(paths.specReplicasPath)} does not exist` : undefined,
     set(obj, scale) {
       const replicas = (scale["spec"] as { replicas?: number } | undefined)?.replicas ?? 0;
       let at: Record<string, unknown> = obj;
@@ -46,14 +48,21 @@ export function scaleView(paths: ScalePaths): ScaleView {
 const REPLICAS_MAX = 2 ** 31 - 1;
 
 /** Checks what the paths lead to in the object itself, whatever its schema allows there. */
-export function validateReplicas(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {
-  for (const path of [paths.specReplicasPath, paths.statusReplicasPath]) {
-    const replicas = numberAt(obj, simplePath(path));
-    const problem = accessProblem(obj, simplePath(path), "int64");
-    if (problem !== undefined) errors.invalid(path, 0, problem);
-    else if (replicas < 0) errors.invalid(path, replicas, "should be a non-negative integer");
-    else if (replicas > REPLICAS_MAX) errors.invalid(path, replicas, `should be less than or equal to ${REPLICAS_MAX}`);
-  }
+export function validateScale(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {
+  validateReplicas(paths.specReplicasPath, obj, errors);
+  validateScaleStatus(paths, obj, errors);
+}
+
+function validateReplicas(path: string, obj: KubeObject, errors: FieldErrors): void {
+  const replicas = numberAt(obj, simplePath(path));
+  const problem = accessProblem(obj, simplePath(path), "int64");
+  if (problem !== undefined) errors.invalid(path, 0, problem);
+  else if (replicas < 0) errors.invalid(path, replicas, "should be a non-negative integer");
+  else if (replicas > REPLICAS_MAX) errors.invalid(path, replicas, `should be less than or equal to ${REPLICAS_MAX}`);
+}
+
+export function validateScaleStatus(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {
+  validateReplicas(paths.statusReplicasPath, obj, errors);
   const { labelSelectorPath: path } = paths;
   const problem = path && accessProblem(obj, simplePath(path), "string");
   if (problem) errors.invalid(path, "", problem);

@@ -5,26 +5,26 @@ import { jsonEqual } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Int64 } from "../types.ts";
 import { hasFormat, isInRange, isKnownFormat, numberFormat } from "./formats.ts";
-import { isUnchanged, memberSchema, oldItem, ownMember } from "./ratchet.ts";
+import { isUnchanged, memberSchema, oldItems, ownMember } from "./ratchet.ts";
 import { matchesPattern } from "./regex.ts";
 import type { JsonSchema } from "./structural.ts";
 
 interface Options {
   /** The value before an update. What the update leaves as it was may stay wrong (KEP-4008). */
   old?: unknown;
-  /** Whether a format counts for a type. Upstream ignores unknown formats in objects, but not in a schema's defaults. */
-  hasFormats?: typeof isKnownFormat;
+  /** Whether the value is a schema's default. Upstream doesn't ignore unknown formats there, and allows any type for an int-or-string. */
+  isDefault?: boolean;
 }
 
 /** Collects what one validation finds. */
 class Run {
   readonly errors = new FieldErrors();
-  readonly hasFormats: typeof isKnownFormat;
+  readonly isDefault: boolean;
   /** Grows with each check. Of alternatives that all fail, upstream explains the one that has the most points. */
   points = 0;
 
-  constructor(hasFormats = isKnownFormat) {
-    this.hasFormats = hasFormats;
+  constructor(isDefault: boolean) {
+    this.isDefault = isDefault;
   }
 
   take({ errors, points }: Run): void {
@@ -41,9 +41,9 @@ const POINTS: Record<string, number> = { null: 0, boolean: 4, string: 5, object:
  * @param path path of the value, or "" for the object itself
  */
 export function validateValue(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, options: Options = {}): void {
-  let run = attempt(schema, value, undefined, path, options.hasFormats);
+  let run = attempt(schema, value, undefined, path, options.isDefault);
   // Finding the previous versions of all parts takes time, and most values are right anyway.
-  if (!run.errors.empty && options.old !== undefined) run = attempt(schema, value, options.old, path, options.hasFormats);
+  if (!run.errors.empty && options.old !== undefined) run = attempt(schema, value, options.old, path, options.isDefault);
   for (const error of run.errors.list) errors.list.push(error);
 }
 
@@ -55,8 +55,8 @@ export function validatePart(schema: JsonSchema, value: unknown, path: string, e
     errors.list.push({ type, message, field: field === "" || field === "<nil>" ? path : `${path}.${field}` });
 }
 
-function attempt(schema: JsonSchema, value: unknown, old: unknown, path: string, hasFormats?: typeof isKnownFormat): Run {
-  const run = new Run(hasFormats);
+function attempt(schema: JsonSchema, value: unknown, old: unknown, path: string, isDefault = false): Run {
+  const run = new Run(isDefault);
   validateNode(schema, value, old, path, run);
   return run;
 }
@@ -65,8 +65,8 @@ function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: st
   const { errors } = run;
   const known = errors.list.length;
   const type = schema["x-kubernetes-int-or-string"] ? "" : (schema["type"] ?? "");
-  const format = schema["format"] && run.hasFormats(type, schema["format"]) ? schema["format"] : "";
-  validateType(schema, format, value, path, errors);
+  const format = schema["format"] && (run.isDefault || isKnownFormat(type, schema["format"])) ? schema["format"] : "";
+  if (!run.isDefault || !schema["x-kubernetes-int-or-string"]) validateType(schema, format, value, path, errors);
   run.points += POINTS[typeOf(value)]!;
   if (type || format) run.points += errors.list.length === known ? 2 : 1;
   if (format && typeof value === "string") run.points++;
@@ -173,8 +173,8 @@ function isMultiple(value: Int64, of: Int64): boolean {
 function validateList(schema: JsonSchema, value: unknown[], old: unknown, path: string, run: Run): void {
   const { maxItems, minItems, uniqueItems, items } = schema;
   const { errors } = run;
-  if (isObject(items))
-    for (const [index, item] of value.entries()) validateNode(items, item, oldItem(schema, item, old), `${path}[${index}]`, run);
+  const oldItem = oldItems(schema, old);
+  if (isObject(items)) for (const [index, item] of value.entries()) validateNode(items, item, oldItem(item), `${path}[${index}]`, run);
   if (minItems !== undefined && value.length < minItems)
     errors.invalid(path, value.length, `${path} in body should have at least ${minItems} items`);
   if (maxItems !== undefined && value.length > maxItems) errors.tooMany(path, value.length, maxItems);

@@ -1,10 +1,20 @@
 /**
- * Converts custom resources by webhook, with ConversionReview v1
+ * Converts custom resources by webhook, with ConversionReview v1 or v1beta1
  * (apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go).
  */
-import { type Convert, type CustomResourceDefinition, errorWithoutReason, isObject, type KubeObject } from "@flotilla/api";
+import {
+  type Convert,
+  type CustomResourceDefinition,
+  errorWithoutReason,
+  FieldErrors,
+  isObject,
+  jsonEqual,
+  type KubeObject,
+} from "@flotilla/api";
+import { validateAnnotations, validateLabels } from "@flotilla/api/meta/validate.ts";
 import { type Random, uuid } from "@flotilla/base";
 import type { WebhookClient, WebhookTarget } from "../network/webhook-client.ts";
+import { aggregate } from "../request/errors.ts";
 
 /** Upstream's timeout. A client that reads objects in another version waits for this call. */
 const TIMEOUT_MS = 30_000;
@@ -17,62 +27,75 @@ export interface ConversionPorts {
 export function webhookConverter({ webhooks, random }: ConversionPorts, crd: CustomResourceDefinition): Convert {
   const { group, names, conversion } = crd.spec;
   const target = conversion?.webhook?.clientConfig as WebhookTarget | undefined;
+  const reviewVersion = conversion?.webhook?.conversionReviewVersions?.find((one) => one === "v1" || one === "v1beta1") ?? "v1";
+  const apiVersion = `apiextensions.k8s.io/${reviewVersion}`;
   return async (objects, version) => {
     const desired = `${group}/${version}`;
-    const foreign = objects.filter(({ apiVersion }) => apiVersion !== desired);
+    const foreign = objects.filter((object) => object.apiVersion !== desired);
     if (foreign.length === 0) return objects;
-    const from = foreign[0]!.apiVersion;
-    const failed = (why: string) => errorWithoutReason(`conversion webhook for ${from}, Kind=${names.kind} failed: ${why}`);
-    if (!target) throw failed("no webhook is configured");
+    const error = (what: string) => errorWithoutReason(`conversion webhook for ${foreign[0]!.apiVersion}, Kind=${names.kind} ${what}`);
+    if (!target) throw error("failed: no webhook is configured");
     const uid = uuid(random);
     const request = { uid, desiredAPIVersion: desired, objects: foreign };
-    let answer: unknown;
+    let answered: unknown[];
     try {
-      answer = await webhooks.post(target, { kind: "ConversionReview", apiVersion: "apiextensions.k8s.io/v1", request }, TIMEOUT_MS);
-    } catch (error) {
-      throw failed((error as Error).message.replace(/^failed to call webhook: /, ""));
+      answered = objectsOf(await webhooks.post(target, { kind: "ConversionReview", apiVersion, request }, TIMEOUT_MS), apiVersion, uid);
+    } catch (failure) {
+      throw error(`failed: ${(failure as Error).message.replace(/^failed to call webhook: /, "")}`);
     }
-    const converted = readAnswer(answer, uid, foreign, desired, failed);
-    return objects.map((object) => (object.apiVersion === desired ? object : converted.get(object)!));
+    if (answered.length !== foreign.length) throw error(`returned ${answered.length} objects, expected ${foreign.length}`);
+    let next = 0;
+    return objects.map((before) => {
+      if (before.apiVersion === desired) return before;
+      const after = answered[next] as KubeObject;
+      const problem = problemOf(before, after, desired, next++);
+      if (problem) throw error(`returned invalid ${problem}`);
+      // A webhook may change only labels and annotations in metadata.
+      const { labels, annotations } = after.metadata;
+      const { labels: _, annotations: __, ...metadata } = before.metadata;
+      return { ...after, metadata: { ...metadata, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) } };
+    });
   };
 }
 
 /**
- * Returns the converted object of each object sent. A webhook may change only labels and annotations in metadata.
- * @throws what `failed` returns, if the answer is invalid or reports a failure
+ * Returns the converted objects of a webhook's answer. In v1beta1, the answer needn't repeat the type and the UID of the request.
+ * @throws Error if the answer is invalid or reports a failure
  */
-function readAnswer(
-  answer: unknown,
-  uid: string,
-  asked: readonly KubeObject[],
-  desired: string,
-  failed: (why: string) => Error,
-): Map<KubeObject, KubeObject> {
-  const response = isObject(answer) ? answer["response"] : undefined;
-  if (!isObject(response)) throw failed("invalid response: no response");
-  if (response["uid"] !== uid) throw failed(`invalid response: expected UID ${uid}, got ${String(response["uid"])}`);
-  const result = response["result"];
-  if (!isObject(result) || result["status"] !== "Success") {
-    const message = isObject(result) && result["message"] ? `: ${String(result["message"])}` : "";
-    throw failed(message === "" ? "invalid response: Failure" : message.slice(2));
+function objectsOf(answer: unknown, apiVersion: string, uid: string): unknown[] {
+  const review = isObject(answer) ? answer : {};
+  const isStrict = apiVersion.endsWith("/v1");
+  const [wanted, given] = [`${apiVersion}, Kind=ConversionReview`, `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`];
+  if (isStrict && given !== wanted) throw new Error(`expected webhook response of ${wanted}, got ${given}`);
+  const { response } = review;
+  if (!isObject(response)) throw new Error("no response provided");
+  if (isStrict && response["uid"] !== uid) throw new Error(`expected response.uid="${uid}", got ${JSON.stringify(response["uid"] ?? "")}`);
+  const { status = "", message = "" } = isObject(response["result"]) ? response["result"] : {};
+  if (status !== "Success") throw new Error(String(message) || `response.result.status was '${status}', not 'Success'`);
+  return Array.isArray(response["convertedObjects"]) ? response["convertedObjects"] : [];
+}
+
+const IDENTITY = { name: "name", namespace: "namespace", uid: "UID" } as const;
+
+/** Says what is invalid in a converted object, or returns undefined. */
+function problemOf(before: KubeObject, after: KubeObject, desired: string, index: number): string | undefined {
+  const at = `object at index ${index}`;
+  if (!isObject(after)) return `${at}: no object`;
+  if (after.apiVersion !== desired) return `${at}: invalid groupVersion (expected ${desired}, received ${after.apiVersion ?? ""})`;
+  if (after.kind !== before.kind) return `${at}: invalid kind (expected ${before.kind}, received ${after.kind ?? ""})`;
+  for (const field of ["name", "namespace", "uid"] as const) {
+    const [was, is] = [before.metadata[field] ?? "", after.metadata?.[field] ?? ""];
+    if (was !== is) return `object: must have the same ${IDENTITY[field]}: ${was} != ${is}`;
   }
-  const objects = (response["convertedObjects"] ?? []) as KubeObject[];
-  if (objects.length !== asked.length) {
-    throw failed(`invalid response: expected ${asked.length} converted objects, got ${objects.length}`);
+  if (!isObject(after.metadata)) return "metadata: missing metadata in converted object";
+  const errors = new FieldErrors();
+  for (const field of ["labels", "annotations"] as const) {
+    const texts = after.metadata[field] ?? {};
+    if (jsonEqual(texts, before.metadata[field] ?? {})) continue;
+    if (!isObject(texts) || Object.values(texts).some((text) => typeof text !== "string"))
+      return `metadata: metadata.${field} must be a map of strings in converted object`;
+    if (field === "labels") validateLabels(texts, "metadata.labels", errors);
+    else validateAnnotations(texts, "metadata.annotation", errors);
   }
-  return new Map(
-    asked.map((before, index) => {
-      const after = objects[index];
-      if (!isObject(after) || !isObject(after.metadata)) throw failed(`invalid converted object at index ${index}: no object`);
-      if (after.apiVersion !== desired) throw failed(`invalid converted object at index ${index}: invalid apiVersion, expected ${desired}`);
-      if (after.kind !== before.kind) throw failed(`invalid converted object at index ${index}: invalid kind`);
-      if (after.metadata?.uid !== before.metadata.uid || after.metadata?.name !== before.metadata.name) {
-        throw failed(`invalid converted object at index ${index}: metadata was changed`);
-      }
-      const { labels, annotations } = after.metadata;
-      const { labels: _, annotations: __, ...metadata } = before.metadata;
-      const kept = { ...metadata, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) };
-      return [before, { ...after, metadata: kept }];
-    }),
-  );
+  return errors.empty ? undefined : `metadata: ${aggregate(errors.list.map(({ field, message }) => `${field}: ${message}`))}`;
 }

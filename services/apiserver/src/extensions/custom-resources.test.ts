@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { beforeCreate } from "@flotilla/api";
+import { writeContext } from "../registry/kernel.ts";
 import { kernelRig } from "../registry/testing/kernel.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { startCustomResources } from "./custom-resources.ts";
@@ -20,12 +22,14 @@ const crd = (plural: string, kind: string, metadata: object = {}) => ({
   },
 });
 
+const SOMEBODY = { name: "somebody", groups: [] };
+
 function rig() {
   const { store, kernel, run, stop } = kernelRig();
   startCustomResources(kernel, stop.signal);
   const established = (plural: string) => isEstablished(cachedObject(store, CRDS, "", `${plural}.example.com`)!);
-  const served = (plural: string) => kernel.definitions.find("example.com", "v1", plural)?.verbs;
-  return { store, run, stop, established, served };
+  const served = (plural: string) => kernel.definitions.find("example.com", "v1", plural);
+  return { store, kernel, run, stop, established, served };
 }
 
 test("a definition becomes established even if the first writes of its status fail", async () => {
@@ -50,7 +54,7 @@ test("if two definitions want the same names, one gets them, and the other gets 
 });
 
 test("a deleted definition stays until its instances are deleted, and then goes even if some writes fail", async () => {
-  const { store, run, stop, served } = rig();
+  const { store, kernel, run, stop, served } = rig();
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };
@@ -61,7 +65,11 @@ test("a deleted definition stays until its instances are deleted, and then goes 
   const { status } = cachedObject(store, CRDS, "", name)!;
   store.seed(CRDS, { ...crd("foos", "Foo", { deletionTimestamp: NOW }), status });
   await run(10_000);
-  assert.ok(!served("foos")!.includes("create"));
+  assert.ok(!served("foos")!.advertisedVerbs!.includes("create"));
+  assert.throws(
+    () => beforeCreate(served("foos")!, { ...instance, metadata: { name: "new" } }, writeContext(kernel, "a", { user: SOMEBODY })),
+    /create not allowed while/,
+  );
   assert.deepEqual(
     [...store.cache("example.com.foos").scan("")].map((entry) => [entry.name, entry.object.metadata.deletionTimestamp !== undefined]),
     [["held", true]],

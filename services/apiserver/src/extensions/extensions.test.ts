@@ -133,23 +133,6 @@ const crd = (plural: string, kind: string, more: object = {}, accepted?: object)
     ...(accepted ? { status: { acceptedNames: accepted } } : {}),
   }) as CustomResourceDefinition;
 
-test("the status contains the generation that it describes", () => {
-  const of = (generation: number) => {
-    const definition = crd("foos", "Foo");
-    return { ...definition, metadata: { ...definition.metadata, generation } };
-  };
-  const status = nextStatus(of(1), [], NOW)! as { observedGeneration?: number; conditions: { observedGeneration?: number }[] };
-  assert.deepEqual(
-    [status, ...status.conditions].map(({ observedGeneration }) => observedGeneration),
-    [1, 1, 1],
-  );
-  const next = nextStatus({ ...of(2), status } as never, [], NOW + 1_000) as typeof status;
-  assert.deepEqual(
-    [next, ...next.conditions].map(({ observedGeneration }) => observedGeneration),
-    [2, 2, 2],
-  );
-});
-
 test("the first definition gets the names, and a status that is already right isn't written again", () => {
   const first = crd("foos", "Foo", { shortNames: ["f"] });
   const status = nextStatus(first, [], NOW)!;
@@ -157,7 +140,8 @@ test("the first definition gets the names, and a status that is already right is
   assert.deepEqual(conditions(status), ["NamesAccepted=True NoConflicts", "Established=True InitialNamesAccepted"]);
   assert.equal(nextStatus({ ...first, status }, [], NOW + 1_000), undefined);
   for (const [second, reason] of [
-    [crd("bars", "Foo"), "SingularConflict"],
+    [crd("bars", "Foo"), "ListKindConflict"],
+    [crd("bars", "Bar", { singular: "foo" }), "SingularConflict"],
     [crd("bars", "Bar", { shortNames: ["f"] }), "ShortNamesConflict"],
     [crd("bars", "Bar", { listKind: "Foo" }), "ListKindConflict"],
     [crd("f", "Bar"), "PluralConflict"],

@@ -1,14 +1,13 @@
-import { type CustomResourceDefinition, isNotFound, type ResourceDefinition } from "@flotilla/api";
+import { isNotFound, type ResourceDefinition } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { Kernel } from "../registry/kernel.ts";
-import { modifyStored } from "../registry/modify-stored.ts";
 import { compareAndSwap } from "../registry/writes/compare-and-swap.ts";
 import { deleteObject } from "../registry/writes/delete.ts";
 import { cachedEvents, cachedObject } from "../storage/cached.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
-import { CRDS, crdDefinition } from "./definition.ts";
+import { CRDS, crdDefinition, writeStatus } from "./definition.ts";
 import { isTerminating, withCondition } from "./status.ts";
 
 const FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
@@ -75,12 +74,11 @@ async function deleteAll(kernel: Kernel, def: ResourceDefinition): Promise<numbe
 
 async function sayDeleting(kernel: Kernel, name: string): Promise<void> {
   const [reason, message] = ["InstanceDeletionInProgress", "CustomResource deletion is in progress"];
-  await modifyStored(kernel, crdDefinition(kernel), "", name, (current) => {
-    const { status } = current as CustomResourceDefinition;
+  await writeStatus(kernel, name, ({ status }) => {
     const before = status?.conditions ?? [];
     if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason)) return undefined;
     const conditions = withCondition(before, { type: "Terminating", status: "True", reason, message }, kernel.clock.now());
-    return { ...current, status: { ...status, conditions } };
+    return { ...status!, conditions };
   }).catch(unlessGone);
 }
 

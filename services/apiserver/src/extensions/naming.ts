@@ -1,9 +1,8 @@
 import type { CustomResourceDefinition } from "@flotilla/api";
 import { Reconciler } from "@flotilla/controller";
 import type { Kernel } from "../registry/kernel.ts";
-import { modifyStored } from "../registry/modify-stored.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
-import { CRDS, crdDefinition } from "./definition.ts";
+import { CRDS, writeStatus } from "./definition.ts";
 import { areNamesAccepted, isTerminating, nextStatus } from "./status.ts";
 
 /**
@@ -20,10 +19,7 @@ export function startNaming(kernel: Kernel, signal: AbortSignal): void {
     reconcile: async (name) => {
       const crd = cachedObject(store, CRDS, "", name);
       if (!crd || !next(crd)) return;
-      await modifyStored(kernel, crdDefinition(kernel), "", name, (current) => {
-        const status = next(current as CustomResourceDefinition);
-        return status && { ...current, status };
-      });
+      await writeStatus(kernel, name, next);
       // The next definition must be compared with the names that were accepted just now.
       await store.fresh();
     },

@@ -1,10 +1,10 @@
 /** Evaluates x-kubernetes-validations: CEL rules that are attached to parts of a schema (KEP-2876). */
 import {
-  type FieldErrors,
+  FieldErrors,
   isObject,
-  jsonEqual,
-  type KubeObject,
-  oldItem,
+  isUnchanged,
+  oldItems,
+  ownMember,
   type Rule,
   type RuleCheck,
   ruleFieldPath,
@@ -40,7 +40,6 @@ interface CompiledRule {
 /** A rule that doesn't compile. Only the defaults of a new definition meet one, since the definition is refused then. */
 interface BrokenRule {
   error: unknown;
-  comparesOld: false;
 }
 
 /** A part of the schema that has rules, or contains parts that have rules. */
@@ -50,17 +49,16 @@ interface Place {
   members: Map<string, Place>;
   additional: Place | undefined;
   items: Place | undefined;
-  /** Whether a rule uses oldSelf, here or in one of the parts. */
-  comparesOld: boolean;
 }
 
 /** Returns undefined if there are no rules. Rules that don't compile are skipped, since a definition with such rules was refused. */
 export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = placeOf(schema, true);
   if (!root) return undefined;
-  return (obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors) => {
+  return (obj, old, errors, warn) => {
     const run = new Run(errors, "object");
     run.place(root, obj, old, "");
+    for (const { field, message } of run.tolerated.list) warn?.(`${field}: ${message}`);
   };
 }
 
@@ -82,7 +80,7 @@ function placeOf(schema: Structural, resource: boolean): Place | undefined {
     try {
       return rule.rule?.trim() ? [compileRule(schema, rule, resource)] : [];
     } catch (error) {
-      return [{ error, comparesOld: false }];
+      return [{ error }];
     }
   });
   const members = new Map(
@@ -94,8 +92,7 @@ function placeOf(schema: Structural, resource: boolean): Place | undefined {
   const additional = typeof schema.additional === "object" ? placeOf(schema.additional, false) : undefined;
   const items = schema.items && placeOf(schema.items, false);
   if (rules.length === 0 && members.size === 0 && !additional && !items) return undefined;
-  const comparesOld = rules.some((rule) => rule.comparesOld) || [...members.values(), additional, items].some((part) => part?.comparesOld);
-  return { schema, rules, members, additional, items, comparesOld };
+  return { schema, rules, members, additional, items };
 }
 
 /** A compiled expression with its estimated highest cost. */
@@ -154,7 +151,21 @@ function messageProgram(schema: Structural, rule: Rule, resource: boolean): Prog
 export const compileProblem = (error: unknown, what = ""): string =>
   error instanceof CompileError ? `${what}compilation failed: ${error.message}` : (error as Error).message;
 
+const OUT_OF_BUDGET = "failed due to running out of cost budget, no further validation rules will be run";
+const CALL_TOO_COSTLY = "no further validation rules will be run due to call cost exceeds limit for";
+
+/** A value of an object, with its version before an update. */
+interface Visit {
+  self: unknown;
+  old: unknown;
+  path: string;
+  /** Returns whether the update leaves the value as it was. */
+  isSame(): boolean;
+}
+
 class Run {
+  /** The errors about values that haven't changed. They don't refuse an update (KEP-4008, ratcheting). */
+  readonly tolerated = new FieldErrors();
   private readonly errors: FieldErrors;
   private readonly subject: "object" | "default";
   private readonly budget: Budget = { left: OBJECT_COST_MAX };
@@ -165,75 +176,81 @@ class Run {
     this.subject = subject;
   }
 
-  /** @param within whether the value is part of one that hasn't changed */
-  place(place: Place, value: unknown, old: unknown, path: string, within = false): void {
-    if (this.over || value === undefined || value === null) return;
-    // A value that hasn't changed was accepted before, so only rules that compare it with the old one run again (KEP-4008, ratcheting).
-    const isSame = within || (this.subject === "object" && old !== undefined && jsonEqual(value, old));
-    if (isSame && !place.comparesOld) return;
+  /** @param isOuterSame decides for values that have no old version, such as the items of an atomic list */
+  place(place: Place, self: unknown, old: unknown, path: string, isOuterSame = () => false): void {
+    if (this.over || self === undefined || self === null) return;
+    const { source } = place.schema;
+    // Values are only compared if a rule fails, and then only once.
+    let same: boolean | undefined;
+    const mayStay = this.subject === "object" && path !== "apiVersion" && path !== "kind";
+    const isSame = old === undefined ? isOuterSame : () => (same ??= mayStay && isUnchanged(source, self, old));
     // An old value of null counts as none.
-    for (const rule of place.rules)
-      if (!this.over && (!isSame || rule.comparesOld)) this.rule(place.schema, rule, value, old ?? undefined, path);
-    if (Array.isArray(value)) {
+    for (const rule of place.rules) if (!this.over) this.rule(place.schema, rule, { self, old: old ?? undefined, path, isSame });
+    if (Array.isArray(self)) {
       if (!place.items) return;
-      for (const [index, item] of value.entries())
-        this.place(place.items, item, oldItem(place.schema.source, item, old), `${path}[${index}]`, isSame);
-    } else if (isObject(value)) {
-      const before = isObject(old) ? old : {};
-      for (const [name, inner] of Object.entries(value)) {
+      const oldItem = oldItems(source, old);
+      for (const [index, item] of self.entries()) this.place(place.items, item, oldItem(item), `${path}[${index}]`, isSame);
+    } else if (isObject(self)) {
+      for (const [name, inner] of Object.entries(self)) {
         const member = place.members.get(name) ?? (place.schema.properties.has(name) ? undefined : place.additional);
         const at = place.additional && !place.members.has(name) ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`;
-        if (member) this.place(member, inner, Object.hasOwn(before, name) ? before[name] : undefined, at, isSame);
+        if (member) this.place(member, inner, ownMember(old, name), at, isSame);
       }
     }
   }
 
-  private rule(schema: Structural, compiled: CompiledRule | BrokenRule, self: unknown, old: unknown, path: string): void {
+  private rule(schema: Structural, compiled: CompiledRule | BrokenRule, visit: Visit): void {
+    const { self, old, path } = visit;
     const fail = (detail: string) => this.errors.invalid(fieldAt(path), schema.type, detail);
     if ("error" in compiled) return this.subject === "default" ? fail(`rule compile error: ${compileProblem(compiled.error)}`) : undefined;
-    const { rule, program, message, place, comparesOld } = compiled;
+    const { rule, program, comparesOld } = compiled;
     if (comparesOld && !rule.optionalOldSelf && old === undefined) return;
-    const oldSelf = rule.optionalOldSelf ? optional(old, schema) : old;
-    const shown = rule.message?.trim() || rule.rule.trim();
+    const bindings = { self, oldSelf: rule.optionalOldSelf ? optional(old, schema) : old };
     try {
-      if (program.evaluate({ self, oldSelf }, { budget: this.budget }) === true) return;
-      this.refuse(rule, self, fieldAt(path + place), this.message(message, rule, { self, oldSelf }));
+      if (program.evaluate(bindings, { budget: this.budget }) === true) return;
     } catch (error) {
+      const shown = rule.message?.trim() || rule.rule.trim();
       if (!(error instanceof CostError)) return fail(runProblem((error as Error).message, shown));
       this.over = true;
-      fail(
-        this.budget.left <= 0
-          ? "validation failed due to running out of cost budget, no further validation rules will be run"
-          : `call cost exceeds limit for rule: ${shown}, no further validation rules will be run`,
-      );
+      return fail(this.budget.left <= 0 ? `validation ${OUT_OF_BUDGET}` : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${shown}`);
     }
+    this.report(schema, compiled, visit, bindings);
   }
 
-  private message(program: Program | undefined, rule: Rule, bindings: Record<string, unknown>): string {
-    if (program) {
-      try {
-        const text = String(program.evaluate(bindings, { budget: this.budget })).trim();
-        if (text !== "" && !text.includes("\n") && text.length <= 5 * 1024) return text;
-      } catch {
-        // If the message expression fails, the static message is used.
+  /** Adds the error about a rule that is false. */
+  private report(schema: Structural, compiled: CompiledRule, visit: Visit, bindings: Record<string, unknown>): void {
+    const { rule, message, place, comparesOld } = compiled;
+    const errors = !comparesOld && visit.isSame() ? this.tolerated : this.errors;
+    const field = fieldAt(visit.path + place);
+    let text = "";
+    try {
+      text = String(message?.evaluate(bindings, { budget: this.budget }) ?? "").trim();
+    } catch (error) {
+      // After other errors of the message expression, the static message is used.
+      if (error instanceof CostError) {
+        this.over = true;
+        const tooCostly = `${CALL_TOO_COSTLY} messageExpression: ${JSON.stringify(rule.messageExpression)}`;
+        // This error is never tolerated, because the remaining rules don't run.
+        return this.errors.invalid(field, schema.type, this.budget.left <= 0 ? `messageExpression evaluation ${OUT_OF_BUDGET}` : tooCostly);
       }
     }
-    return rule.message?.trim() || `failed rule: ${rule.rule.trim()}`;
+    const isUsable = text !== "" && !text.includes("\n") && text.length <= 5 * 1024;
+    refuse(rule, visit.self, field, isUsable ? text : rule.message?.trim() || `failed rule: ${rule.rule.trim()}`, errors);
   }
+}
 
-  /** Adds the error about a value that a rule refuses. Objects and lists would make the message too long. */
-  private refuse({ reason }: Rule, value: unknown, field: string, detail: string): void {
-    const isLong = typeof value === "object";
-    switch (reason) {
-      case "FieldValueForbidden":
-        return this.errors.forbidden(field, detail);
-      case "FieldValueRequired":
-        return this.errors.required(field, detail);
-      case "FieldValueDuplicate":
-        return isLong ? this.errors.duplicateWhole(field) : this.errors.duplicate(field, value);
-      default:
-        return isLong ? this.errors.invalidWhole(field, detail) : this.errors.invalid(field, value, detail);
-    }
+/** Adds the error about a value that a rule refuses. Objects and lists would make the message too long. */
+function refuse({ reason }: Rule, value: unknown, field: string, detail: string, errors: FieldErrors): void {
+  const isLong = typeof value === "object";
+  switch (reason) {
+    case "FieldValueForbidden":
+      return errors.forbidden(field, detail);
+    case "FieldValueRequired":
+      return errors.required(field, detail);
+    case "FieldValueDuplicate":
+      return isLong ? errors.duplicateWhole(field) : errors.duplicate(field, value);
+    default:
+      return isLong ? errors.invalidWhole(field, detail) : errors.invalid(field, value, detail);
   }
 }
 

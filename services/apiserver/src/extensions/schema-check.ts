@@ -75,7 +75,10 @@ function checkDefaults(schema: Structural, path: string, errors: FieldErrors): v
 const ORDER = ["metadata", "spec.group", "spec.scope", "spec.versions[", "spec.versions", "spec.version", "spec.names", "spec.validation"];
 
 function rank({ field, message }: FieldError): number {
-  // The defaults are looked for before the versions are checked one by one.
+  if (message.endsWith("field is immutable") || field.includes("api-approved.kubernetes.io")) return ORDER.length;
+  // Missing schemas are looked for before the versions are checked one by one.
+  if (field.endsWith(".schema.openAPIV3Schema") && message === "Required value") return ORDER.indexOf("spec.scope");
+  // So are defaults.
   if (field === "spec.preserveUnknownFields" && message.includes("defaults")) return ORDER.indexOf("spec.scope");
   const part = ORDER.findIndex((start) => field.startsWith(start));
   const [, index = "0", member = ""] = /^spec\.versions\[(\d+)\]\.(\w+)/.exec(field) ?? [];

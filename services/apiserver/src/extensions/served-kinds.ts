@@ -1,6 +1,7 @@
 import { type CustomPorts, type CustomResourceDefinition, customDefinitions, jsonEqual, type ResourceDefinition } from "@flotilla/api";
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { Kernel } from "../registry/kernel.ts";
+import { forbidden } from "../request/errors.ts";
 import { cacheOf } from "../storage/keys.ts";
 import { webhookConverter } from "./conversion.ts";
 import { Retirement } from "./retirement.ts";
@@ -56,7 +57,7 @@ export class ServedKinds {
         converter: (of) => webhookConverter({ webhooks: this.webhooks, random }, of),
       };
       const made = customDefinitions(crd, ports);
-      const versions = crd.spec.versions.filter(({ storage }) => storage).map((version) => ({ ...version, served: true }));
+      const versions = crd.spec.versions.map((version) => ({ ...version, served: version.storage }));
       const [stored] = customDefinitions({ ...crd, spec: { ...crd.spec, versions } }, ports);
       // Custom resources can't add kinds to a built-in version of a
       // group, since upstream's aggregator prefers the built-in version.
@@ -91,7 +92,14 @@ export class ServedKinds {
   }
 }
 
+/** Objects can still be changed, so that their finalizers can be removed. As in upstream, discovery doesn't say so. */
 const withoutCreate = (definition: ResourceDefinition): ResourceDefinition => ({
   ...definition,
-  verbs: definition.verbs.filter((verb) => verb !== "create"),
+  advertisedVerbs: definition.verbs.filter((verb) => !["create", "update", "patch"].includes(verb)),
+  strategy: {
+    ...definition.strategy,
+    prepareForCreate({ metadata }) {
+      throw forbidden(definition, metadata.name ?? "", "create not allowed while custom resource definition is terminating");
+    },
+  },
 });

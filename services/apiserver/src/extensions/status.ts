@@ -3,6 +3,7 @@
  * (apiextensions-apiserver/pkg/controller/status).
  */
 import { type CustomResourceDefinition, type Int64, isConditionTrue, jsonEqual, replaceCondition } from "@flotilla/api";
+import { aggregate } from "../request/errors.ts";
 
 type Names = CustomResourceDefinition["spec"]["names"];
 type Condition = {
@@ -17,9 +18,6 @@ type Status = NonNullable<CustomResourceDefinition["status"]>;
 
 const APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
 const PROTECTED_GROUP = /(^|\.)(k8s\.io|kubernetes\.io)$/;
-
-/** These conditions are computed anew for each generation. Other conditions belong to other writers, and are kept. */
-const DECIDED_HERE = new Set(["NamesAccepted", "Established", "KubernetesAPIApprovalPolicyConformant"]);
 
 /** Returns the status to write, or undefined if it is right already. @param others the other definitions of the same group */
 export function nextStatus(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[], now_ms: number): Status | undefined {
@@ -37,11 +35,7 @@ export function nextStatus(crd: CustomResourceDefinition, others: readonly Custo
   }
   const approval = approvalCondition(crd);
   if (approval) set(approval);
-  const observedGeneration = crd.metadata.generation ?? 1;
-  conditions = conditions.map((condition) =>
-    DECIDED_HERE.has(condition.type) ? ordered({ ...condition, observedGeneration }) : condition,
-  );
-  const status = { ...before, acceptedNames: names, conditions, observedGeneration, storedVersions: before.storedVersions ?? [] } as Status;
+  const status = { ...before, acceptedNames: names, conditions, storedVersions: before.storedVersions ?? [] } as Status;
   return jsonEqual(status, before) ? undefined : status;
 }
 
@@ -62,7 +56,7 @@ const ordered = ({ lastTransitionTime, message, observedGeneration, reason, stat
   type,
 });
 
-/** Returns the names that no other definition of the group uses. The condition describes the first conflict. */
+/** Returns the names that no other definition of the group uses. The condition describes the last conflict. */
 function acceptedNames(
   crd: CustomResourceDefinition,
   others: readonly CustomResourceDefinition[],
@@ -71,7 +65,7 @@ function acceptedNames(
   const held = (crd.status?.acceptedNames ?? {}) as Partial<Names>;
   const taken = takenNames(others);
   let conflict: Condition | undefined;
-  const refuse = (reason: string, message: string) => (conflict ??= { type: "NamesAccepted", status: "False", reason, message });
+  const refuse = (reason: string, message: string) => (conflict = { type: "NamesAccepted", status: "False", reason, message });
   const one = (name: "plural" | "singular", reason: string): string => {
     const value = wanted[name] ?? "";
     if (value === "" || !taken.resources.has(value)) return value;
@@ -87,15 +81,16 @@ function acceptedNames(
   const plural = one("plural", "PluralConflict");
   const singular = one("singular", "SingularConflict");
   const busy = (wanted.shortNames ?? []).filter((name) => taken.resources.has(name));
-  if (busy.length > 0) refuse("ShortNamesConflict", busy.map((name) => `${JSON.stringify(name)} is already in use`).join(", "));
+  if (busy.length > 0) refuse("ShortNamesConflict", aggregate(busy.map((name) => `${JSON.stringify(name)} is already in use`)));
   const shortNames = busy.length > 0 ? held.shortNames : wanted.shortNames;
+  const [kindName, listKind] = [kind("kind", "KindConflict"), kind("listKind", "ListKindConflict")];
   const names = {
     ...(wanted.categories ? { categories: wanted.categories } : {}),
-    kind: kind("kind", "KindConflict"),
-    listKind: kind("listKind", "ListKindConflict"),
+    kind: kindName,
+    ...(listKind ? { listKind } : {}),
     plural,
     ...(shortNames ? { shortNames } : {}),
-    singular,
+    ...(singular ? { singular } : {}),
   };
   return { names, conflict };
 }
@@ -117,7 +112,6 @@ function approvalCondition({ spec, metadata }: CustomResourceDefinition): Condit
   const type = "KubernetesAPIApprovalPolicyConformant";
   const value = metadata.annotations?.[APPROVAL_ANNOTATION] ?? "";
   const text = `protected groups must have approval annotation ${JSON.stringify(APPROVAL_ANNOTATION)}`;
-  const shown = `${JSON.stringify(APPROVAL_ANNOTATION)}: ${JSON.stringify(value)}`;
   if (value === "") {
     return {
       type,
@@ -126,6 +120,7 @@ function approvalCondition({ spec, metadata }: CustomResourceDefinition): Condit
       message: `${text}, see https://github.com/kubernetes/enhancements/pull/1111`,
     };
   }
-  if (value.startsWith("unapproved")) return { type, status: "False", reason: "UnapprovedAnnotation", message: `not approved: ${shown}` };
+  if (value.startsWith("unapproved"))
+    return { type, status: "False", reason: "UnapprovedAnnotation", message: `not approved: ${JSON.stringify(value)}` };
   return { type, status: "True", reason: "ApprovedAnnotation", message: `approved in ${value}` };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { test } from "node:test";
-import { send } from "./respond.ts";
+import { send, warningHeaders } from "./respond.ts";
 
 /** Returns the body that a client gets for a small JSON document. */
 async function answer(url: string, userAgent: string, contentType = "application/json"): Promise<string> {
@@ -20,4 +20,12 @@ test("JSON is indented for people, and for everybody who asks for it", async () 
   assert.equal(await answer("/api?pretty=false", "curl/8.5.0"), plain);
   assert.equal(await answer("/openapi/v2", "curl/8.5.0"), plain);
   assert.equal(await answer("/metrics", "curl/8.5.0", "text/plain"), plain);
+});
+
+test("warnings that are too long together are cut off, and the last ones are left out", () => {
+  const warnings = Array.from({ length: 100 }, (_, index) => String(index).padEnd(300, "x"));
+  assert.deepEqual(
+    warningHeaders(warnings)["Warning"],
+    warnings.slice(0, 16).map((text) => `299 - "${text.slice(0, 256)}"`),
+  );
 });

@@ -64,10 +64,10 @@ after(() => {
   harness.stop();
 });
 
-test("an object that was written in one version can be read in the other, with the defaults of that version", async () => {
+test("an object that was written in one version can be read in the other, without the defaults of a version that isn't stored", async () => {
   const made = await admin.post(hosts("v2"), { metadata: { name: "a", labels: { x: "y" } }, spec: { address: "h:80" } });
   assert.equal(made.status, 201, made.text);
-  assert.deepEqual([made.json.apiVersion, made.json.spec], ["conv.example.com/v2", { address: "h:80", extra: "d" }]);
+  assert.deepEqual([made.json.apiVersion, made.json.spec], ["conv.example.com/v2", { address: "h:80" }]);
   const stored = await admin.ask(hosts("v1", "/a"));
   assert.deepEqual(
     [stored.json.apiVersion, stored.json.spec, stored.json.metadata.labels],
@@ -113,5 +113,5 @@ test("without a conversion strategy only apiVersion changes, and fields that the
   await served();
   await admin.post(hosts("v1"), { metadata: { name: "a" }, spec: { host: "h", port: 1 } });
   const { json } = await admin.ask(hosts("v2", "/a"));
-  assert.deepEqual([json.apiVersion, json.spec], ["conv.example.com/v2", { extra: "d" }]);
+  assert.deepEqual([json.apiVersion, json.spec], ["conv.example.com/v2", {}]);
 });

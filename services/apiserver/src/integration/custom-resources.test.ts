@@ -173,7 +173,7 @@ test("a second definition doesn't get names that are already used", async () => 
   );
   assert.deepEqual(
     conditions.map(({ type, status, reason }: Record<string, string>) => `${type} ${status} ${reason}`),
-    ["NamesAccepted False ShortNamesConflict", "Established False NotAccepted"],
+    ["NamesAccepted False ListKindConflict", "Established False NotAccepted"],
   );
   await admin.delete(`${CRDS}/others.stable.example.com`);
 });
@@ -269,7 +269,7 @@ test("deleting the definition deletes its instances, and a finalizer delays both
   const { json } = await admin.ask(`${CRDS}/crontabs.stable.example.com`);
   assert.deepEqual(json.metadata.finalizers, ["customresourcecleanup.apiextensions.k8s.io"]);
   assert.equal(json.status.conditions.at(-1).type, "Terminating");
-  assert.equal((await admin.post(CRONTABS, cronTab("late", {}))).status, 405);
+  assert.equal((await admin.post(CRONTABS, cronTab("late", {}))).status, 403);
   await admin.merge(`${CRONTABS}/held`, { metadata: { finalizers: null } });
   assert.equal((await gone).stdout.trim(), 'customresourcedefinition.apiextensions.k8s.io "crontabs.stable.example.com" deleted');
   for (const replica of [0, 1])

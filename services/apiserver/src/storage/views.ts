@@ -39,15 +39,15 @@ export function viewOf(def: ResourceDefinition, entry: Entry): Entry | Promise<E
 
 /** Asks the webhook for all entries at once. `known` holds a promise for each of them until the answer comes. */
 function convertEntries(def: ResourceDefinition, entries: readonly Entry[], known: WeakMap<Entry, Entry | Promise<Entry>>): void {
-  const { convert, fromStored } = def.storage!;
+  const { convert, refresh } = def.storage!;
   const answer = convert!(
-    entries.map(({ object }) => object),
+    entries.map(({ object }) => refresh?.(object) ?? object),
     def.version,
   );
   for (const [index, entry] of entries.entries()) {
     const view = answer.then(
       (objects) => {
-        const made = viewFrom(def, entry, fromStored!(objects[index]!));
+        const made = viewFrom(def, entry, objects[index]!);
         known.set(entry, made);
         return made;
       },
@@ -88,5 +88,7 @@ export function objectAs(object: KubeObject, from: ResourceDefinition, to: Resou
   };
   const { convert, toStored } = from.storage ?? {};
   if (convert) return convert([object], to.version).then(([converted]) => show(converted!));
+  // Versions of a custom resource differ only in their names. The stored one may lack fields that both others have.
+  if (from.custom) return show({ ...object, apiVersion: groupVersion(to.group, to.version) });
   return show(toStored?.(object) ?? object);
 }

@@ -1,4 +1,5 @@
 import {
+  apiError,
   applyPatch,
   applyServerSide,
   checkIdentity,
@@ -39,6 +40,8 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
     const entry = await getEntry(kernel, def, call.info.namespace, call.info.name, call.query.get("resourceVersion")).catch((error) => {
       throw isNotFound(error) && !def.custom ? notFound(scaleOf(def), call.info.name) : error;
     });
+    const problem = view.whyUnreadable?.(entry.object);
+    if (problem) throw apiError("InternalError", `Internal error occurred: ${problem}`, { causes: [{ message: problem }] });
     return asScale(view.get(entry.object));
   }
   const options = writeOptions(call, mediaType(call.contentType) === APPLY);
@@ -77,7 +80,7 @@ async function changeOf(kernel: Kernel, call: Call, def: ResourceDefinition, opt
   const sent = call.info.verb === "update" ? accepted(decodeAs(SCALE, body, decodeOptionsOf(call, options))) : undefined;
   const next: Change = sent
     ? () => sent
-    : (current) => accepted(applyPatch(scales, current, { type: patchTypeOf(contentType), body, fieldValidation }));
+    : (current) => accepted(applyPatch(scales, current, { type: patchTypeOf(contentType, def), body, fieldValidation }));
   return (current) => {
     const wanted = cloneJson(next(current));
     // Zero is the same as no number (omitempty), so who scales an object down to zero doesn't own the field.

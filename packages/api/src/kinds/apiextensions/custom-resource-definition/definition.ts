@@ -42,7 +42,17 @@ export const customResourceDefinitions = defineResource(CustomResourceDefinition
 const INSTANCES_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
 function holdForInstances(crd: CustomResourceDefinition): void {
-  const { metadata } = crd;
+  const { metadata, status } = crd;
+  delete metadata.deletionGracePeriodSeconds;
+  const conditions = status?.conditions ?? [];
+  const message = "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
+  const lastTransitionTime = metadata.deletionTimestamp!;
+  const terminating = { type: "Terminating", status: "True", lastTransitionTime, reason: "InstanceDeletionPending", message };
+  crd.status = {
+    ...emptyStatus(),
+    ...status,
+    conditions: conditions.some(({ type }) => type === terminating.type) ? conditions : [...conditions, terminating],
+  };
   if (!metadata.finalizers?.includes(INSTANCES_FINALIZER)) metadata.finalizers = [...(metadata.finalizers ?? []), INSTANCES_FINALIZER];
 }
 

@@ -5,7 +5,7 @@
 
 import { checkedParts } from "../../../custom/schema-paths.ts";
 import { validateParts } from "../../../custom/validate-schema.ts";
-import { FieldErrors } from "../../../field-error.ts";
+import { type FieldError, FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
@@ -29,9 +29,6 @@ const WARNING_BYTES_MAX = 256;
 export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors): void {
   const spec: Partial<Spec> = crd.spec ?? {};
   const { group = "", names = { kind: "", plural: "" }, versions = [] } = spec;
-  if (crd.metadata.name && crd.metadata.name !== `${names.plural}.${group}`) {
-    errors.invalid("metadata.name", crd.metadata.name, WRONG_NAME);
-  }
   validateGroup(group, errors);
   oneOf("spec.scope", spec.scope, SCOPES, errors);
   const parts = checkedParts(crd);
@@ -64,12 +61,22 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
 }
 
 /** The rule for names also holds for the prefix of a generated name, even if the definition has a name of its own. */
-export function validateNewCrd({ metadata: { generateName }, spec }: CustomResourceDefinition, errors: FieldErrors): void {
-  if (!generateName || generateName === `${spec?.names?.plural}.${spec?.group}`) return;
-  const found = new FieldErrors();
-  found.invalid("metadata.generateName", generateName, WRONG_NAME);
-  errors.insert(found, ({ field }) => field !== "metadata.generateName");
+export function validateNewCrd({ metadata, spec }: CustomResourceDefinition, errors: FieldErrors): void {
+  const wanted = `${spec?.names?.plural ?? ""}.${spec?.group ?? ""}`;
+  const checked: string[] = [];
+  for (const name of ["generateName", "name"] as const) {
+    checked.push(`metadata.${name}`);
+    const found = new FieldErrors();
+    if (metadata[name] && metadata[name] !== wanted) found.invalid(`metadata.${name}`, metadata[name], WRONG_NAME);
+    errors.insert(found, ({ field }) => !checked.includes(field));
+  }
 }
+
+/** Returns whether upstream finds an error after all errors about the spec itself. */
+const isAfterSpec = ({ field, message }: FieldError): boolean =>
+  field.startsWith("status.") ||
+  field.includes(APPROVAL_ANNOTATION) ||
+  (field === "spec.preserveUnknownFields" && message.includes("cannot set"));
 
 /** Where schemas can have further ones, also those that no definition may use. */
 const INNER = ["items", "additionalItems", "additionalProperties", "not", "allOf", "anyOf", "oneOf"];
@@ -191,7 +198,13 @@ function validateConversion(conversion: Spec["conversion"], errors: FieldErrors)
 }
 
 export function validateCrdUpdate(crd: CustomResourceDefinition, old: CustomResourceDefinition, errors: FieldErrors): void {
-  const [spec, before] = [crd.spec, old.spec];
+  const found = new FieldErrors();
+  validateChanges(crd.spec, old, found);
+  errors.insert(found, isAfterSpec);
+}
+
+function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: FieldErrors): void {
+  const before = old.spec;
   // Names, scope and certificates may be anything until the definition is established.
   if (isConditionTrue(old.status?.conditions, "Established")) {
     const bundle = caBundleOf(spec);

@@ -1,0 +1,60 @@
+/**
+ * Converts custom resources between the version that a client uses and the one in which they are stored.
+ *
+ *   writing   convert ──► prune by the stored version's schema
+ *   reading   prune and default by the stored version's schema ──► convert ──► prune by the client's schema
+ *
+ * Reading prunes and defaults again, because the schema may have changed since the object was written. The defaults of the client's
+ * version only apply to what the client sends.
+ */
+import type { StorageView } from "../definition.ts";
+import { cloneJson, jsonEqual } from "../json-equal.ts";
+import type { KubeObject } from "../types.ts";
+import type { CustomResourceDefinition } from "./crd.ts";
+import { defaultObject, pruneObject } from "./prune.ts";
+import type { Structural } from "./structural.ts";
+
+export type Convert = NonNullable<StorageView["convert"]>;
+
+/** Returns the schema for an apiVersion, or undefined if the definition doesn't have this version any more. */
+export type SchemaOf = (apiVersion: string | undefined) => Structural | undefined;
+
+/** @param webhook converts objects if the definition has a webhook. Otherwise only their apiVersion changes */
+export function storageOf(
+  { spec }: CustomResourceDefinition,
+  version: string,
+  schemaOf: SchemaOf,
+  webhook: Convert | undefined,
+): StorageView {
+  const stored = spec.versions.find(({ storage }) => storage)!.name;
+  const [apiVersion, storedVersion] = [`${spec.group}/${version}`, `${spec.group}/${stored}`];
+  /** Changes the object in place. */
+  const prunedAs = (obj: KubeObject, wanted: string): KubeObject => {
+    obj.apiVersion = wanted;
+    pruneObject(schemaOf(wanted)!, obj);
+    return obj;
+  };
+  const refresh = (obj: KubeObject): KubeObject => {
+    const [copy, schema] = [cloneJson(obj), schemaOf(obj.apiVersion)];
+    if (!schema) return copy;
+    pruneObject(schema, copy);
+    defaultObject(schema, copy);
+    return copy;
+  };
+  const convert: Convert = async (objects, to) => {
+    const converted = await webhook!(objects, to);
+    return converted.map((obj, index) => (obj === objects[index] ? obj : prunedAs(cloneJson(obj), `${spec.group}/${to}`)));
+  };
+  return {
+    group: spec.group,
+    resource: spec.names.plural,
+    version: stored,
+    toStored: (obj) => (obj.apiVersion === storedVersion ? obj : prunedAs(cloneJson(obj), storedVersion)),
+    fromStored(obj) {
+      const view = refresh(obj);
+      if (view.apiVersion !== apiVersion) return prunedAs(view, apiVersion);
+      return jsonEqual(view, obj) ? obj : view;
+    },
+    ...(webhook ? { convert, refresh } : {}),
+  };
+}
