@@ -46,7 +46,7 @@ export function compileDeviceSelector(expression: string): Compiled {
 
 /** Estimates the most that a selector can cost for one device. The selector must compile. */
 export const deviceSelectorCost = (expression: string): number =>
-  compileWithCost(expression, { variables: { device: DEVICE }, libraries: [AUTHORIZER_LIBRARY] }, "").cost;
+  compileWithCost(expression, { variables: { device: DEVICE }, libraries: [AUTHORIZER_LIBRARY], binds: true }, "").cost;
 
 /** Maps domains to names and values. An unknown domain has no names, so `"model" in device.attributes["other.example.com"]` is false. */
 class DomainMap extends EntryMap {

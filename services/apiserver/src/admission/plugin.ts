@@ -1,4 +1,4 @@
-import type { ApiError, KubeObject, ResourceDefinition } from "@flotilla/api";
+import type { ApiError, DeleteOptionsBody, KubeObject, ResourceDefinition } from "@flotilla/api";
 import type { User } from "../request/call.ts";
 import { forbidden } from "../request/errors.ts";
 import type { MutationRounds } from "./reinvocation.ts";
@@ -16,6 +16,8 @@ export interface AdmissionAttributes {
   readonly shown?: ResourceDefinition;
   /** The request's query, which has the options of a create or update. */
   readonly query?: URLSearchParams | undefined;
+  /** The options of a deletion, as the client has sent them. */
+  readonly deleteOptions?: DeleteOptionsBody;
   readonly user: User;
   readonly dryRun: boolean;
   readonly warnings: string[];

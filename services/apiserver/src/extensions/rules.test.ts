@@ -48,3 +48,7 @@ test("the items of a long list find their old versions without a search for each
   const items = Array.from({ length: 50_000 }, (_, k) => ({ k, v: 9 }));
   assert.equal(update(byKey(ruled(INTEGER, "self < 5")), items, items.toReversed()).warnings.length, items.length);
 });
+
+test("a stored rule that doesn't compile refuses every value", () => {
+  assert.match(update(ruled(INTEGER, "self.nothing()"), 1).errors.join(), /^spec: Invalid value: "integer": rule compile error: /);
+});

@@ -37,7 +37,7 @@ interface CompiledRule {
   comparesOld: boolean;
 }
 
-/** A rule that doesn't compile. Only the defaults of a new definition meet one, since the definition is refused then. */
+/** A rule that doesn't compile. New definitions with one are refused, but an older version of the server may have stored one. */
 interface BrokenRule {
   error: unknown;
 }
@@ -51,7 +51,7 @@ interface Place {
   items: Place | undefined;
 }
 
-/** Returns undefined if there are no rules. Rules that don't compile are skipped, since a definition with such rules was refused. */
+/** Returns undefined if there are no rules. A rule that doesn't compile refuses every value, so that none gets past it unchecked. */
 export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = placeOf(schema, true);
   if (!root) return undefined;
@@ -202,7 +202,7 @@ class Run {
   private rule(schema: Structural, compiled: CompiledRule | BrokenRule, visit: Visit): void {
     const { self, old, path } = visit;
     const fail = (detail: string) => this.errors.invalid(fieldAt(path), schema.type, detail);
-    if ("error" in compiled) return this.subject === "default" ? fail(`rule compile error: ${compileProblem(compiled.error)}`) : undefined;
+    if ("error" in compiled) return fail(`rule compile error: ${compileProblem(compiled.error)}`);
     const { rule, program, comparesOld } = compiled;
     if (comparesOld && !rule.optionalOldSelf && old === undefined) return;
     const bindings = { self, oldSelf: rule.optionalOldSelf ? optional(old, schema) : old };

@@ -4,6 +4,7 @@ import type { AdmissionAttributes } from "../admission/plugin.ts";
 import { reserving } from "../admission/reservation.ts";
 import { attributesOf } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
+import { splitProxyPath } from "../proxy/target.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import type { WriteOptions } from "../registry/options.ts";
@@ -105,6 +106,17 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
     const create = { ...attributesOf(call.user, call.info, call.query), verb: "create" };
     const decision = authorizer.authorize(create);
     if (!decision.allowed) throw accessDenied(call.user, { ...call.info, verb: "create" }, decision.reason);
+    return operation(kernel, call, def);
+  };
+}
+
+/** Runs admission for a request to the subresource `proxy`. Admission sees the path behind it, but can't change it. */
+export function proxying(operation: Operation): Operation {
+  return async (kernel, call, def) => {
+    const kind = `${def.kind}ProxyOptions`;
+    const { rest: path } = splitProxyPath(call.info.path);
+    const object = { kind, apiVersion: "v1", ...(path === "" ? {} : { path }) } as KubeObject;
+    await admit(kernel, call, { operation: "CONNECT", definition: def, dryRun: false }, { kind, schema: `core/v1.${kind}` }, object);
     return operation(kernel, call, def);
   };
 }

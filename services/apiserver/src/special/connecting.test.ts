@@ -3,13 +3,14 @@ import { test } from "node:test";
 import { builtinDefinitions } from "@flotilla/api";
 import { createAdmission } from "../admission/admission.ts";
 import { mutatingAdmissionPolicies } from "../admission/policies/mutating-admission-policy.ts";
+import { validatingAdmissionPolicies } from "../admission/policies/validating-admission-policy.ts";
 import { MemoryStore } from "../admission/testing/rig.ts";
-import type { Authorizer } from "../authz/authorizer.ts";
+import { type Authorizer, alwaysAllow } from "../authz/authorizer.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import type { Call } from "../request/call.ts";
 import { parseRequestInfo } from "../request/request-info.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
-import { connecting } from "./admit.ts";
+import { connecting, proxying } from "./admit.ts";
 
 const definitions = builtinDefinitions();
 
@@ -58,4 +59,22 @@ test("an admission policy may change the command and its options", async () => {
     .seed("mutatingadmissionpolicies", { metadata: { name: "p" }, spec: { matchConstraints: { resourceRules: [rule] }, mutations } })
     .seed("mutatingadmissionpolicybindings", { metadata: { name: "b" }, spec: { policyName: "p" } });
   assert.equal(await exec(["create"], "POST", "stdin=true&stdout=1&command=ls", store), "stdout=true&command=nice&command=ls");
+});
+
+test("an admission policy may refuse a request to a proxy because of its path", async () => {
+  const resourceRules = [{ operations: ["CONNECT"], apiGroups: [""], apiVersions: ["v1"], resources: ["nodes/proxy"] }];
+  const spec = { matchConstraints: { resourceRules }, validations: [{ expression: "object.path == '/metrics'" }] };
+  const store = new MemoryStore()
+    .seed("validatingadmissionpolicies", { metadata: { name: "p" }, spec })
+    .seed("validatingadmissionpolicybindings", { metadata: { name: "b" }, spec: { policyName: "p", validationActions: ["Deny"] } });
+  const plugin = validatingAdmissionPolicies({ store: store as unknown as EtcdStore, definitions, authorizer: alwaysAllow });
+  const kernel = { admission: createAdmission([plugin]) } as unknown as Kernel;
+  const get = (path: string) => {
+    const query = new URLSearchParams();
+    const info = parseRequestInfo("GET", `/api/v1/nodes/n1/proxy${path}`, query);
+    const call = { info, query, user: { name: "jane", groups: [] }, warnings: [], annotations: {} };
+    return proxying(async () => "forwarded" as never)(kernel, call as unknown as Call, definitions.find("", "v1", "nodes")!);
+  };
+  assert.equal(await get("/metrics"), "forwarded");
+  await assert.rejects(get("/run/ns/web/app"), /denied request: failed expression: object.path == '\/metrics'/);
 });

@@ -10,7 +10,7 @@ import { logs } from "../streams/logs.ts";
 import { portForwardOperation } from "../streams/port-forward.ts";
 import type { UsageCollector } from "../usage/collector.ts";
 import { usageOperations } from "../usage/operations.ts";
-import { connecting } from "./admit.ts";
+import { connecting, proxying } from "./admit.ts";
 import { bindPod } from "./binding.ts";
 import { type Component, componentStatusOperations } from "./component-status.ts";
 import { evictPod } from "./eviction.ts";
@@ -43,6 +43,6 @@ export function specialOperations(ports: SpecialPorts): SpecialOperations {
     ...reviews(ports.authorizer, ports.authenticator),
     ...usageOperations(ports.usage),
     ...componentStatusOperations(ports.components),
-    ...proxyOperations(ports.kubelets),
+    ...proxyOperations(ports.kubelets).map(([path, operation]) => [path, proxying(operation)] as const),
   ]);
 }

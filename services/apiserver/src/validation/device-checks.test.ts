@@ -65,3 +65,7 @@ test("only labelled namespaces get admin access to devices", () => {
   assert.equal(refusal("admins", { adminAccess: true }), "");
   assert.match(refusal("ns", { adminAccess: true }), /requests\[0\].adminAccess: Forbidden: admin access to devices requires/);
 });
+
+test("the cost of a selector with cel.bind can be estimated", () => {
+  assert.equal(refusal("ns", select("cel.bind(gpu, device.attributes['gpu.example.com'], gpu.model == 'a100')")), "");
+});

@@ -37,10 +37,11 @@ export function admissionRequest(attributes: AdmissionAttributes, { view, object
 export const requestNamespace = ({ definition, namespace, name }: AdmissionAttributes): string =>
   definition.group === "" && definition.resource === "namespaces" ? name : namespace;
 
-function optionsOf({ operation, dryRun, query }: AdmissionAttributes): object | null {
+function optionsOf({ operation, dryRun, query, deleteOptions }: AdmissionAttributes): object | null {
   const kind = OPTIONS[operation];
   if (!kind) return null;
-  const options: Record<string, unknown> = { kind, apiVersion: "meta.k8s.io/v1", ...(dryRun ? { dryRun: ["All"] } : {}) };
+  const options: Record<string, unknown> = { ...deleteOptions, kind, apiVersion: "meta.k8s.io/v1", dryRun: ["All"] };
+  if (!dryRun) delete options["dryRun"];
   for (const name of operation === "DELETE" ? [] : ["fieldManager", "fieldValidation"]) {
     const value = query?.get(name);
     if (value) options[name] = value;

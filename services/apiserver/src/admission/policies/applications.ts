@@ -118,5 +118,12 @@ export async function namesFor(
   { view, param }: { view: ResourceDefinition; param: KubeObject | null },
 ): Promise<Record<string, unknown>> {
   const names = bindingsOf(ports.authorizer, attributes, await shownAs(attributes, view, object, old));
-  return { ...names, namespaceObject: namespaceOf(ports, attributes) ?? null, params: param };
+  const namespace = namespaceOf(ports, attributes);
+  return { ...names, namespaceObject: namespace ? shownNamespace(namespace) : null, params: param };
+}
+
+/** Expressions don't see a namespace's type, field managers and owners. */
+function shownNamespace({ metadata, spec = {}, status = {} }: KubeObject): object {
+  const { managedFields: _, ownerReferences: __, ...shown } = metadata;
+  return { metadata: shown, spec, status };
 }

@@ -187,3 +187,10 @@ test("an expression sees the options of the request, and a Namespace's name as i
   const what = { resource: "namespaces", query: new URLSearchParams("fieldManager=m") };
   assert.match(await admit(rig({ matchConstraints: { resourceRules }, validations }), what, { metadata: { name: "x" } }), /: x m$/);
 });
+
+test("an expression sees the options of a deletion", async () => {
+  const plugin = rig({ validations: [{ expression: "request.options.?gracePeriodSeconds.orValue(30) > 0" }] });
+  const remove = (deleteOptions: object) => admit(plugin, { ...DEPLOYMENTS, operation: "DELETE", deleteOptions }, undefined, deployment(1));
+  assert.equal(await remove({}), "");
+  assert.match(await remove({ gracePeriodSeconds: 0 }), /failed expression/);
+});

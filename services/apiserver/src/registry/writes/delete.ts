@@ -132,13 +132,13 @@ export async function deleteObject(
   const admit = (live: KubeObject) =>
     reserving((reservation) => {
       const attributes = admissionAttributes(call, { operation: "DELETE", definition: def, namespace, name, dryRun, reservation });
-      return kernel.admission.validate(attributes, undefined, live);
+      return kernel.admission.validate({ ...attributes, deleteOptions: options }, undefined, live);
     });
   return compareAndSwap<Deletion>(kernel, def, namespace, name, async (stored) => {
     const live = (await viewOf(def, stored)).object;
     const { action, object } = beforeDelete(def, live, options, writeContext(kernel, namespace, call));
-    // Admission isn't asked again about a pod that is only waiting for the end of its grace period.
-    if (action !== "none" || !live.metadata.deletionGracePeriodSeconds) await admit(live);
+    // Upstream doesn't ask again during a grace period. But the answer shows the object, which a kubelet may only see if it is its own.
+    await admit(live);
     if (action === "none") return { result: { object, removed: false }, unchanged: true };
     if (dryRun) return { result: { object, removed: action === "remove" } };
     if (action === "mark") {

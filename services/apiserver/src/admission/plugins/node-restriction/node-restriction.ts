@@ -61,6 +61,7 @@ function checkNode({ attributes, object, old, node, refuse }: NodeWrite): void {
   const target = name || object?.metadata.name || "";
   if (target !== node) refuse(`${who} is not allowed to modify node ${JSON.stringify(target)}`);
   if (operation === "DELETE") refuse(`${who} is not allowed to delete nodes`);
+  if (operation === "CONNECT") return;
   const source = (object as Node).spec?.configSource;
   if (operation === "CREATE") {
     if (source) refuse(`${who} is not allowed to create pods with a non-nil configSource`);
