@@ -50,7 +50,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     const workflow = { apiVersion: "chaos-mesh.org/v1alpha1", kind: "Workflow", metadata, spec: { entry: "al", templates } };
     const { stderr } = await cluster.tryKubectl(["apply", "-f", "-"], { stdin: JSON.stringify(workflow) });
     assert.match(stderr, /spec\.entry: Invalid value: must be the name of a template/);
-    assert.match(stderr, /spec\.templates: Invalid value: children name \[kill\], but there are no such templates/);
+    assert.match(stderr, /spec\.templates: Invalid value: children name \["kill"\], but there are no such templates/);
   });
 
   test("NetworkChaos delays packets to a pod, also through its Service", async () => {

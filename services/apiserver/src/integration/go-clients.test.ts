@@ -35,10 +35,10 @@ describe("Go clients", () => {
     },
   };
 
-  test("each group has its own DeleteOptions", async () => {
+  test("DeleteOptions may name any group and version", async () => {
     const lease = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
     const table: [apiVersion: string, status: number][] = [
-      ["batch/v2", 400],
+      ["batch/v2", 200],
       ["v1", 200],
       ["coordination.k8s.io/v1", 200],
       ["meta.k8s.io/v1", 200],
