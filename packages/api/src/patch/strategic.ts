@@ -96,13 +96,13 @@ function asShown({ ref }: Field, item: unknown): unknown {
 const goTypeOf = (value: unknown) => (Array.isArray(value) ? "list" : value === null ? "null" : typeof value);
 
 function mergeList(field: Field, live: unknown[], patch: unknown[], order: unknown): unknown[] {
+  if (new Set([...live, ...patch].map(goTypeOf)).size > 1)
+    throw errorWithoutReason(`list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`);
   const mergeKey = field.patchMergeKey;
   if (mergeKey === undefined || field.ref === undefined) {
     const different = [...new Map([...live, ...patch].map((item) => [idOf(item, undefined), item])).values()];
     return inOrder(different, checkedOrder(patch, order, undefined), live, undefined);
   }
-  if (new Set([...live, ...patch].map(goTypeOf)).size > 1)
-    throw errorWithoutReason(`list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`);
   const items = patch as Obj[];
   const replaces = items.some((item) => item[DIRECTIVE] === "replace");
   if (replaces) return items.filter((item) => item[DIRECTIVE] !== "replace").map(withoutDirectives);
