@@ -1,4 +1,4 @@
-import { checkIdentity, decodeAs, type ExpectedKind, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import { apiError, checkIdentity, decodeAs, type ExpectedKind, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { admissionAttributes } from "../admission/attributes.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
 import { reserving } from "../admission/reservation.ts";
@@ -110,13 +110,23 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
   };
 }
 
-/** Runs admission for a request to the subresource `proxy`. Admission sees the path behind it, but can't change it. */
+/**
+ * Runs admission for a request to the subresource `proxy`, which sees the path that the request is forwarded to.
+ * @throws ApiError InternalError if admission changes this path, because the request would still go to the client's path
+ */
 export function proxying(operation: Operation): Operation {
   return async (kernel, call, def) => {
     const kind = `${def.kind}ProxyOptions`;
-    const { rest: path } = splitProxyPath(call.info.path);
+    // A policy against "/run" must also see that path in "/%72un".
+    const path = unescaped(splitProxyPath(call.info.path).rest);
     const object = { kind, apiVersion: "v1", ...(path === "" ? {} : { path }) } as KubeObject;
     await admit(kernel, call, { operation: "CONNECT", definition: def, dryRun: false }, { kind, schema: `core/v1.${kind}` }, object);
+    if ((object["path"] ?? "") !== path)
+      throw apiError("InternalError", "Internal error occurred: admission attempted to change the path of a proxy, which is not supported");
     return operation(kernel, call, def);
   };
 }
+
+/** Decodes the percent escapes of a path. A percent sign that begins none stays as it is. */
+const unescaped = (path: string): string =>
+  path.replace(/(%[0-9a-f]{2})+/gi, (escapes) => Buffer.from(escapes.replaceAll("%", ""), "hex").toString());

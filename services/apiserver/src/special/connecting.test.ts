@@ -68,13 +68,16 @@ test("an admission policy may refuse a request to a proxy because of its path", 
     .seed("validatingadmissionpolicies", { metadata: { name: "p" }, spec })
     .seed("validatingadmissionpolicybindings", { metadata: { name: "b" }, spec: { policyName: "p", validationActions: ["Deny"] } });
   const plugin = validatingAdmissionPolicies({ store: store as unknown as EtcdStore, definitions, authorizer: alwaysAllow });
-  const kernel = { admission: createAdmission([plugin]) } as unknown as Kernel;
-  const get = (path: string) => {
+  const get = (path: string, plugins = [plugin]) => {
+    const kernel = { admission: createAdmission(plugins) } as unknown as Kernel;
     const query = new URLSearchParams();
     const info = parseRequestInfo("GET", `/api/v1/nodes/n1/proxy${path}`, query);
     const call = { info, query, user: { name: "jane", groups: [] }, warnings: [], annotations: {} };
     return proxying(async () => "forwarded" as never)(kernel, call as unknown as Call, definitions.find("", "v1", "nodes")!);
   };
   assert.equal(await get("/metrics"), "forwarded");
+  assert.equal(await get("/%6detrics"), "forwarded");
   await assert.rejects(get("/run/ns/web/app"), /denied request: failed expression: object.path == '\/metrics'/);
+  const redirecting = { name: "Redirecting", mutate: (_: unknown, object: object) => void Object.assign(object, { path: "/healthz" }) };
+  await assert.rejects(get("/metrics", [redirecting]), /attempted to change the path of a proxy/);
 });
