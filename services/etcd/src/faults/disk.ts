@@ -30,11 +30,12 @@ export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultPorts): 
 
 function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultPorts): DiskFile {
   return {
-    async append(data) {
+    async append(data, zeros_bytes) {
       const fits_bytes = faults.takeSpace(data.length);
+      if (fits_bytes === data.length) return inner.append(data, zeros_bytes);
       // Like the kernel, writes as much as fits and then fails.
-      await inner.append(fits_bytes === data.length ? data : data.subarray(0, fits_bytes));
-      if (fits_bytes < data.length) throw full(faults, "write");
+      await inner.append(data.subarray(0, fits_bytes));
+      throw full(faults, "write");
     },
     async sync() {
       await slow(faults, ports);

@@ -7,6 +7,7 @@ import { after, before, test } from "node:test";
 import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
 import { until } from "@flotilla/testing";
 import { type DiskFaults, HEALTHY } from "../faults/state.ts";
+import { readRecord } from "../storage/record.ts";
 import { StoreClient, waitForEachMember, waitForLeader } from "../testing/client.ts";
 import { FaultsClient } from "../testing/faults-client.ts";
 import { type Member, StoreCluster } from "../testing/processes.ts";
@@ -242,9 +243,15 @@ function exitOf(i: number): Promise<number | null> {
 
 const dataDir = (i: number) => join(cluster.folder, cluster.members[i]!.name);
 
+/** Returns the path of a killed member's last segment. The zeros at its end are removed, so that damage hits its records. */
 function lastSegment(i: number): string {
   const folder = join(dataDir(i), "member/wal");
-  return join(folder, readdirSync(folder).sort().at(-1)!);
+  const file = join(folder, readdirSync(folder).sort().at(-1)!);
+  const bytes = readFileSync(file);
+  let end = 0;
+  for (let record = readRecord(bytes, 0); typeof record === "object"; record = readRecord(bytes, end)) end = record.end;
+  truncateSync(file, end);
+  return file;
 }
 
 /** Returns the member's last log line with level error, including its keys. */

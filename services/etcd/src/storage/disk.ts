@@ -14,14 +14,18 @@ export interface Disk {
 }
 
 export interface DiskFile {
-  append(data: Buffer): Promise<void>;
+  /**
+   * @param zeros_bytes how many zeros the disk may write behind the data, if it has room for them. Later appends overwrite them, so the
+   * file doesn't grow then. The rest of them may stay in the file if it isn't closed
+   */
+  append(data: Buffer, zeros_bytes?: number): Promise<void>;
   /** Resolves when everything that was appended is on the disk. */
   sync(): Promise<void>;
   /**
    * Appends data, and resolves when this data is on the disk. What was appended before is not synced by it. A disk only has this method
    * if it is faster than `append` followed by `sync`.
    */
-  appendSynced?: ((data: Buffer) => Promise<void>) | undefined;
+  appendSynced?: DiskFile["append"] | undefined;
   /** Closes the file after everything that was begun. Nothing may be written afterwards. */
   close(): Promise<void>;
 }

@@ -63,6 +63,7 @@ export function nodeDisk(): Disk {
  */
 function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): DiskFile {
   let position = from_bytes;
+  let hasZeros = false;
   let closed = false;
   const running = new Set<Promise<void>>();
   const use = (work: () => Promise<void>): Promise<void> => {
@@ -73,12 +74,14 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
     result.then(done, done);
     return result;
   };
-  const append = (to: number, data: Buffer) =>
+  const append = (to: number, data: Buffer, zeros_bytes = 0) =>
     new Promise<void>((resolve, reject) => {
+      const padded = zeros_bytes > 0 ? Buffer.concat([data], data.length + zeros_bytes) : data;
+      hasZeros ||= zeros_bytes > 0;
       const next = (offset: number) => {
-        write(to, data, offset, data.length - offset, position, (error, written) => {
+        write(to, padded, offset, padded.length - offset, position, (error, written) => {
           if (error) return reject(error);
-          position += written;
+          position += Math.min(written, data.length - offset);
           if (offset + written < data.length) next(offset + written);
           else resolve();
         });
@@ -86,13 +89,15 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
       next(0);
     });
   return {
-    append: (data) => use(() => append(fd, data)),
-    appendSynced: syncing === undefined ? undefined : (data) => use(() => append(syncing, data)),
+    append: (data, zeros_bytes) => use(() => append(fd, data, zeros_bytes)),
+    appendSynced: syncing === undefined ? undefined : (data, zeros_bytes) => use(() => append(syncing, data, zeros_bytes)),
     sync: () => use(() => syncData(fd)),
     async close() {
       if (closed) return;
       closed = true;
       await Promise.allSettled(running);
+      // The zeros do no harm, so it doesn't matter if a broken disk keeps them.
+      if (hasZeros) await truncate(fd, position).catch(() => {});
       closeSync(fd);
       if (syncing !== undefined) closeSync(syncing);
     },

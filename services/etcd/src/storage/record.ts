@@ -47,7 +47,7 @@ export interface DiskRecord {
 /**
  * Reads the record at `offset`. Instead of a record it returns
  * - "end" at the end of the data
- * - "torn" after an incomplete write, which leaves missing bytes or disk sectors full of zeros
+ * - "torn" after an incomplete write, which leaves missing bytes, disk sectors full of zeros, or the zeros that it was to overwrite
  * - "corrupt" for any other damage
  */
 export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "torn" | "corrupt" {
@@ -56,14 +56,14 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
   if (rest < RECORD_HEADER_BYTES) return "torn";
   const header = data.subarray(offset, offset + RECORD_HEADER_BYTES);
   if (header.readUInt32LE(12) !== crc32(header.subarray(0, 12))) {
-    return hasEmptySector(data, offset, offset + RECORD_HEADER_BYTES) ? "torn" : "corrupt";
+    return isUnfinished(data, offset, offset + RECORD_HEADER_BYTES) ? "torn" : "corrupt";
   }
   const length = header.readUInt32LE(0);
   if (length > RECORD_BYTES_MAX) return "corrupt";
   const end = offset + RECORD_HEADER_BYTES + length;
   if (end > data.length) return "torn";
   const payload = data.subarray(offset + RECORD_HEADER_BYTES, end);
-  if (crc32(payload) !== header.readUInt32LE(8)) return hasEmptySector(data, offset, end) ? "torn" : "corrupt";
+  if (crc32(payload) !== header.readUInt32LE(8)) return isUnfinished(data, offset, end) ? "torn" : "corrupt";
   const type = header.readUInt32LE(4);
   return { type: (type & ~SYNCED_BEFORE) >>> 0, syncedBefore: type >= SYNCED_BEFORE, payload, end };
 }
@@ -80,6 +80,12 @@ export function syncedBehind(data: Buffer, offset: number): boolean {
     if (typeof record === "object" && record.syncedBefore) return true;
   }
   return false;
+}
+
+/** Tells whether a part of the range [from, to) looks as if it was never written. */
+function isUnfinished(data: Buffer, from: number, to: number): boolean {
+  const endsInZeros = to < data.length && data.subarray(to - 1).every((byte) => byte === 0);
+  return endsInZeros || hasEmptySector(data, from, to);
 }
 
 /** Tells whether the range [from, to) contains a disk sector, or its part of one, that consists only of zeros. */

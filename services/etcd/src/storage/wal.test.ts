@@ -156,6 +156,38 @@ test("sectors that never reached the disk count as an incomplete end", async () 
   assert.equal((await reopen(options)).contents.entries.length, 2);
 });
 
+/** Writes three entries, and returns the segment as a killed process would leave it, and the length of its records. */
+async function leftOpen(options: ReturnType<typeof fresh>): Promise<{ left: Buffer; length: number }> {
+  const wal = await createWal({ ...options, meta }, 1, undefined);
+  await write(wal, { entries: [entry(1)] });
+  const first = readFileSync(lastFile(options.folder));
+  for (const index of [2, 3]) await write(wal, { entries: [entry(index)] });
+  const left = readFileSync(lastFile(options.folder));
+  assert.equal(left.length, first.length, "small writes don't make the file grow");
+  await wal.close();
+  return { left, length: readFileSync(lastFile(options.folder)).length };
+}
+
+test("a write that has overwritten only some of the zeros at the end is removed", async () => {
+  const options = fresh();
+  const { left, length } = await leftOpen(options);
+  for (let written = length - 16 - 17 - "data 3".length; written <= length; written++) {
+    writeFileSync(lastFile(options.folder), Buffer.from(left).fill(0, written));
+    assert.equal((await reopen(options)).contents.entries.length, written === length ? 3 : 2, `${written} bytes`);
+  }
+});
+
+test("a flipped bit is also refused if zeros follow the records", async () => {
+  const options = fresh();
+  const { left, length } = await leftOpen(options);
+  for (let at = 0; at < length; at += 3) {
+    const damaged = Buffer.from(left);
+    damaged[at]! ^= 0x10;
+    writeFileSync(lastFile(options.folder), damaged);
+    await assert.rejects(openWal(options, 0), CorruptLogError, `byte ${at}`);
+  }
+});
+
 test("a flipped bit anywhere is refused with the file and the offset", async () => {
   const options = fresh();
   await filled(options, 3);

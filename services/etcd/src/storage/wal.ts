@@ -27,6 +27,10 @@ export interface WalBatch {
 }
 
 const ENTRY_HEADER_BYTES = 17;
+/** A small write that makes its segment grow is followed by this many zeros. */
+const ZEROS_BYTES = 256 << 10;
+/** Larger writes get no zeros, because writing each byte twice would cost them more than it saves. */
+const SMALL_WRITE_BYTES_MAX = 8 << 10;
 
 /** Where the log stands after some records: the index of its last entry, and Raft's hard state. */
 interface Position {
@@ -50,6 +54,7 @@ interface Pending {
  *    written.
  * 2. After a failed write or sync, nothing more is written and the member must stop, because nobody knows what the disk contains
  *    (known as "fsyncgate").
+ * 3. Only the last segment may end with zeros (see `zerosBehind`).
  */
 export class Wal {
   private readonly disk: Disk;
@@ -59,6 +64,8 @@ export class Wal {
   private readonly onFailure: (error: Error) => void;
   private file: DiskFile;
   private size_bytes: number;
+  /** Where the zeros behind the records of the present segment end. */
+  private zerosEnd_bytes = 0;
   /** Number of the newest segment that is known to be on disk. */
   private sequence: number;
   private pending: Pending;
@@ -146,15 +153,28 @@ export class Wal {
     if (!dirty) markSyncedBefore(bytes);
     this.dirty = true;
     const inOneStep = sync && !dirty ? file.appendSynced : undefined;
-    if (!inOneStep) await file.append(bytes);
+    const zeros_bytes = this.zerosBehind(bytes);
+    if (!inOneStep) await file.append(bytes, zeros_bytes);
     if (sync) {
       const observed = this.onSync();
-      await (inOneStep ? inOneStep(bytes) : file.sync());
+      await (inOneStep ? inOneStep(bytes, zeros_bytes) : file.sync());
       this.dirty = false;
       observed();
     }
     this.size_bytes += bytes.length;
     if (this.size_bytes >= this.segment_bytes_max) await this.cut(position);
+  }
+
+  /**
+   * Returns how many zeros shall follow these bytes. If a file has grown, a sync must also write the file system's journal, which takes
+   * about as long as the data itself. The next writes avoid that, because they only overwrite zeros. The zeros never reach beyond the
+   * size at which the next segment begins, so a complete segment has none.
+   */
+  private zerosBehind({ length }: Buffer): number {
+    const end_bytes = this.size_bytes + length;
+    if (end_bytes <= this.zerosEnd_bytes || length > SMALL_WRITE_BYTES_MAX) return 0;
+    this.zerosEnd_bytes = Math.min(end_bytes + ZEROS_BYTES, this.segment_bytes_max);
+    return Math.max(0, this.zerosEnd_bytes - end_bytes);
   }
 
   /**
@@ -170,6 +190,7 @@ export class Wal {
     this.file = await createSegment(this.disk, this.folder, name, this.meta, hardState);
     this.sequence = sequence;
     this.size_bytes = 0;
+    this.zerosEnd_bytes = 0;
   }
 }
 

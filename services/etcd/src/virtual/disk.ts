@@ -8,6 +8,8 @@ interface File {
   length: number;
   /** How many bytes from the start are on the disk for certain. The rest may be lost in a power failure. */
   durable_bytes: number;
+  /** If this is beyond `length`, zeros follow the contents up to here. */
+  zerosEnd_bytes?: number;
 }
 
 const WRITE_MS = [0.02, 0.1] as const;
@@ -54,7 +56,7 @@ export class SimDisk {
       read: (path) => {
         const file = this.files.get(path);
         if (!file) throw new Error(`ENOENT: no such file, open '${path}'`);
-        return Buffer.from(contents(file));
+        return Buffer.concat([contents(file)], Math.max(file.length, file.zerosEnd_bytes ?? 0));
       },
       open: async (path, keep_bytes) => {
         const before = this.files.get(path);
@@ -147,7 +149,7 @@ export class SimDisk {
       // A real file's number may belong to another file by now, which would then be damaged.
       if (closed) this.onWrong("a closed file is written");
     };
-    const append = async (data: Buffer) => {
+    const append = async (data: Buffer, zeros_bytes = 0) => {
       mustBeOpen();
       writing++;
       await work(WRITE_MS);
@@ -157,6 +159,7 @@ export class SimDisk {
       file.pieces.push(copyOf(data.subarray(0, fits)));
       file.length += fits;
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
+      if (zeros_bytes > 0) file.zerosEnd_bytes = file.length + zeros_bytes;
     };
     /** Syncs the end of the file from `from_bytes` on. If something before it isn't synced, a power failure may still lose both. */
     const syncFrom = async (from_bytes: number) => {
@@ -170,9 +173,9 @@ export class SimDisk {
     };
     return {
       append,
-      appendSynced: async (data) => {
+      appendSynced: async (data, zeros_bytes) => {
         const from_bytes = file.length;
-        await append(data);
+        await append(data, zeros_bytes);
         await syncFrom(from_bytes);
       },
       sync: () => syncFrom(0),
