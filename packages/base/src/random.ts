@@ -16,18 +16,23 @@ export function jitter(random: Random, base: number, factor: number): number {
   return base + random.next() * factor * base;
 }
 
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
-/** Indexes of a UUID's bytes in front of which a dash is written. */
-const DASHES = new Set([4, 6, 8, 10]);
+const codesOf = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
+const HEX = codesOf("0123456789abcdef");
+/** The characters of the UUID that is being made. Joining short texts instead would make twenty strings for each. */
+const UUID = codesOf("00000000-0000-0000-0000-000000000000");
+/** Where the two digits of each byte begin. */
+const PLACES = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 
 /** A random UUID (version 4, RFC 4122). */
 export function uuid(random: Random): string {
   const b = random.bytes(16);
   b[6] = (b[6]! & 0x0f) | 0x40;
   b[8] = (b[8]! & 0x3f) | 0x80;
-  let text = "";
-  for (let i = 0; i < 16; i++) text += DASHES.has(i) ? `-${HEX[b[i]!]}` : HEX[b[i]!];
-  return text;
+  for (let i = 0; i < PLACES.length; i++) {
+    UUID[PLACES[i]!] = HEX[b[i]! >> 4]!;
+    UUID[PLACES[i]! + 1] = HEX[b[i]! & 0x0f]!;
+  }
+  return String.fromCharCode(...UUID);
 }
 
 const NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";

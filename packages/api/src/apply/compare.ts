@@ -85,7 +85,8 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
   const parts = new Parts();
   const visit = (name: string) => {
     const member = memberShape(shape, name);
-    if (member) parts.add(`f:${name}`, differ(member, memberOf(shape, before, name), memberOf(shape, after, name)));
+    const difference = member && differ(member, memberOf(shape, before, name), memberOf(shape, after, name));
+    if (difference) parts.add(`f:${name}`, difference);
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
   for (const name of sentNullBytes(after) ?? []) if (isObject(before) && before[name] === "") parts.add(`f:${name}`, { modified: {} });

@@ -64,12 +64,14 @@ export class Unsent extends Error {
   }
 }
 
+const NOBODY: StreamHandler = { headers() {}, data() {}, closed() {} };
+
 /** One request of an Http2Connection. */
 export class ClientStream implements OpenStream, Receiver {
   /** The stream's id, or 0 until the stream has been opened. */
   id = 0;
   readonly headers: Buffer;
-  readonly handler: StreamHandler;
+  handler: StreamHandler;
   /** How many bytes the peer's flow-control window still allows. */
   window_bytes = 0;
   uncredited_bytes = 0;
@@ -121,6 +123,10 @@ export class ClientStream implements OpenStream, Receiver {
     if (this.closed) return;
     this.closed = true;
     for (const { taken } of this.unsent.splice(0)) taken?.();
-    this.handler.closed(error);
+    // The map of a connection's streams leaves old copies of its table behind, which keep this stream until the whole heap is collected.
+    // Through the handler they would keep the caller's whole request, too.
+    const { handler } = this;
+    this.handler = NOBODY;
+    handler.closed(error);
   }
 }

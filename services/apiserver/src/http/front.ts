@@ -43,6 +43,11 @@ export class Front {
   private readonly watches = new Set<() => void>();
   private running = 0;
   private stopping = false;
+  /**
+   * The latest response of each version of HTTP, which nobody reads. If an idle server has none, V8 forgets the layout of requests and
+   * responses, and may keep them as hash tables from then on. Requests then take about a tenth longer.
+   */
+  private readonly latest: ServerResponse[] = [];
 
   constructor(ports: FrontPorts, config: FrontConfig, handler: Handler) {
     this.ports = ports;
@@ -63,6 +68,7 @@ export class Front {
 
   async request(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { clock, log, metrics } = this.ports;
+    this.latest[request.httpVersionMajor] = response;
     const gone = new Disconnection();
     response.on("close", () => gone.leave());
     response.on("error", () => {});
