@@ -53,7 +53,9 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
     result["spec"] = { ...same, ...(all.length > 0 ? { metrics: all } : {}), ...(behavior ? { behavior } : {}) };
   }
   if (status) {
-    const { currentCPUUtilizationPercentage: percent, ...same } = status;
+    const { currentCPUUtilizationPercentage: percent, currentReplicas, ...rest } = status;
+    // Version v2 leaves out a number of zero.
+    const same = currentReplicas ? { ...rest, currentReplicas } : rest;
     const cpu = percent === undefined ? [] : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: percent } } }];
     const all = currentMetrics ?? cpu;
     result["status"] = { ...same, ...(all.length > 0 ? { currentMetrics: all } : {}), ...(conditions ? { conditions } : {}) };
