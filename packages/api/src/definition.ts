@@ -173,6 +173,25 @@ export interface StorageView {
   refresh?(obj: KubeObject): KubeObject;
 }
 
+/** One version of a kind, as its field managers see it. */
+export interface KindVersion {
+  readonly shape: Shape;
+  /** Where this version has the number of replicas, if it has the subresource "scale". */
+  readonly scalePath?: readonly string[] | undefined;
+}
+
+/** All versions of a kind, also those that aren't served. A manager's fields have the names of the version in which it wrote them. */
+export interface KindVersions {
+  /** Returns undefined if the kind doesn't have this version, or not any more. */
+  find(apiVersion: string): KindVersion | undefined;
+  /**
+   * Converts an object into another of these versions, and leaves the argument unchanged. The object may be incomplete or invalid, and
+   * it gets no defaults.
+   * @throws ApiError if the object can't be converted
+   */
+  convert(obj: KubeObject, apiVersion: string): KubeObject | Promise<KubeObject>;
+}
+
 /** A CustomResourceDefinition's schema, prepared for the parts of this library that need it. */
 export interface CustomSchema {
   /**
@@ -208,6 +227,8 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   readonly custom?: CustomSchema;
   /** Undefined if nothing is stored, because objects can only be created (reviews, bindings). */
   readonly storage: StorageView | undefined;
+  /** Set for custom resources, and for built-in kinds that are served in two versions. */
+  readonly versions?: KindVersions;
   readonly subresources: readonly SubresourceDefinition<T>[];
   readonly scale?: ScaleView<T>;
   /** An annotation that upstream computes for the whole object, so that tables and other views with only metadata lack it. */

@@ -1,6 +1,7 @@
 import { assert } from "@flotilla/base";
 import type { Definitions, ResourceDefinition } from "./definition.ts";
 import { BUILTIN_RESOURCES } from "./kinds/index.ts";
+import { withVersions } from "./kinds/two-versions.ts";
 import { compareVersions } from "./versions.ts";
 
 export function createDefinitions(definitions: readonly ResourceDefinition[]): Definitions {
@@ -61,4 +62,4 @@ function groupsOf(definitions: readonly ResourceDefinition[]): { group: string; 
  * @param adapt may change definitions. The API server adds checks of its own to some kinds.
  */
 export const builtinDefinitions = (adapt: (def: ResourceDefinition) => ResourceDefinition = (def) => def): Definitions =>
-  createDefinitions(BUILTIN_RESOURCES.map(adapt));
+  createDefinitions(BUILTIN_RESOURCES.map(withVersions).map(adapt));

@@ -1,3 +1,4 @@
+export { applyAcrossVersions, spansVersions, trackAcrossVersions } from "./apply/across-versions.ts";
 export { mergeConfiguration } from "./apply/configuration.ts";
 export { applyServerSide, trackManagedFields } from "./apply/index.ts";
 export { scaleWithManagers, writeScale } from "./apply/scaled.ts";

@@ -50,6 +50,20 @@ const UNOWNED: FieldSet = {
  * @throws ApiError Conflict, with a cause for each field, unless `force` is set; BadRequest if the configuration can't be used
  */
 export function applyServerSide(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest): Decoded {
+  const draft = startApply(def, live, request);
+  const { shape, merged, last, others, given } = draft;
+  if (last === undefined || isEmptySet(last.fieldsV1)) return finishApply(draft, merged);
+  const owned = others.reduce((all, { fieldsV1 }) => union(all, fieldsV1), given);
+  return finishApply(draft, prune(shape, merged, last.fieldsV1, owned));
+}
+
+/** An apply whose configuration is merged into the live object. Nothing is pruned yet. */
+export type Draft = ReturnType<typeof startApply>;
+
+/** What a write changes in each other version of the kind, by apiVersion. Managers of versions that it lacks lose their entries. */
+export type ChangesElsewhere = ReadonlyMap<string, Comparison>;
+
+export function startApply(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest) {
   const { fieldValidation = "Ignore" } = request;
   const { tree, duplicates } = readYaml(bodyText(request.body), fieldValidation !== "Ignore");
   if (live !== undefined && managersOf(live).length === 0) checkOwnable(def, live, true);
@@ -60,19 +74,20 @@ export function applyServerSide(def: ResourceDefinition, live: KubeObject | unde
   const stored = withAtomicNulls(shape, withoutManagers(live ?? emptyObject(def))) as KubeObject;
   const before = live === undefined ? [] : managersBefore(def, live, request);
   const others = before.filter((entry) => !isSame(entry, id));
-  const last = before.find((entry) => isSame(entry, id))?.fieldsV1 ?? {};
+  const last = before.find((entry) => isSame(entry, id));
   const given = within(def, request.subresource, fieldsOf(shape, configuration));
-  const fields = difference(given, UNOWNED);
+  const merged = mergeApplied(shape, stored, configuration) as KubeObject;
+  return { def, live, request, duplicates, configuration, shape, id, stored, others, last, given, merged };
+}
 
-  let merged = mergeApplied(shape, stored, configuration);
-  if (!isEmptySet(last)) {
-    const owned = others.reduce((all, { fieldsV1 }) => union(all, fieldsV1), given);
-    merged = prune(shape, merged, last, owned);
-  }
+/** @param merged the merged object after pruning */
+export function finishApply(draft: Draft, merged: unknown, elsewhere?: ChangesElsewhere): Decoded {
+  const { def, live, request, duplicates, configuration, shape, id, stored, others, last, given } = draft;
+  const fields = difference(given, UNOWNED);
   const compared = compare(shape, stored, merged);
   const added = withoutUnsetNulls(shape, compared.added, merged);
   const changes = changesWithin(def, request.subresource, { ...compared, added });
-  const conflicts = conflictsOf(others, changes);
+  const conflicts = inEachVersion(def, conflictsOf, others, changes, elsewhere);
   if (conflicts.length > 0 && !request.force) {
     const allowed = request.manager === "kubectl" && live !== undefined ? lastAppliedFields(def, live) : {};
     const left = conflicts.flatMap((conflict) => {
@@ -91,28 +106,34 @@ export function applyServerSide(def: ResourceDefinition, live: KubeObject | unde
   orderRaw(def, result, deeplySorted);
   const { object } = decodeTree(def, result, undefined, { converted: true, refuse });
   object.metadata ??= {};
-  const entries = withManager(disown(others, changes), id, fields, request.now_ms);
+  const entries = withManager(inEachVersion(def, disown, others, changes, elsewhere), id, fields, request.now_ms);
   // The time is that of the last change. An apply that never changed anything has none.
-  const time = unchanged ? before.find((entry) => isSame(entry, id))?.time : rfc3339(request.now_ms);
+  const time = unchanged ? last?.time : rfc3339(request.now_ms);
   writeManagers(
     object,
     entries.map((entry) => (isSame(entry, id) ? at(entry, time) : entry)),
   );
   if (request.manager === "kubectl") rememberLastApplied(object, configuration);
-  if (fieldValidation === "Strict" && duplicates.length > 0) {
+  if (request.fieldValidation === "Strict" && duplicates.length > 0) {
     throw apiError("BadRequest", `error strict decoding YAML: error converting YAML to JSON: ${duplicateKeysError(duplicates)}`);
   }
   return { object, warnings: duplicates };
 }
 
 /** Sets metadata.managedFields after a create or update: the client owns the fields that it changed, and removed fields have no owner. */
-export function trackManagedFields(def: ResourceDefinition, obj: KubeObject, old: KubeObject | undefined, write: ManagedWrite): void {
+export function trackManagedFields(
+  def: ResourceDefinition,
+  obj: KubeObject,
+  old: KubeObject | undefined,
+  write: ManagedWrite,
+  elsewhere?: ChangesElsewhere,
+): void {
   const before = managersGiven(obj, old, write.subresource);
   // An old object without managed fields gets none before the first apply.
   if (before.length === 0 && old !== undefined) return writeManagers(obj, []);
   const all = compare(kindShape(def), withoutManagers(old ?? emptyObject(def)), withoutManagers(obj));
   const changes = changesWithin(def, write.subresource, all);
-  const entries = disown(before, changes);
+  const entries = inEachVersion(def, disown, before, changes, elsewhere);
   const fields = difference(union(changes.added, changes.modified), UNOWNED);
   if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified)) return writeManagers(obj, []);
   if (isEmptySet(fields)) return writeManagers(obj, entries);
@@ -141,9 +162,23 @@ function managerId(def: ResourceDefinition, operation: "Apply" | "Update", manag
 const emptyObject = (def: ResourceDefinition): KubeObject =>
   ({ ...(def.custom ? {} : emptyStruct(structOf(def.schema))), metadata: {} }) as KubeObject;
 
-function withoutManagers(object: KubeObject): KubeObject {
+export function withoutManagers(object: KubeObject): KubeObject {
   const { managedFields: _, ...metadata } = object.metadata;
   return { ...object, metadata };
+}
+
+/** Calls `judge` with the managers of each version and the changes in that version. */
+function inEachVersion<T>(
+  def: ResourceDefinition,
+  judge: (entries: readonly ManagerEntry[], changes: Comparison) => T[],
+  entries: readonly ManagerEntry[],
+  changes: Comparison,
+  elsewhere: ChangesElsewhere | undefined,
+): T[] {
+  if (elsewhere === undefined) return judge(entries, changes);
+  const managersIn = (apiVersion: string) => entries.filter((entry) => entry.apiVersion === apiVersion);
+  const all = [[groupVersion(def.group, def.version), changes] as const, ...elsewhere];
+  return all.flatMap(([apiVersion, changed]) => judge(managersIn(apiVersion), changed));
 }
 
 function conflictsOf(others: readonly ManagerEntry[], { added, modified }: Comparison): FieldConflict[] {
@@ -178,7 +213,7 @@ function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource
  * Returns the managed fields from which a write starts. Clients reset them by sending [{}] or []. If the body has none, or
  * malformed ones, the stored ones stay.
  */
-function managersGiven(obj: KubeObject, old: KubeObject | undefined, subresource: string | undefined): ManagerEntry[] {
+export function managersGiven(obj: KubeObject, old: KubeObject | undefined, subresource: string | undefined): ManagerEntry[] {
   const given = obj.metadata.managedFields as Partial<ManagerEntry>[] | undefined;
   if (subresource !== undefined || given === undefined) return managersOf(old);
   if (given.length === 0 || (given.length === 1 && Object.keys(given[0]!).length === 0)) return [];
@@ -212,7 +247,11 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
 const without = (set: FieldSet = {}, names: readonly string[]): FieldSet =>
   Object.fromEntries(Object.entries(set).filter(([element]) => !names.some((name) => element === `f:${name}`)));
 
-function changesWithin(def: ResourceDefinition, subresource: string | undefined, { added, modified, removed }: Comparison): Comparison {
+export function changesWithin(
+  def: ResourceDefinition,
+  subresource: string | undefined,
+  { added, modified, removed }: Comparison,
+): Comparison {
   const [a, m, r] = [added, modified, removed].map((fields) => within(def, subresource, fields));
   return { added: a!, modified: m!, removed: r! };
 }

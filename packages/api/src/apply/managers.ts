@@ -99,7 +99,7 @@ function asOne(entries: readonly ManagerEntry[]): ManagerEntry {
 }
 
 /** Unites the halves of the list, because adding one entry after the other would copy the growing set each time. */
-function fieldsOfAll(entries: readonly ManagerEntry[]): FieldSet {
+export function fieldsOfAll(entries: readonly ManagerEntry[]): FieldSet {
   if (entries.length === 1) return entries[0]!.fieldsV1;
   const half = entries.length >> 1;
   return union(fieldsOfAll(entries.slice(0, half)), fieldsOfAll(entries.slice(half)));

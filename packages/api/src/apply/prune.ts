@@ -11,14 +11,29 @@ import { isNamed, isWhole, itemElement, itemShape, memberShape } from "./typed.t
  * @param owned the fields that all managers own now, including this one
  */
 export function prune(shape: Shape, merged: unknown, last: FieldSet, owned: FieldSet): unknown {
-  const named = (set: FieldSet) => withNamedParents(shape, set);
-  const all = named(fieldsOf(shape, merged));
-  const left = named(fieldsOf(shape, without(shape, merged, named(last))));
-  const unowned = difference(all, union(left, named(owned)));
-  // Fields that nobody owned before stay, although the object around them lost its last owner.
-  const kept = named(fieldsOf(shape, without(shape, merged, unowned)));
-  return without(shape, merged, intersection(difference(all, kept), named(last)));
+  const all = namedFields(shape, merged);
+  const left = withOwned(shape, merged, withoutApplied(shape, merged, last), owned, all);
+  return withoutAbandoned(shape, merged, left, last, all);
 }
+
+/** The first step of pruning removes all that the manager applied last time, together with the objects around it. */
+export const withoutApplied = (shape: Shape, merged: unknown, last: FieldSet): unknown =>
+  without(shape, merged, withNamedParents(shape, last));
+
+/** The second step brings those fields of `merged` back into `left` that somebody owns. */
+export function withOwned(shape: Shape, merged: unknown, left: unknown, owned: FieldSet, all = namedFields(shape, merged)): unknown {
+  return without(shape, merged, difference(all, union(namedFields(shape, left), withNamedParents(shape, owned))));
+}
+
+/**
+ * The last step removes from `merged` what is missing in `left` and belonged to the manager. Fields that nobody owned before stay,
+ * although the object around them lost its last owner.
+ */
+export function withoutAbandoned(shape: Shape, merged: unknown, left: unknown, last: FieldSet, all = namedFields(shape, merged)): unknown {
+  return without(shape, merged, intersection(difference(all, namedFields(shape, left)), withNamedParents(shape, last)));
+}
+
+const namedFields = (shape: Shape, value: unknown): FieldSet => withNamedParents(shape, fieldsOf(shape, value));
 
 /** Adds each declared field that has something below it. So an object can be removed together with its last field. */
 function withNamedParents(shape: Shape, set: FieldSet): FieldSet {

@@ -51,9 +51,9 @@ function nameOf({ group, version, kind }: ResourceDefinition, { metadata }: Reco
 
 /** The error about a merged object that is no object of its kind. */
 export function notConvertible(def: ResourceDefinition, configuration: KubeObject, problem: string): ApiError {
-  const type = `${def.group}/${def.version}, Kind=${def.kind}`;
   const object = nameOf(def, configuration as never);
-  return errorWithoutReason(
-    `failed to convert new object (${object}) to proper version: unable to convert unstructured object to ${type}: ${inConverterWords(problem)}`,
-  );
+  return errorWithoutReason(`failed to convert new object (${object}) to proper version: ${unconvertible(def, problem)}`);
 }
+
+export const unconvertible = ({ group, version, kind }: ResourceDefinition, problem: string): string =>
+  `unable to convert unstructured object to ${group}/${version}, Kind=${kind}: ${inConverterWords(problem)}`;

@@ -14,10 +14,16 @@ const IN_SCALE = ["spec", "replicas"];
 const elements = (path: readonly string[]): string[] => path.map((name) => `f:${name}`);
 const setOf = (path: readonly string[]): FieldSet => elements(path).reduceRight<FieldSet>((below, element) => ({ [element]: below }), {});
 
+/** Returns where the manager's version has the number of replicas, if the manager owns it. */
+function ownedPath({ scale, versions }: ResourceDefinition, { apiVersion, fieldsV1 }: ManagerEntry): readonly string[] | undefined {
+  const path = versions ? versions.find(apiVersion)?.scalePath : scale!.path;
+  return path && hasPath(fieldsV1, elements(path)) ? path : undefined;
+}
+
 /** Returns the Scale of the object, with those of its managers that own the number of replicas. */
-export function scaleWithManagers({ scale }: ResourceDefinition, object: KubeObject): KubeObject {
-  const shown = scale!.get(object);
-  const owners = managersOf(object).filter(({ fieldsV1 }) => hasPath(fieldsV1, elements(scale!.path)));
+export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): KubeObject {
+  const shown = def.scale!.get(object);
+  const owners = managersOf(object).filter((entry) => ownedPath(def, entry));
   const entries = owners.map((owner) => ({ ...owner, apiVersion: SCALE_VERSION, fieldsV1: setOf(IN_SCALE) }));
   writeManagers(shown, entries);
   return shown;
@@ -31,13 +37,15 @@ export function writeScale(def: ResourceDefinition, object: KubeObject, changed:
   const { path } = def.scale!;
   const owners = managersOf(changed).filter(({ fieldsV1 }) => hasPath(fieldsV1, elements(IN_SCALE)));
   const kept: ManagerEntry[] = managersOf(object).flatMap((entry) => {
-    if (!hasPath(entry.fieldsV1, elements(path))) return [entry];
+    if (def.versions && !def.versions.find(entry.apiVersion)) return [];
+    const owned = ownedPath(def, entry);
+    if (!owned) return [entry];
     const at = owners.findIndex((owner) => isSame(owner, entry));
     if (at >= 0) {
       owners.splice(at, 1);
       return [entry];
     }
-    const fieldsV1 = difference(entry.fieldsV1, setOf(path));
+    const fieldsV1 = difference(entry.fieldsV1, setOf(owned));
     return isEmptySet(fieldsV1) ? [] : [{ ...entry, fieldsV1 }];
   });
   const apiVersion = groupVersion(def.group, def.version);

@@ -1,6 +1,6 @@
 /** Turns each version of a CustomResourceDefinition into a ResourceDefinition, like that of a built-in kind. */
 import { ALL_VERBS, defineResource, scaleSubresource, statusOnlySubresource } from "../define.ts";
-import type { ResourceDefinition, Strategy, WriteContext } from "../definition.ts";
+import type { KindVersion, KindVersions, ResourceDefinition, Strategy, WriteContext } from "../definition.ts";
 import { type FieldError, FieldErrors, type FieldErrorType } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
 import { finalizerWarnings } from "../meta/validate.ts";
@@ -11,6 +11,7 @@ import { compareVersions } from "../versions.ts";
 import { columnsOf } from "./columns.ts";
 import type { CrdVersion, CustomResourceDefinition } from "./crd.ts";
 import { validateEmbedded } from "./embedded.ts";
+import { simplePath } from "./jsonpath.ts";
 import { validateLists } from "./lists.ts";
 import { publishedSchema } from "./openapi.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
@@ -39,11 +40,12 @@ export interface CustomPorts {
  * The schema of one version and its rules. They are only built when the first object is read or written, because schemas are large
  * and many definitions are never used.
  */
-class LazySchema {
+class LazySchema implements KindVersion {
   readonly source: JsonSchema;
   readonly scale: ScalePaths | undefined;
   private readonly ports: CustomPorts;
   private built: { schema: Structural; rules: RuleCheck | undefined } | undefined;
+  private builtShape: Shape | undefined;
 
   constructor(source: JsonSchema, ports: CustomPorts, scale: ScalePaths | undefined) {
     this.source = source;
@@ -57,6 +59,14 @@ class LazySchema {
 
   get rules(): RuleCheck | undefined {
     return this.build().rules;
+  }
+
+  get shape(): Shape {
+    return (this.builtShape ??= customShape(this.schema));
+  }
+
+  get scalePath(): readonly string[] | undefined {
+    return this.scale && simplePath(this.scale.specReplicasPath);
   }
 
   private build() {
@@ -77,7 +87,8 @@ export function customDefinitions(crd: CustomResourceDefinition, ports: CustomPo
       new LazySchema((schema?.openAPIV3Schema ?? {}) as JsonSchema, ports, subresources?.scale),
     ]),
   );
-  return versions.filter(({ served }) => served).map((version) => customDefinition(crd, version, schemas, ports));
+  const webhook = crd.spec.conversion?.strategy === "Webhook" ? ports.converter(crd) : undefined;
+  return versions.filter(({ served }) => served).map((version) => customDefinition(crd, version, schemas, webhook));
 }
 
 /** @param schemas those of all versions, by apiVersion */
@@ -85,12 +96,11 @@ function customDefinition(
   crd: CustomResourceDefinition,
   version: CrdVersion,
   schemas: ReadonlyMap<string, LazySchema>,
-  ports: CustomPorts,
+  webhook: Convert | undefined,
 ): ResourceDefinition {
   const { spec, status } = crd;
   const names = { ...spec.names, ...withoutEmpty(status?.acceptedNames) };
   const lazy = schemas.get(`${spec.group}/${version.name}`)!;
-  const webhook = spec.conversion?.strategy === "Webhook" ? ports.converter(crd) : undefined;
   const hasStatus = version.subresources?.status !== undefined;
   const { scale } = lazy;
   const type = resourceType(spec.group, version.name, names.plural, names.kind, spec.scope === "Namespaced");
@@ -111,21 +121,29 @@ function customDefinition(
     strategy: strategyOf(lazy, hasStatus),
     selectableFields: selectableFields(version),
   });
-  let shape: Shape | undefined;
   return {
     ...definition,
     schema: `${spec.group}/${version.name}.${names.kind}`,
     listKind: names.listKind ?? `${names.kind}List`,
+    versions: versionsOf(crd, schemas, webhook),
     custom: {
       conform: (tree, applied) => pruneObject(lazy.schema, tree, applied),
       get shape() {
-        shape ??= customShape(lazy.schema);
-        return shape;
+        return lazy.shape;
       },
       get openApi() {
         return publishedSchema(lazy.source);
       },
     },
+  };
+}
+
+/** Without a webhook only the apiVersion changes. Nothing is pruned, so that nulls and fields that the other version lacks survive the way back. */
+function versionsOf(crd: CustomResourceDefinition, schemas: ReadonlyMap<string, LazySchema>, webhook: Convert | undefined): KindVersions {
+  return {
+    find: (apiVersion) => schemas.get(apiVersion),
+    convert: (obj, apiVersion) =>
+      webhook ? webhook([obj], apiVersion.slice(`${crd.spec.group}/`.length)).then(([converted]) => converted!) : { ...obj, apiVersion },
   };
 }
 

@@ -13,6 +13,8 @@ import {
   type ResourceDefinition,
   removeSystemFields,
   requireNoVersion,
+  spansVersions,
+  trackAcrossVersions,
   trackManagedFields,
   withNulls,
 } from "@flotilla/api";
@@ -109,7 +111,9 @@ async function createOnce(
   dedupOwners(object, call.warnings, false);
   applyDefaults(def, object);
   // This comes before admission and the strategy, so that the fields they add belong to no field manager.
-  if (!options.applied) trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: context.now_ms });
+  const write = { manager: options.manager, now_ms: context.now_ms };
+  if (!options.applied && spansVersions(def, object)) await trackAcrossVersions(def, object, undefined, write);
+  else if (!options.applied) trackManagedFields(def, object, undefined, write);
   await kernel.admission.mutate(attributes, object, undefined);
   dedupOwners(object, call.warnings, true);
   call.warnings.push(...(await validated(kernel, def, object, undefined, options.dryRun, () => beforeCreate(def, object, context))));

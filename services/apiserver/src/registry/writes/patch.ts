@@ -1,11 +1,14 @@
 import {
   apiError,
+  applyAcrossVersions,
   applyPatch,
   applyServerSide,
   checkIdentity,
+  type Decoded,
   isAlreadyExists,
   type PatchType,
   type ResourceDefinition,
+  spansVersions,
 } from "@flotilla/api";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed } from "../../request/errors.ts";
@@ -65,12 +68,16 @@ async function apply(kernel: Kernel, call: Call, def: ResourceDefinition, option
     fieldValidation: options.fieldValidation,
     ...(subresource === "" ? {} : { subresource }),
   };
+  const accepted = ({ object, warnings }: Decoded) => {
+    call.warnings.push(...warnings);
+    checkIdentity(def, object, { namespace, name });
+    return { object, applied: true };
+  };
   const update = () =>
     modify(kernel, call, def, options, (current) => {
-      const { object, warnings } = applyServerSide(def, current, { ...request, now_ms: kernel.clock.now() });
-      call.warnings.push(...warnings);
-      checkIdentity(def, object, { namespace, name });
-      return { object, applied: true };
+      const timed = { ...request, now_ms: kernel.clock.now() };
+      if (spansVersions(def, current)) return applyAcrossVersions(def, current, timed).then(accepted);
+      return accepted(applyServerSide(def, current, timed));
     });
   if (subresource !== "") return update();
   const create = async () => {

@@ -10,6 +10,8 @@ import {
   jsonEqual,
   type KubeObject,
   type ResourceDefinition,
+  spansVersions,
+  trackAcrossVersions,
   trackManagedFields,
   withNulls,
   withoutUnset,
@@ -116,7 +118,8 @@ async function attemptUpdate(
   applyDefaults(def, object);
   const write = { manager: options.manager, now_ms: context.now_ms, ...(subresource === "" ? {} : { subresource }) };
   // As in create, fields that admission and the strategy add belong to no field manager.
-  if (!applied) trackManagedFields(def, object, old, write);
+  if (!applied && spansVersions(def, object, old)) await trackAcrossVersions(def, object, old, write);
+  else if (!applied) trackManagedFields(def, object, old, write);
   await kernel.admission.mutate(attributes, object, old);
   dedupOwners(object, call.warnings, true);
   const validate = () => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context);

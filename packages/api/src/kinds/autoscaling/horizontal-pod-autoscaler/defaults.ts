@@ -25,13 +25,16 @@ export function defaultAutoscaler({ metadata, spec }: HorizontalPodAutoscaler): 
   dropAnnotations(metadata, ALL_ANNOTATIONS);
   if (!spec) return;
   spec.minReplicas ??= 1;
-  if ((spec.metrics ?? []).length === 0) {
-    const target = { type: "Utilization", averageUtilization: CPU_UTILIZATION_PERCENT };
-    spec.metrics = [{ type: "Resource", resource: { name: "cpu", target } }];
-  }
+  defaultMetrics(spec);
   if (!spec.behavior) return;
   spec.behavior.scaleUp = withDefaults(spec.behavior.scaleUp, UP);
   spec.behavior.scaleDown = withDefaults(spec.behavior.scaleDown, DOWN);
+}
+
+export function defaultMetrics(spec: NonNullable<HorizontalPodAutoscaler["spec"]>): void {
+  if ((spec.metrics ?? []).length > 0) return;
+  const target = { type: "Utilization", averageUtilization: CPU_UTILIZATION_PERCENT };
+  spec.metrics = [{ type: "Resource", resource: { name: "cpu", target } }];
 }
 
 /** An empty list of policies gets no default, because it is an error. The others are copied, so that autoscalers share no objects. */
