@@ -182,6 +182,8 @@ export interface KindVersion {
 
 /** All versions of a kind, also those that aren't served. A manager's fields have the names of the version in which it wrote them. */
 export interface KindVersions {
+  /** Whether the schemas may have changed since managers recorded their fields. */
+  readonly mayHaveChanged?: boolean;
   /** Returns undefined if the kind doesn't have this version, or not any more. */
   find(apiVersion: string): KindVersion | undefined;
   /**

@@ -14,25 +14,32 @@ import { type Comparison, compare } from "./compare.ts";
 import { difference, type FieldSet, isEmptySet, union } from "./field-set.ts";
 import { changesWithin, type Draft, finishApply, managersGiven, startApply, trackManagedFields, withoutManagers } from "./index.ts";
 import { fieldsOfAll, type ManagerEntry, writeManagers } from "./managers.ts";
+import { hasPartOwners, withWholeOwners } from "./now-atomic.ts";
 import { withOwned, withoutAbandoned, withoutApplied } from "./prune.ts";
 
-/** Returns whether a write needs the functions of this file, because one of the objects has a manager of another version. */
+/**
+ * Returns whether a write needs the functions of this file, because one of the objects has a manager of another version, or one whose
+ * fields belong to an earlier schema.
+ */
 export function spansVersions(def: ResourceDefinition, obj: KubeObject, old?: KubeObject): boolean {
-  if (def.versions === undefined) return false;
-  const own = groupVersion(def.group, def.version);
-  return hasOther(own, obj) || (old !== undefined && hasOther(own, old));
+  return def.versions !== undefined && (hasForeignManagers(def, obj) || (old !== undefined && hasForeignManagers(def, old)));
 }
 
-const hasOther = (own: string, { metadata }: KubeObject): boolean =>
-  metadata.managedFields?.some(({ apiVersion }) => apiVersion !== own) === true;
+function hasForeignManagers({ group, version, versions }: ResourceDefinition, obj: KubeObject): boolean {
+  const own = groupVersion(group, version);
+  if (obj.metadata.managedFields?.some(({ apiVersion }) => apiVersion !== own)) return true;
+  return versions!.mayHaveChanged === true && hasPartOwners(versions!, obj);
+}
 
 /** Does what `trackManagedFields` does. If the object can't be converted, the write still succeeds, but without any managers. */
 export async function trackAcrossVersions(
   def: ResourceDefinition,
   obj: KubeObject,
-  old: KubeObject | undefined,
+  stored: KubeObject | undefined,
   write: ManagedWrite,
 ): Promise<void> {
+  const old = stored && withWholeOwners(def.versions!, stored);
+  Object.assign(obj.metadata, withWholeOwners(def.versions!, obj).metadata);
   try {
     const before = await inVersionsOf(def, managersGiven(obj, old, write.subresource), old && withoutManagers(old));
     trackManagedFields(def, obj, old, write, await changesSince(def, before, withoutManagers(obj), write.subresource));
@@ -47,7 +54,7 @@ export async function trackAcrossVersions(
  * @throws ApiError also if the object can't be converted
  */
 export async function applyAcrossVersions(def: ResourceDefinition, live: KubeObject, request: ApplyRequest): Promise<Decoded> {
-  const draft = startApply(def, live, request);
+  const draft = startApply(def, withWholeOwners(def.versions!, live), request);
   const before = await inVersionsOf(def, draft.others, draft.stored);
   const merged = await explained("failed to prune fields", pruned(def.versions!, draft));
   return finishApply(draft, merged, await changesSince(def, before, merged, request.subresource));

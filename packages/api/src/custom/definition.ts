@@ -141,6 +141,7 @@ function customDefinition(
 /** Without a webhook only the apiVersion changes. Nothing is pruned, so that nulls and fields that the other version lacks survive the way back. */
 function versionsOf(crd: CustomResourceDefinition, schemas: ReadonlyMap<string, LazySchema>, webhook: Convert | undefined): KindVersions {
   return {
+    mayHaveChanged: (crd.metadata.generation ?? 1) > 1,
     find: (apiVersion) => schemas.get(apiVersion),
     convert: (obj, apiVersion) =>
       webhook ? webhook([obj], apiVersion.slice(`${crd.spec.group}/`.length)).then(([converted]) => converted!) : { ...obj, apiVersion },

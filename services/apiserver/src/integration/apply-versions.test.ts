@@ -153,6 +153,14 @@ test("a write through one group of events removes the managers of the other", as
   assert.deepEqual(Object.keys(owners(await inGroup("events.k8s.io/v1").apply("b", { note: "m" }))), ["b"]);
 });
 
+test("when an object becomes atomic, the owners of its parts own all of it", async () => {
+  const { v1 } = widget("atomic");
+  await v1.apply("a", { spec: { size: 1, box: { x: "1" } } });
+  await define("atomic", [versionOf("v1", true, { "x-kubernetes-map-type": "atomic" }), versionOf("v2")]);
+  assert.match((await v1.apply("b", { spec: { box: { y: "2" } } })).json.message, /conflict with "a": .spec.box$/);
+  assert.deepEqual(owners(await v1.merge("b", { spec: { box: { y: "2" } } })), { a: "size", b: "box" });
+});
+
 test("managers keep their fields while their version isn't served, and lose them when it is removed", async () => {
   const { v1, v2 } = widget("retired");
   await v2.apply("b", { spec: { replicas: 1 } });
