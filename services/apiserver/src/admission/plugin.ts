@@ -45,5 +45,9 @@ export interface AdmissionPlugin {
 export const refusalOf = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
   forbidden(definition, name || object?.metadata?.name || object?.metadata?.generateName || "Unknown", why);
 
+/** Whether the request is a review of a token or of access. These two groups have no other resources. */
+export const isReview = ({ definition: { group, custom } }: AdmissionAttributes): boolean =>
+  !custom && (group === "authentication.k8s.io" || group === "authorization.k8s.io");
+
 export const isPod = ({ definition, subresource }: AdmissionAttributes): boolean =>
   definition.group === "" && definition.resource === "pods" && subresource === "";

@@ -1,4 +1,12 @@
-import { apiError, checkIdentity, decodeAs, type ExpectedKind, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import {
+  apiError,
+  checkIdentity,
+  decodeAs,
+  type ExpectedKind,
+  type KubeObject,
+  type ResourceDefinition,
+  trackManagedFields,
+} from "@flotilla/api";
 import { admissionAttributes } from "../admission/attributes.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
 import { reserving } from "../admission/reservation.ts";
@@ -14,19 +22,26 @@ import { accessDenied } from "../request/errors.ts";
 import { isTrue } from "../request/request-info.ts";
 
 /**
- * Runs admission for a request whose body has another kind than the resource, such as an eviction, a binding or a token request.
+ * Runs admission for a request that creates nothing in the store, such as an eviction, a binding, a token request or a review.
  * @param kind the kind of `object`
+ * @param check validates and completes the object after the mutating plug-ins, so that the validating ones only see valid objects
+ * @returns what `check` returns
  * @throws ApiError if admission refuses the request
  */
-export async function admitSubresource(
+export function admitUnstored<T>(
   kernel: Pick<Kernel, "admission">,
   call: Call,
-  definition: ResourceDefinition,
-  kind: ExpectedKind,
+  { definition, kind, dryRun }: { definition: ResourceDefinition; kind: ExpectedKind; dryRun: boolean },
   object: KubeObject,
-  dryRun = false,
-): Promise<void> {
-  await admit(kernel, call, { operation: "CREATE", definition, dryRun }, kind, object);
+  check: () => T | Promise<T>,
+): Promise<T> {
+  return admit(kernel, call, { operation: "CREATE", definition, dryRun }, kind, object, check);
+}
+
+/** Records the client as the manager of the fields in such a request's body. */
+export function trackSender(call: Call, def: ResourceDefinition, kind: ExpectedKind, object: KubeObject, { manager }: WriteOptions): void {
+  const { subresource } = call.info;
+  trackManagedFields(shownAs(def, kind), object, undefined, { manager, now_ms: call.now_ms, ...(subresource ? { subresource } : {}) });
 }
 
 /**
@@ -47,29 +62,38 @@ export function decodeSubresource(
 }
 
 /** Runs admission for an object that isn't stored. So whatever a plug-in reserves for it is given back at once. */
-function admit(
+function admit<T>(
   { admission }: Pick<Kernel, "admission">,
   call: Call,
   asked: Pick<AdmissionAttributes, "operation" | "definition" | "dryRun">,
-  kind: Pick<ExpectedKind, "kind" | "schema">,
+  kind: ExpectedKind,
   object: KubeObject,
-): Promise<void> {
+  check: () => T | Promise<T>,
+): Promise<T> {
   const { namespace, subresource } = call.info;
   const name = call.info.name || (object.metadata?.name ?? "");
   return reserving(async (reservation) => {
     const attributes = admissionAttributes(call, { ...asked, namespace, name, subresource, reservation });
     await admission.mutate({ ...attributes, shown: shownAs(asked.definition, kind) }, object, undefined);
+    const result = await check();
     await admission.validate(attributes, object, undefined);
+    return result;
   });
 }
 
 /** Returns a definition with which admission plug-ins can read and change an object of another kind than the resource's. */
-const shownAs = (definition: ResourceDefinition, { kind, schema }: Pick<ExpectedKind, "kind" | "schema">): ResourceDefinition => ({
+const shownAs = (definition: ResourceDefinition, kind: ExpectedKind): ResourceDefinition => ({
   ...definition,
-  kind,
-  schema,
+  ...kind,
+  subresources: [],
   defaults() {},
 });
+
+/** Runs admission for a connection, whose options are in `object`. */
+function admitConnection(kernel: Kernel, call: Call, definition: ResourceDefinition, kind: string, object: KubeObject): Promise<void> {
+  const expected = { group: "", version: "v1", kind, schema: `core/v1.${kind}` };
+  return admit(kernel, call, { operation: "CONNECT", definition, dryRun: false }, expected, object, () => {});
+}
 
 type Options = Record<string, boolean | string | string[] | number[]>;
 
@@ -100,8 +124,7 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
   return async (kernel, call, def) => {
     const object = { kind, apiVersion: "v1", ...optionsOf(call.query) } as KubeObject;
     const before = JSON.stringify(object);
-    const asked = { operation: "CONNECT" as const, definition: def, dryRun: false };
-    await admit(kernel, call, asked, { kind, schema: `core/v1.${kind}` }, object);
+    await admitConnection(kernel, call, def, kind, object);
     if (JSON.stringify(object) !== before) writeOptions(object, call.query);
     const create = { ...attributesOf(call.user, call.info, call.query), verb: "create" };
     const decision = authorizer.authorize(create);
@@ -120,7 +143,7 @@ export function proxying(operation: Operation): Operation {
     // A policy against "/run" must also see that path in "/%72un".
     const path = unescaped(splitProxyPath(call.info.path).rest);
     const object = { kind, apiVersion: "v1", ...(path === "" ? {} : { path }) } as KubeObject;
-    await admit(kernel, call, { operation: "CONNECT", definition: def, dryRun: false }, { kind, schema: `core/v1.${kind}` }, object);
+    await admitConnection(kernel, call, def, kind, object);
     if ((object["path"] ?? "") !== path)
       throw apiError("InternalError", "Internal error occurred: admission attempted to change the path of a proxy, which is not supported");
     return operation(kernel, call, def);

@@ -1,4 +1,13 @@
-import { apiError, bindingProblem, boundPod, errorWithoutReason, type KubeObject, type Pod, type ResourceDefinition } from "@flotilla/api";
+import {
+  apiError,
+  bindingProblem,
+  boundPod,
+  errorWithoutReason,
+  type KubeObject,
+  type Pod,
+  type ResourceDefinition,
+  removeSystemFields,
+} from "@flotilla/api";
 import type { Kernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
@@ -6,7 +15,7 @@ import type { Call } from "../request/call.ts";
 import { aggregate, conflict, failedPrecondition, unexpected } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
 import { keyOf, shownKey } from "../storage/keys.ts";
-import { admitSubresource, decodeSubresource } from "./admit.ts";
+import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
 
 const BINDING = { schema: "core/v1.Binding", group: "", version: "v1", kind: "Binding" };
 
@@ -24,13 +33,16 @@ const success: Reply = {
 export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
   const options = writeOptions(call);
   const binding = decodeSubresource(call, def, BINDING, await call.body(), options);
+  // As in upstream, a UID is only a precondition in a request to the subresource.
+  if (call.info.subresource === "") removeSystemFields(binding.metadata);
+  trackSender(call, def, BINDING, binding, options);
+  const node = await admitUnstored(kernel, call, { definition: def, kind: BINDING, dryRun: options.dryRun }, binding, () => {
+    if (call.info.name !== "" && call.info.name !== binding.metadata.name)
+      throw apiError("BadRequest", "name in URL does not match name in Binding object");
+    return nodeOf(binding);
+  });
   const { name = "" } = binding.metadata;
-  if (call.info.name !== "" && call.info.name !== name) throw apiError("BadRequest", "name in URL does not match name in Binding object");
-  nodeOf(binding);
-  await admitSubresource(kernel, call, def, BINDING, binding, options.dryRun);
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
-  // Admission may have chosen another node.
-  const node = nodeOf(binding);
   const pods = kernel.definitions.find("", "v1", "pods")!;
   const { namespace } = call.info;
   // A real write would find out whether the cache is outdated.

@@ -11,6 +11,7 @@ import {
   type Pod,
   type PodDisruptionBudget,
   type ResourceDefinition,
+  removeSystemFields,
   replaceCondition,
 } from "@flotilla/api";
 import { createAdmission } from "../admission/admission.ts";
@@ -27,7 +28,7 @@ import { type Attempt, compareAndSwap } from "../storage/compare-and-swap.ts";
 import type { Entry } from "../storage/entry.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
-import { admitSubresource, decodeSubresource } from "./admit.ts";
+import { admitUnstored, decodeSubresource } from "./admit.ts";
 import { beingProcessed, priceOf } from "./budget.ts";
 
 const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
@@ -45,9 +46,9 @@ export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinit
   const dryRun = write.dryRun || (optionsOf(eviction).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(kernel, pods, namespace, name);
-  await admitSubresource(kernel, call, pods, EVICTION, eviction, dryRun);
-  // Admission may have changed the options.
-  const options = optionsOf(eviction);
+  removeSystemFields(eviction.metadata);
+  // Admission may change the options.
+  const options = await admitUnstored(kernel, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction));
   const admitted = { ...kernel, admission: NO_ADMISSION };
   for (let race = 0; race < RACES_MAX; race++) {
     const pod = (await getEntry(kernel, pods, namespace, name)).object as Pod;

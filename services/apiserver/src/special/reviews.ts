@@ -21,6 +21,7 @@ import { dedupOwners } from "../registry/writes/owners.ts";
 import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { type AccessSpec, checkLocal, checkMetadata, checkSubjectAndTarget, checkTarget, selectorProblems } from "./access-spec.ts";
+import { admitUnstored } from "./admit.ts";
 
 const AUTHORIZATION = "authorization.k8s.io";
 const AUTHENTICATION = "authentication.k8s.io";
@@ -30,15 +31,16 @@ const AUTHENTICATION = "authentication.k8s.io";
  */
 export function reviews(authorizer: Authorizer, authenticator: Authenticator): [string, Operation][] {
   const access = (userOf: (call: Call, spec: AccessSpec) => User, checkSpec: (spec: AccessSpec, errors: FieldErrors) => void): Operation =>
-    review((call, object, def) => {
-      const spec = (object["spec"] ?? {}) as AccessSpec;
-      const errors = new FieldErrors();
-      checkSpec(spec, errors);
-      checkMetadata(object, def.namespaced, errors);
-      if (def.namespaced) checkLocal(spec, call.info.namespace, errors);
-      if (!errors.empty) throw invalidError(AUTHORIZATION, "", "", errors);
-      return { ...object, status: accessStatus(authorizer, userOf(call, spec), spec) };
-    });
+    review(
+      (call, object) => ({ ...object, status: accessStatus(authorizer, userOf(call, specOf(object)), specOf(object)) }),
+      (call, object, def) => {
+        const errors = new FieldErrors();
+        checkSpec(specOf(object), errors);
+        checkMetadata(object, def.namespaced, errors);
+        if (def.namespaced) checkLocal(specOf(object), call.info.namespace, errors);
+        if (!errors.empty) throw invalidError(AUTHORIZATION, "", "", errors);
+      },
+    );
   const caller = (call: Call) => call.user;
   const named = (_call: Call, { user = "", groups = [], uid, extra }: AccessSpec): User => ({
     name: user,
@@ -52,7 +54,10 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
     [`${AUTHORIZATION}/localsubjectaccessreviews:create`, access(named, checkSubjectAndTarget)],
     [
       `${AUTHORIZATION}/selfsubjectrulesreviews:create`,
-      review((call, object) => ({ ...answerOf(object), spec: {}, status: rulesStatus(authorizer, call.user, object) })),
+      review(
+        (call, object) => ({ ...answerOf(object), spec: {}, status: rulesStatus(authorizer, call.user, object) }),
+        requiring("namespace", "no namespace on request"),
+      ),
     ],
     [
       `${AUTHENTICATION}/selfsubjectreviews:create`,
@@ -62,15 +67,33 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
         status: { userInfo: userInfo(call.user) },
       })),
     ],
-    [`${AUTHENTICATION}/tokenreviews:create`, review((call, object) => tokenStatus(authenticator, call, object))],
+    [
+      `${AUTHENTICATION}/tokenreviews:create`,
+      review(
+        (call, object) => tokenStatus(authenticator, call, object),
+        requiring("token", "token is required for TokenReview in authentication"),
+      ),
+    ],
   ];
 }
 
 /** Returns an object of the same kind. Reviews of the caller contain nothing of what the caller has sent. */
 const answerOf = ({ apiVersion, kind }: KubeObject): KubeObject => ({ apiVersion, kind, metadata: {} }) as KubeObject;
 
-function review(answer: (call: Call, object: KubeObject, def: ResourceDefinition) => KubeObject | Promise<KubeObject>): Operation {
-  return async (_kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
+const specOf = (object: KubeObject) => (object["spec"] ?? {}) as AccessSpec;
+
+/** Throws an ApiError if a review is invalid. */
+type Check = (call: Call, object: KubeObject, def: ResourceDefinition) => void;
+
+const requiring =
+  (field: string, message: string): Check =>
+  (_call, object) => {
+    if (!(object["spec"] as Record<string, unknown> | undefined)?.[field]) throw apiError("BadRequest", message);
+  };
+
+/** Webhooks may change or refuse the question, but they never see the answer. */
+function review(answer: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
+  return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const options = writeOptions(call);
     const { object, warnings } = decodeBody(def, await call.body(), decodeOptionsOf(call, options));
     call.warnings.push(...warnings);
@@ -78,7 +101,8 @@ function review(answer: (call: Call, object: KubeObject, def: ResourceDefinition
     removeSystemFields(object.metadata);
     dedupOwners(object, call.warnings, false);
     trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: call.now_ms });
-    return { type: "object", code: 201, definition: def, object: await answer(call, object, def) };
+    await admitUnstored(kernel, call, { definition: def, kind: def, dryRun: options.dryRun }, object, () => check?.(call, object, def));
+    return { type: "object", code: 201, definition: def, object: await answer(call, object) };
   };
 }
 
@@ -120,7 +144,6 @@ function accessStatus(authorizer: Authorizer, user: User, spec: AccessSpec): obj
 
 function rulesStatus(authorizer: Authorizer, user: User, object: KubeObject): object {
   const { namespace = "" } = (object["spec"] ?? {}) as { namespace?: string };
-  if (namespace === "") throw apiError("BadRequest", "no namespace on request");
   const rules = authorizer.rulesFor(user, namespace);
   const problems = authorizer.problemsOf?.(user, namespace) ?? [];
   return {
@@ -142,7 +165,6 @@ function rulesStatus(authorizer: Authorizer, user: User, object: KubeObject): ob
 
 async function tokenStatus(authenticator: Authenticator, call: Call, object: KubeObject): Promise<KubeObject> {
   const { token = "", audiences } = (object["spec"] ?? {}) as { token?: string; audiences?: string[] };
-  if (token === "") throw apiError("BadRequest", "token is required for TokenReview in authentication");
   // As in upstream, what the client itself has written into the status stays there if nobody knows the token.
   const { authenticated: _, ...sent } = (object["status"] ?? {}) as Record<string, unknown>;
   const found = await authenticator.token(token, call, audiences?.length ? audiences : undefined);

@@ -1,4 +1,4 @@
-import { FieldErrors, invalidError, type ResourceDefinition } from "@flotilla/api";
+import { FieldErrors, invalidError, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
 import type { Operation } from "../registry/dispatch.ts";
@@ -8,7 +8,7 @@ import { getEntry } from "../registry/reads/get.ts";
 import type { Call } from "../request/call.ts";
 import { conflict } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { admitSubresource, decodeSubresource } from "./admit.ts";
+import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
 import { type BoundObjectReference, bindingOf } from "./token-binding.ts";
 
 const GROUP = "authentication.k8s.io";
@@ -43,31 +43,22 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
     const { namespace, name } = call.info;
     const options = writeOptions(call);
     const request = decodeSubresource(call, def, TOKEN_REQUEST, await call.body(), options);
-    const { metadata } = request;
-    checkName(name, metadata.name);
-    const account = (await getEntry(kernel, def, namespace, name)).object;
-    const uid = account.metadata.uid!;
-    if (metadata.uid && metadata.uid !== uid) {
-      const problem = `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`;
-      throw conflict({ group: GROUP, resource: "TokenRequest" }, name, problem);
-    }
-    const now_ms = kernel.clock.now();
-    request.metadata = { ...metadata, name, uid, creationTimestamp: rfc3339(now_ms) };
     request["spec"] = { expirationSeconds: SECONDS_DEFAULT, ...(request["spec"] as Spec | undefined) };
-    await admitSubresource(kernel, call, def, TOKEN_REQUEST, request, options.dryRun);
-    // Admission may have changed the spec.
-    const spec = (request["spec"] ?? {}) as Spec;
-    const asked = spec.expirationSeconds ?? SECONDS_DEFAULT;
-    checkSeconds(asked);
+    trackSender(call, def, TOKEN_REQUEST, request, options);
+    const now_ms = kernel.clock.now();
+    const spec = await admitUnstored(kernel, call, { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun }, request, async () => {
+      checkName(name, request.metadata.name);
+      return complete(request, (await getEntry(kernel, def, namespace, name)).object, tokens.audiences, now_ms);
+    });
+    const { audiences, expirationSeconds: asked } = spec;
     const binding = spec.boundObjectRef ? await bindingOf(kernel, namespace, name, spec.boundObjectRef) : {};
     const seconds = maxExpiration_seconds > 0 ? Math.min(asked, maxExpiration_seconds) : asked;
     if (seconds < asked) call.warnings.push(`requested expiration of ${asked} seconds shortened to ${seconds} seconds`);
-    const audiences = spec.audiences?.length ? spec.audiences : tokens.audiences;
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
     const extended = extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
     const { token, id } = await tokens.issue({
       namespace,
-      serviceAccount: { name, uid },
+      serviceAccount: { name, uid: request.metadata.uid! },
       audiences,
       expiration_seconds: extended ? YEAR_SECONDS : seconds,
       warnAfter_seconds: extended ? seconds : undefined,
@@ -78,12 +69,35 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
       kind: "TokenRequest",
       apiVersion: `${GROUP}/v1`,
       metadata: request.metadata,
-      spec: { ...spec, audiences, expirationSeconds: seconds },
+      spec: { ...spec, expirationSeconds: seconds },
       // The kubelet renews the token by this time, so an extended token has its usual lifetime here.
       status: { token, expirationTimestamp: rfc3339(now_ms + seconds * 1000) },
     };
-    return { type: "object", code: 201, definition: undefined, object };
+    return { type: "object", code: 201, definition: undefined, object: withNulls(def, object) };
   };
+}
+
+/**
+ * Fills in what a request has left out, and discards its status. Returns its spec.
+ * @throws ApiError if the request is meant for another service account, or is invalid
+ */
+function complete(request: KubeObject, account: KubeObject, apiAudiences: readonly string[], now_ms: number) {
+  const { metadata } = request;
+  const { name, namespace, uid } = account.metadata;
+  if (metadata.uid && metadata.uid !== uid) {
+    const problem = `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`;
+    throw conflict({ group: GROUP, resource: "TokenRequest" }, name!, problem);
+  }
+  const given = (request["spec"] ?? {}) as Spec;
+  const audiences = given.audiences?.length ? given.audiences : [...apiAudiences];
+  const spec = { ...given, audiences, expirationSeconds: given.expirationSeconds ?? SECONDS_DEFAULT };
+  checkSeconds(spec.expirationSeconds);
+  Object.assign(request, {
+    metadata: { ...metadata, name, namespace, uid, creationTimestamp: rfc3339(now_ms) },
+    spec,
+    status: { token: "" },
+  });
+  return spec;
 }
 
 /** A request may name the service account also in its metadata. Then it must be the one in the path. */

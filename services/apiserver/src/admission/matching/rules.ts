@@ -1,6 +1,6 @@
 import type { Definitions, KubeObject, LabelMatcher, ResourceDefinition } from "@flotilla/api";
 import { has } from "../../request/patterns.ts";
-import type { AdmissionAttributes } from "../plugin.ts";
+import { type AdmissionAttributes, isReview } from "../plugin.ts";
 
 /** A rule of a webhook or policy. It names the operations and resources to which the webhook or policy applies. */
 export interface Rule {
@@ -19,6 +19,9 @@ const GROUP = "admissionregistration.k8s.io";
  * Webhooks and policies don't apply to the objects that configure them. Otherwise a wrong one could refuse its own correction.
  */
 export const isExempt = ({ definition }: AdmissionAttributes): boolean => definition.group === GROUP;
+
+/** Policies don't apply to reviews of tokens and of access either, so that a wrong one can't lock everybody out. Webhooks do. */
+export const isExemptFromPolicies = (attributes: AdmissionAttributes): boolean => isExempt(attributes) || isReview(attributes);
 
 type View = Pick<ResourceDefinition, "group" | "version" | "resource">;
 

@@ -1,6 +1,6 @@
 import { forbidden, notFound } from "../../request/errors.ts";
 import { type CacheReader, cachedNamespace } from "../../storage/cached.ts";
-import { type AdmissionPlugin, refusalOf } from "../plugin.ts";
+import { type AdmissionPlugin, isReview, refusalOf } from "../plugin.ts";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
@@ -18,7 +18,8 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
     },
     async mutate(attributes, object) {
       const { operation, namespace } = attributes;
-      if (operation !== "CREATE" || namespace === "") return;
+      // The answer to a review must not tell whether a namespace exists.
+      if (operation !== "CREATE" || namespace === "" || isReview(attributes)) return;
       let found = cachedNamespace(store, namespace);
       if (!found) {
         // The namespace may have been created a moment ago through another server.

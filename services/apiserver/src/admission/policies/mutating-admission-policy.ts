@@ -1,7 +1,7 @@
 import { ApiError, type KubeObject, type MutatingAdmissionPolicy, type MutatingAdmissionPolicyBinding } from "@flotilla/api";
 import { cachedObjects } from "../../storage/cached.ts";
 import { changeAs } from "../matching/change.ts";
-import { isExempt } from "../matching/rules.ts";
+import { isExemptFromPolicies } from "../matching/rules.ts";
 import { type AdmissionPlugin, refusalOf } from "../plugin.ts";
 import { MutationRounds, type Reinvocation } from "../reinvocation.ts";
 import { applicationsOf, compiledOnce, namesFor, type PolicyPorts, type PolicyRequest } from "./applications.ts";
@@ -16,7 +16,7 @@ export function mutatingAdmissionPolicies(ports: PolicyPorts): AdmissionPlugin {
     name: "MutatingAdmissionPolicy",
     mutate(attributes, object, old) {
       const bindings = cachedObjects(ports.store, "mutatingadmissionpolicybindings", "");
-      if (bindings.length === 0 || isExempt(attributes)) return;
+      if (bindings.length === 0 || isExemptFromPolicies(attributes)) return;
       const policies = cachedObjects(ports.store, "mutatingadmissionpolicies", "");
       return mutateAll(ports, { policies, bindings, compile }, { attributes, object, old });
     },

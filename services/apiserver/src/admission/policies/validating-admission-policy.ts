@@ -7,7 +7,7 @@ import {
 } from "@flotilla/api";
 import { forbidden } from "../../request/errors.ts";
 import { cachedObjects } from "../../storage/cached.ts";
-import { isExempt } from "../matching/rules.ts";
+import { isExemptFromPolicies } from "../matching/rules.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { applicationsOf, compiledOnce, namesFor, type PolicyPorts, type PolicyRequest } from "./applications.ts";
 import { type CompiledValidation, compileValidation } from "./compiled.ts";
@@ -32,7 +32,7 @@ export function validatingAdmissionPolicies(ports: PolicyPorts): AdmissionPlugin
     name: "ValidatingAdmissionPolicy",
     validate(attributes, object, old) {
       const bindings = cachedObjects(ports.store, "validatingadmissionpolicybindings", "");
-      if (bindings.length === 0 || isExempt(attributes)) return;
+      if (bindings.length === 0 || isExemptFromPolicies(attributes)) return;
       const policies = cachedObjects(ports.store, "validatingadmissionpolicies", "");
       return validateAll(ports, { policies, bindings, compile }, { attributes, object, old });
     },
