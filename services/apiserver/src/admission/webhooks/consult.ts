@@ -1,4 +1,4 @@
-import { type ApiError, apiError, type Definitions } from "@flotilla/api";
+import { type ApiError, apiError, cloneJson, type Definitions, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
 import { type Clock, type Logger, type Random, uuid } from "@flotilla/base";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { type WebhookClient, WebhookError } from "../../network/webhook-client.ts";
@@ -50,7 +50,8 @@ export async function consult(
   const started_ms = clock.monotonic();
   let answer: ReviewAnswer;
   try {
-    const request = admissionRequest(attributes, shown);
+    const { view } = shown;
+    const request = admissionRequest(attributes, { view, object: asSent(view, shown.object), old: asSent(view, shown.old) });
     answer = await ask(ports, type, hook, request);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
@@ -76,6 +77,9 @@ export async function consult(
   }
   return answer;
 }
+
+/** Webhooks get the lists and times that nobody has set as null, where upstream sends them so. */
+const asSent = (view: ResourceDefinition, object: KubeObject | undefined) => object && withNulls(view, cloneJson(object), false);
 
 async function ask(ports: WebhookPorts, type: HookType, { webhook }: Hook, request: Record<string, unknown>): Promise<ReviewAnswer> {
   const version = webhook.admissionReviewVersions.find((known): known is ReviewVersion => known === "v1" || known === "v1beta1");

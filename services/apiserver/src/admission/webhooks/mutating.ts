@@ -1,4 +1,4 @@
-import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
 import { changeAs } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
@@ -62,7 +62,9 @@ async function patchInPlace(
   patch: unknown[],
 ): Promise<boolean> {
   try {
-    return await changeAs(shown ?? definition, shown ?? view, object, (seen) => applyOperations(shown ?? view, seen, patch));
+    return await changeAs(shown ?? definition, shown ?? view, object, (seen) =>
+      applyOperations(shown ?? view, withNulls(view, seen, false), patch),
+    );
   } catch (error) {
     if (!(error instanceof JsonPatchError)) throw error;
     throw internalError(error.message);
