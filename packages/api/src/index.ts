@@ -1,6 +1,7 @@
 export { applyAcrossVersions, spansVersions, trackAcrossVersions } from "./apply/across-versions.ts";
 export { mergeConfiguration } from "./apply/configuration.ts";
 export { applyServerSide, trackManagedFields } from "./apply/index.ts";
+export { managersProblem } from "./apply/managers.ts";
 export { scaleWithManagers, writeScale } from "./apply/scaled.ts";
 export * from "./custom/index.ts";
 export { decodeAs, decodeBody, type ExpectedKind, groupVersion } from "./decode.ts";

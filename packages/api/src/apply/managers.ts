@@ -35,8 +35,19 @@ const identityOf = ({ manager, operation, apiVersion, subresource = "" }: Manage
   JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
 
 /** Returns whether an entry that a client sent is well formed. */
-export const isEntry = ({ operation, apiVersion, fieldsType, fieldsV1 }: Partial<ManagerEntry>): boolean =>
-  (operation === "Apply" || operation === "Update") && !!apiVersion && fieldsType === "FieldsV1" && isFieldSet(fieldsV1 ?? {});
+export const isEntry = (entry: Partial<ManagerEntry>): boolean => entryProblem(entry, 0) === undefined;
+
+/** Returns what is wrong with the first malformed entry of the object's managedFields, if there is one. */
+export const managersProblem = (obj: KubeObject): string | undefined =>
+  ((obj.metadata?.managedFields ?? []) as Partial<ManagerEntry>[]).map(entryProblem).find((problem) => problem !== undefined);
+
+function entryProblem({ operation, apiVersion, fieldsType, fieldsV1 }: Partial<ManagerEntry>, index: number): string | undefined {
+  if (operation !== "Apply" && operation !== "Update") return "operation must be `Apply` or `Update`";
+  if (!apiVersion) return "apiVersion must not be empty";
+  if (!fieldsType) return `missing fieldsType in managed fields entry ${index}`;
+  if (fieldsType !== "FieldsV1") return `invalid fieldsType ${JSON.stringify(fieldsType)} in managed fields entry ${index}`;
+  return isFieldSet(fieldsV1 ?? {}) ? undefined : `error decoding set in managed fields entry ${index}`;
+}
 
 const ELEMENT = /^(\.|[fkvi]:.*)$/s;
 

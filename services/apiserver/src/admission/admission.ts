@@ -1,4 +1,4 @@
-import { apiError, type KubeObject, type ResourceDefinition, type ScaleView } from "@flotilla/api";
+import { apiError, type KubeObject, managersProblem, type ObjectMeta, type ResourceDefinition, type ScaleView } from "@flotilla/api";
 import type { AdmissionAttributes, AdmissionPlugin } from "./plugin.ts";
 import { MutationRounds } from "./reinvocation.ts";
 
@@ -21,12 +21,14 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
   return {
     async mutate(attributes, object, old) {
       const rounds = new MutationRounds();
+      const managers = object.metadata?.managedFields;
       const scoped = { ...attributes, rounds };
       await mutateOnce(scoped, object, old);
       if (!rounds.again) return;
       rounds.round = 1;
       await mutateOnce(scoped, object, old);
       checkNamespace(attributes, object);
+      restoreManagers(attributes, object, managers);
     },
     async validate(attributes, object, old) {
       for (const plugin of validating) {
@@ -41,6 +43,17 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
 function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject): void {
   if (namespace !== "" && (object.metadata?.namespace || namespace) !== namespace)
     throw apiError("BadRequest", "the namespace of the provided object does not match the namespace sent on the request");
+}
+
+/** If a webhook or policy has left malformed managedFields, the object gets back those that it had before. */
+function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, before: ObjectMeta["managedFields"]): void {
+  const problem = managersProblem(object);
+  if (problem === undefined) return;
+  if (before) object.metadata.managedFields = before;
+  else delete object.metadata.managedFields;
+  warnings.push(
+    `.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests: ${problem}`,
+  );
 }
 
 /**
