@@ -1,6 +1,6 @@
 import type { KubeObject, Status } from "@flotilla/api";
 import { rfc3339Micro } from "@flotilla/base";
-import type { Call, User } from "../request/call.ts";
+import { type Call, PATCH_ANNOTATION, type User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Decision, Level, Stage } from "./policy.ts";
 
@@ -75,8 +75,15 @@ export function eventOf(
     ...(responseObject === undefined ? {} : { responseObject: strip(responseObject) }),
     requestReceivedTimestamp: rfc3339Micro(received_ms),
     stageTimestamp: rfc3339Micro(now_ms),
-    ...(outcome && Object.keys(outcome.annotations).length > 0 ? { annotations: { ...outcome.annotations } } : {}),
+    ...(outcome && Object.keys(outcome.annotations).length > 0 ? { annotations: annotationsOf(outcome, bodies) } : {}),
   };
+}
+
+/** A webhook's patch may contain parts of a Secret, so it is only recorded where the body of the request is. */
+function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string, string> {
+  const shown: Record<string, string> = {};
+  for (const key in annotations) if (bodies || !key.startsWith(PATCH_ANNOTATION)) shown[key] = annotations[key]!;
+  return shown;
 }
 
 const userOf = ({ name, uid, groups, extra }: User) => ({ username: name, ...(uid ? { uid } : {}), groups, ...(extra ? { extra } : {}) });

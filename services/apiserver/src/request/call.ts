@@ -31,6 +31,9 @@ export interface Credentials {
   impersonate?: { user: string; uid?: string; groups: string[]; extra: Record<string, string[]> };
 }
 
+/** The keys of the audit annotations with the patches of webhooks begin with this. */
+export const PATCH_ANNOTATION = "patch.webhook.admission.k8s.io/";
+
 /** A request, whether it came over HTTP or gRPC. */
 export interface Call {
   readonly info: RequestInfo;

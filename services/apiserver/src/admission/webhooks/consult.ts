@@ -5,6 +5,7 @@ import { type WebhookClient, WebhookError } from "../../network/webhook-client.t
 import type { CacheReader } from "../../storage/cached.ts";
 import { admissionRequest } from "../matching/request.ts";
 import { refusalOf } from "../plugin.ts";
+import { noteAnswer, noteFailedOpen, type Turn } from "./annotations.ts";
 import type { Hook, Selection, Subject } from "./hooks.ts";
 import type { HookType, WebhookMetrics } from "./metrics.ts";
 import { deniedBy, type ReviewAnswer, type ReviewVersion, readReview, reviewBody } from "./review.ts";
@@ -31,12 +32,12 @@ export const internalError = (message: string): ApiError =>
  */
 export async function consult(
   ports: WebhookPorts,
-  type: HookType,
-  hook: Hook,
+  turn: Turn,
   { shown, verdict }: Selection,
   { attributes, object }: Subject,
 ): Promise<ReviewAnswer | undefined> {
   const { clock, webhookMetrics: metrics } = ports;
+  const { type, hook } = turn;
   const { name, webhook } = hook;
   const { operation } = attributes;
   const ignore = webhook.failurePolicy === "Ignore";
@@ -59,6 +60,7 @@ export async function consult(
     metrics.observe(name, type, operation, !ignore, (clock.monotonic() - started_ms) / 1000);
     if (ignore) {
       metrics.failOpen(name, type);
+      noteFailedOpen(attributes, turn);
       ports.log.warn("webhook failed open", { webhook: name, why: error.message });
       return undefined;
     }
@@ -67,9 +69,7 @@ export async function consult(
   }
   metrics.observe(name, type, operation, !answer.allowed, (clock.monotonic() - started_ms) / 1000);
   attributes.warnings.push(...answer.warnings);
-  for (const [key, value] of Object.entries(answer.auditAnnotations)) {
-    attributes.annotations[`${name}/${key}`] = value;
-  }
+  noteAnswer(attributes, turn, answer.auditAnnotations);
   if (!answer.allowed) {
     const refusal = deniedBy(name, answer.status);
     metrics.reject(name, type, operation, "no_error", refusal.code);

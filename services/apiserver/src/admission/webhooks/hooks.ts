@@ -20,6 +20,7 @@ export type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[numb
 export interface Hook {
   /** Unique among all configurations of its kind. */
   id: string;
+  configuration: string;
   name: string;
   webhook: Webhook;
   namespaceSelector: LabelMatcher;
@@ -56,6 +57,7 @@ export class Hooks {
 
 const prepare = (configuration: string, index: number, webhook: Webhook): Hook => ({
   id: `${configuration}/${index}/${webhook.name}`,
+  configuration,
   name: webhook.name,
   webhook,
   namespaceSelector: labelSelectorMatcher(webhook.namespaceSelector ?? {}),

@@ -2,8 +2,9 @@ import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefiniti
 import { changeAs } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
+import { noteMutation, notePatch, type Turn } from "./annotations.ts";
 import { consult, internalError, type WebhookPorts } from "./consult.ts";
-import { type Hook, Hooks, selects } from "./hooks.ts";
+import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
  * Calls the mutating webhooks one after the other. Each sees the changes of those before it. If one changes the object, the
@@ -20,14 +21,10 @@ export function mutatingWebhooks(ports: WebhookPorts): AdmissionPlugin {
     async validate(attributes, object, old) {
       // `mutate` doesn't run for deletions, but mutating webhooks are called for them, too.
       if (attributes.operation !== "DELETE") return;
-      for (const hook of hooks.list()) {
+      for (const [index, hook] of hooks.list().entries()) {
         const subject = { attributes, object, old };
         const selection = await selects(ports, hook, subject);
-        const answer = selection && (await consult(ports, "admit", hook, selection, subject));
-        if (answer?.patch)
-          throw internalError(
-            `admission webhook ${JSON.stringify(hook.name)} attempted to modify the object, which is not supported for this operation`,
-          );
+        if (selection) await mutateBy(ports, { type: "admit", hook, index }, selection, subject);
       }
     },
   };
@@ -42,16 +39,35 @@ async function mutateAll(
 ): Promise<void> {
   const reinvocation = (attributes.rounds ?? new MutationRounds()).of("MutatingAdmissionWebhook");
   reinvocation.begin(object);
-  for (const hook of hooks) {
+  for (const [index, hook] of hooks.entries()) {
     if (!reinvocation.isDue(hook.id)) continue;
     const subject = { attributes, object, old };
     const selection = await selects(ports, hook, subject);
     if (!selection) continue;
-    const answer = await consult(ports, "admit", hook, selection, subject);
-    const changed = answer?.patch !== undefined && (await patchInPlace(attributes, selection.shown.view, object, answer.patch));
+    const changed = await mutateBy(ports, { type: "admit", hook, index }, selection, subject);
     reinvocation.done(hook.id, changed, hook.webhook.reinvocationPolicy);
   }
   reinvocation.end(object);
+}
+
+/** Calls one webhook and applies its patch. Returns whether the object has changed. */
+async function mutateBy(ports: WebhookPorts, turn: Turn, selection: Selection, subject: Subject): Promise<boolean> {
+  const { attributes, object } = subject;
+  let changed = false;
+  try {
+    const patch = (await consult(ports, turn, selection, subject))?.patch;
+    if (!patch) return false;
+    if (!object) {
+      const name = JSON.stringify(turn.hook.name);
+      throw internalError(`admission webhook ${name} attempted to modify the object, which is not supported for this operation`);
+    }
+    changed = await patchInPlace(attributes, selection.shown.view, object, patch);
+    notePatch(attributes, turn, patch);
+    return changed;
+  } finally {
+    // A webhook whose match conditions have failed wasn't called.
+    if (selection.verdict === "match") noteMutation(attributes, turn, changed);
+  }
 }
 
 /** Applies the patch to the object in place. Returns whether the object has changed. */

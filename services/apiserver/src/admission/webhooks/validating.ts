@@ -1,6 +1,6 @@
 import type { AdmissionPlugin } from "../plugin.ts";
 import { consult, type WebhookPorts } from "./consult.ts";
-import { Hooks, selects } from "./hooks.ts";
+import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
  * Calls all validating webhooks at the same time. If several refuse, the client gets the answer of the first one in their order.
@@ -13,16 +13,20 @@ export function validatingWebhooks(ports: WebhookPorts): AdmissionPlugin {
       const all = hooks.list();
       if (all.length === 0) return;
       const subject = { attributes, object, old };
-      const answers = all.flatMap((hook) => {
-        const selected = selects(ports, hook, subject);
-        return selected ? [selected.then((selection) => selection && consult(ports, "validating", hook, selection, subject))] : [];
-      });
-      return answers.length === 0 ? undefined : settle(answers);
+      const selecting = all.map((hook) => selects(ports, hook, subject));
+      return selecting.some(Boolean) ? consultAll(ports, all, selecting, subject) : undefined;
     },
   };
 }
 
-async function settle(answers: Promise<unknown>[]): Promise<void> {
+async function consultAll(
+  ports: WebhookPorts,
+  hooks: readonly Hook[],
+  selecting: (Promise<Selection | undefined> | undefined)[],
+  subject: Subject,
+): Promise<void> {
+  const called = (await Promise.all(selecting)).flatMap((selection, at) => (selection ? [{ hook: hooks[at]!, selection }] : []));
+  const answers = called.map(({ hook, selection }, index) => consult(ports, { type: "validating", hook, index }, selection, subject));
   const settled = await Promise.allSettled(answers);
   const refused = settled.find((one) => one.status === "rejected");
   if (refused) throw refused.reason;
