@@ -11,6 +11,8 @@ export interface AdmissionAttributes {
   readonly name: string;
   /** The name in the path of a request that creates an object. It is "" unless an apply or update creates the object. */
   readonly requestedName: string;
+  /** Whether the client sent the object without the name that it has by now. */
+  readonly wasNameless?: boolean;
   readonly subresource: string;
   /** Kind of the objects that plug-ins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
   readonly shown?: ResourceDefinition;

@@ -33,9 +33,9 @@ export function admissionRequest(attributes: AdmissionAttributes, { view, object
   };
 }
 
-/** Returns the namespace that webhooks and policies are told. For a Namespace, it is its own name. */
-export const requestNamespace = ({ definition, namespace, name }: AdmissionAttributes): string =>
-  definition.group === "" && definition.resource === "namespaces" ? name : namespace;
+/** Returns the namespace that webhooks and policies are told. For a Namespace, it is the name that the client gave it. */
+export const requestNamespace = ({ definition, namespace, name, wasNameless }: AdmissionAttributes): string =>
+  definition.group === "" && definition.resource === "namespaces" && !wasNameless ? name : namespace;
 
 function optionsOf({ operation, dryRun, query, deleteOptions }: AdmissionAttributes): object | null {
   const kind = OPTIONS[operation];

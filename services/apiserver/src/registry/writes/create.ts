@@ -117,7 +117,7 @@ async function createOnce(
   await kernel.admission.mutate(attributes, object, undefined);
   dedupOwners(object, call.warnings, true);
   call.warnings.push(...(await validated(kernel, def, object, undefined, options.dryRun, () => beforeCreate(def, object, context))));
-  await kernel.admission.validate({ ...attributes, name: object.metadata.name! }, object, undefined);
+  await kernel.admission.validate({ ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" }, object, undefined);
   if (options.dryRun) {
     if (cacheOf(kernel, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw taken(kernel, def, object);
     await hookOf(kernel.hooks, def)?.beforeDryRun?.(object, undefined);
