@@ -10,6 +10,7 @@ export interface Admission {
 /** Combines plug-ins, which run in the given order. The mutating ones run again if a webhook or policy has changed the object. */
 export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission {
   const mutating = plugins.filter((plugin) => plugin.mutate);
+  const prechecking = plugins.filter((plugin) => plugin.precheck);
   const validating = plugins.filter((plugin) => plugin.validate);
   const mutateOnce = async (attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined) => {
     for (const plugin of mutating) {
@@ -24,11 +25,16 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
       const managers = object.metadata?.managedFields;
       const scoped = { ...attributes, rounds };
       await mutateOnce(scoped, object, old);
-      if (!rounds.again) return;
-      rounds.round = 1;
-      await mutateOnce(scoped, object, old);
-      checkNamespace(attributes, object);
-      restoreManagers(attributes, object, managers);
+      if (rounds.again) {
+        rounds.round = 1;
+        await mutateOnce(scoped, object, old);
+        checkNamespace(attributes, object);
+        restoreManagers(attributes, object, managers);
+      }
+      for (const plugin of prechecking) {
+        const pending = plugin.precheck!(attributes, object, old);
+        if (pending) await pending;
+      }
     },
     async validate(attributes, object, old) {
       for (const plugin of validating) {

@@ -32,13 +32,15 @@ export interface AdmissionAttributes {
 }
 
 /**
- * An admission plug-in, which may change or refuse objects before they are written. Both methods throw an ApiError to refuse a request.
+ * An admission plug-in, which may change or refuse objects before they are written. Its methods throw an ApiError to refuse a request.
  * plugins/index.ts lists all plug-ins in their order.
  */
 export interface AdmissionPlugin {
   readonly name: string;
   /** May change `object`. It runs before all validation, and isn't called for DELETE. */
   mutate?(attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): Promise<void> | void;
+  /** Checks the object after all changes by admission, but before the validation of its kind. It isn't called for DELETE. */
+  precheck?(attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): Promise<void> | void;
   /** Checks the final object, which is undefined for DELETE. */
   validate?(attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined): Promise<void> | void;
 }

@@ -33,7 +33,7 @@ export const failedPrecondition = (def: Named, name: string, key: string, proble
 export const MODIFIED = "the object has been modified; please apply your changes to the latest version and try again";
 
 export const forbidden = (def: Named, name: string, why: string): ApiError =>
-  apiError("Forbidden", `${qualified(def)} ${JSON.stringify(name)} is forbidden: ${why}`, details(def, name));
+  apiError("Forbidden", `${qualified(def)}${name === "" ? "" : ` ${JSON.stringify(name)}`} is forbidden: ${why}`, details(def, name));
 
 /** What upstream's client says about a name that can't be part of a URL. */
 export const invalidName = (name: string, problems: readonly string[]): string =>

@@ -15,8 +15,10 @@ const GROUP = "rbac.authorization.k8s.io";
 export function rbacEscalation({ store, authorizer }: { store: EtcdStore; authorizer: Authorizer }): AdmissionPlugin {
   return {
     name: "RBACEscalation",
-    validate(attributes, object, old) {
-      if (attributes.definition.group !== GROUP || attributes.operation === "DELETE" || !object) return;
+    precheck(given, object, old) {
+      if (given.definition.group !== GROUP) return;
+      // A webhook may have named the object. A generated name doesn't exist yet.
+      const attributes = { ...given, name: old ? given.name : (object.metadata.name ?? "") };
       if (old && onlyLetsGo(object, old)) return;
       const { resource } = attributes.definition;
       if (resource === "roles" || resource === "clusterroles") checkRole(authorizer, attributes, object, old);
@@ -59,6 +61,8 @@ async function checkBinding(
   binding: RoleBinding,
 ): Promise<void> {
   const { kind, name } = binding.roleRef;
+  // Such a reference grants nothing, and validation refuses it with a clearer message.
+  if (!name || (kind !== "ClusterRole" && !(kind === "Role" && attributes.definition.namespaced))) return;
   const resource = kind === "ClusterRole" ? "clusterroles" : "roles";
   if (may(authorizer, attributes, "bind", resource, name)) return;
   const find = () => cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);

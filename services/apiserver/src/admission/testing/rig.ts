@@ -32,6 +32,7 @@ export async function admit(plugin: AdmissionPlugin, what: What, object?: object
   const attributes = attributesFor(what);
   try {
     if (object) await plugin.mutate?.(attributes, object as KubeObject, old as KubeObject | undefined);
+    if (object) await plugin.precheck?.(attributes, object as KubeObject, old as KubeObject | undefined);
     await plugin.validate?.(attributes, object as KubeObject | undefined, old as KubeObject | undefined);
     return "";
   } catch (error) {
