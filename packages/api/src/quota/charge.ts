@@ -53,7 +53,8 @@ export const negativeNames = (usage: ResourceList): string[] =>
     .filter((name) => parseQuantity(usage[name]!).nanos < 0n)
     .sort();
 
-export type Charge = { ok: true; used: ResourceList } | { ok: false; message: string };
+/** `used` contains the charge, also if it is beyond the limit. */
+export type Charge = { ok: true; used: ResourceList } | { ok: false; used: ResourceList; message: string };
 
 /** Adds `delta` to the used amounts if the sum stays within `hard`, or returns upstream's message if it doesn't. */
 export function chargeQuota(name: string, hard: ResourceList, used: ResourceList, delta: ResourceList): Charge {
@@ -67,7 +68,11 @@ export function chargeQuota(name: string, hard: ResourceList, used: ResourceList
   }
   if (exceeded.length === 0) return { ok: true, used: after };
   const show = (list: ResourceList) => exceeded.map((resource) => `${resource}=${list[resource] ?? "0"}`).join(",");
-  return { ok: false, message: `exceeded quota: ${name}, requested: ${show(delta)}, used: ${show(used)}, limited: ${show(hard)}` };
+  return {
+    ok: false,
+    used: after,
+    message: `exceeded quota: ${name}, requested: ${show(delta)}, used: ${show(used)}, limited: ${show(hard)}`,
+  };
 }
 
 /** Takes back the charge for a write that failed. */

@@ -8,7 +8,7 @@ export type Refusal = string | undefined;
 
 interface Posting {
   delta: ResourceList;
-  refund: boolean;
+  kind: "charge" | "overdraft" | "refund";
   settle(refusal: Refusal): void;
   fail(error: unknown): void;
 }
@@ -28,16 +28,21 @@ export class QuotaLedger {
   }
 
   charge(key: string, delta: ResourceList): Promise<Refusal> {
-    return this.post(key, delta, false);
+    return this.post(key, delta, "charge");
+  }
+
+  /** Charges the quota even if that exceeds its limit. */
+  overdraw(key: string, delta: ResourceList): Promise<Refusal> {
+    return this.post(key, delta, "overdraft");
   }
 
   async refund(key: string, delta: ResourceList): Promise<void> {
-    await this.post(key, delta, true);
+    await this.post(key, delta, "refund");
   }
 
-  private post(key: string, delta: ResourceList, refund: boolean): Promise<Refusal> {
+  private post(key: string, delta: ResourceList, kind: Posting["kind"]): Promise<Refusal> {
     return new Promise((settle, fail) => {
-      const posting = { delta, refund, settle, fail };
+      const posting = { delta, kind, settle, fail };
       const queue = this.waiting.get(key);
       if (queue) return void queue.push(posting);
       this.waiting.set(key, [posting]);
@@ -79,9 +84,10 @@ function apply(entry: Entry, batch: Posting[]): { object: KubeObject; refusals: 
   const hard = quota.status?.hard ?? {};
   let used = quota.status?.used ?? {};
   let changed = false;
-  const refusals = batch.map(({ delta, refund }): Refusal => {
-    const result = refund ? { ok: true as const, used: refundQuota(used, delta) } : chargeQuota(quota.metadata.name!, hard, used, delta);
-    if (!result.ok) return result.message;
+  const refusals = batch.map(({ delta, kind }): Refusal => {
+    const result =
+      kind === "refund" ? { ok: true as const, used: refundQuota(used, delta) } : chargeQuota(quota.metadata.name!, hard, used, delta);
+    if (!result.ok && kind === "charge") return result.message;
     changed = true;
     used = result.used;
     return undefined;

@@ -54,12 +54,19 @@ export function resourceQuota({ store, clock }: { store: Pick<EtcdStore, "cache"
       };
       const due = dueOf(attributes, quotas, object, old, clock.now(), devices);
       if (due.length === 0) return;
-      return attributes.dryRun ? foresee(attributes, due) : reserve(ledger, attributes, due);
+      if (!attributes.dryRun) return reserve(ledger, attributes, due);
+      if (!isClaimStatus(attributes)) foresee(attributes, due);
     },
   };
 }
 
-function concerns({ operation, definition, namespace, subresource }: AdmissionAttributes): boolean {
+/** The status of a claim reports what has happened to its volume already. So it is charged, but may exceed a quota. */
+const isClaimStatus = ({ definition, subresource }: AdmissionAttributes): boolean =>
+  subresource === "status" && definition.group === "" && definition.resource === "persistentvolumeclaims";
+
+function concerns(attributes: AdmissionAttributes): boolean {
+  const { operation, definition, namespace, subresource } = attributes;
+  if (isClaimStatus(attributes)) return true;
   if (definition.group === "" && definition.resource === "pods" && subresource === "resize") return true;
   if (namespace === "" || subresource !== "" || !definition.storage) return false;
   if (!definition.custom && UNCOUNTED.has(definition.resource)) return false;
@@ -117,7 +124,7 @@ function foresee({ definition, name }: AdmissionAttributes, due: readonly Due[])
 async function reserve(ledger: QuotaLedger, attributes: AdmissionAttributes, due: readonly Due[]): Promise<void> {
   for (const { quota, delta } of due) {
     const key = folderPrefix("resourcequotas", attributes.namespace) + quota.metadata.name;
-    const refusal = await ledger.charge(key, delta);
+    const refusal = await (isClaimStatus(attributes) ? ledger.overdraw(key, delta) : ledger.charge(key, delta));
     if (refusal !== undefined) throw forbidden(attributes.definition, attributes.name, refusal);
     attributes.reservation.add(() => ledger.refund(key, delta));
   }
