@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceDefinition } from "@flotilla/api";
+import { cloneJson, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import type { Companion } from "./etcd-store.ts";
 
 /** Work that a kind needs before its objects are written, such as choosing a Service's address. */
@@ -16,6 +16,20 @@ export interface StoreHook {
   beforeRemove?(object: KubeObject): Promise<readonly Companion[]>;
   /** Returns the ID of the store lease for a new object. */
   lease?(object: KubeObject): Promise<string>;
+}
+
+/** An object with the fields that its hook has set, and the records that are written with it. Nothing is reserved for it yet. */
+export interface Draft {
+  object: KubeObject;
+  companions: readonly Companion[];
+}
+
+/** Runs the hook on a copy of the object, because another attempt to write it has to choose fields such as clusterIP again. */
+export async function draftOf(hook: StoreHook, original: KubeObject, old: KubeObject | undefined, dryRun = false): Promise<Draft> {
+  const object = cloneJson(original);
+  if (!dryRun) return { object, companions: (await hook.beforeWrite?.(object, old)) ?? [] };
+  await hook.beforeDryRun?.(object, old);
+  return { object, companions: [] };
 }
 
 /** Hooks of built-in kinds, by their folder in the store. */

@@ -116,15 +116,19 @@ async function createOnce(
   else if (!options.applied) trackManagedFields(def, object, undefined, write);
   await kernel.admission.mutate(attributes, object, undefined);
   dedupOwners(object, call.warnings, true);
-  call.warnings.push(...(await validated(kernel, def, object, undefined, options.dryRun, () => beforeCreate(def, object, context))));
-  await kernel.admission.validate({ ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" }, object, undefined);
+  const draft = await validated(kernel, def, object, undefined, attributes, () => beforeCreate(def, object, context));
+  await kernel.admission.validate(
+    { ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" },
+    draft?.object ?? object,
+    undefined,
+  );
   if (options.dryRun) {
     if (cacheOf(kernel, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw taken(kernel, def, object);
     await hookOf(kernel.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
-  const result = await writeObject(kernel, def, object, { reservation, mayDropManagers: !options.applied });
+  const result = await writeObject(kernel, def, object, { reservation, mayDropManagers: !options.applied, draft });
   if (!result.ok) throw taken(kernel, def, object);
   return entryReply(201, def, await viewOf(def, result.entry));
 }

@@ -1,9 +1,9 @@
-import { apiError, cloneJson, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import { apiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { isTooLarge, isUnanswered } from "../../storage/etcd/client.ts";
 import type { Companion, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
-import { hookOf } from "../../storage/hooks.ts";
+import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { keyOf } from "../../storage/keys.ts";
 import { storedBytes } from "../../storage/views.ts";
 import type { Kernel } from "../kernel.ts";
@@ -21,6 +21,8 @@ interface Write {
   reservation?: Reservation;
   /** Whether the object is written without its field managers if it is too large for the store with them. */
   mayDropManagers?: boolean;
+  /** What the first attempt writes. If another Service has taken one of its addresses or ports meanwhile, others are chosen. */
+  draft?: Draft | undefined;
 }
 
 /**
@@ -32,7 +34,7 @@ export async function writeObject(
   kernel: Pick<Kernel, "store" | "hooks">,
   def: ResourceDefinition,
   object: KubeObject,
-  { stored, old, reservation, mayDropManagers }: Write = {},
+  { stored, old, reservation, mayDropManagers, draft }: Write = {},
 ): Promise<WriteResult> {
   const { store } = kernel;
   const hook = hookOf(kernel.hooks, def);
@@ -40,9 +42,8 @@ export async function writeObject(
   const revision = stored?.revision ?? 0;
   const lease = stored ? stored.lease : await hook?.lease?.(object);
   const attempt = async () => {
-    // The hook sets fields such as clusterIP, and another attempt has to choose them again.
-    const complete = hook?.beforeWrite ? cloneJson(object) : object;
-    const companions = (await hook?.beforeWrite?.(complete, old)) ?? [];
+    const { object: complete, companions } = draft ?? (hook?.beforeWrite ? await draftOf(hook, object, old) : { object, companions: [] });
+    draft = undefined;
     const bytes = await storedBytes(def, complete);
     const write = (together: readonly Companion[]) => store.swap(key, revision, bytes, lease, together);
     return withCompanions(store, companions, (together) => (reservation ? confirming(reservation, write(together)) : write(together)));

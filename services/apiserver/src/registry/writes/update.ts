@@ -123,8 +123,9 @@ async function attemptUpdate(
   await kernel.admission.mutate(attributes, object, old);
   dedupOwners(object, call.warnings, true);
   const validate = () => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context);
-  call.warnings.push(...(subresource === "" ? await validated(kernel, def, object, old, dryRun, validate) : validate()));
-  await kernel.admission.validate(attributes, object, old);
+  if (subresource !== "") call.warnings.push(...validate());
+  const draft = subresource === "" ? await validated(kernel, def, object, old, attributes, validate) : undefined;
+  await kernel.admission.validate(attributes, draft?.object ?? object, old);
   const reply = (of: KubeObject, at?: Entry): Reply => ({
     type: "object",
     code: 200,
@@ -147,7 +148,7 @@ async function attemptUpdate(
   const isCompleted = stored.isFirst && def.strategy.isCompletedByUpdate?.(old) === true;
   const mustBeWritten = stored.stale || isCompleted || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
-  const result = await writeObject(kernel, def, object, { stored, old, reservation, mayDropManagers: !applied });
+  const result = await writeObject(kernel, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
   if (!result.ok) return { newer: result.current };
   return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };
 }

@@ -1,25 +1,26 @@
-import { cloneJson, isApiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
-import { hookOf } from "../../storage/hooks.ts";
+import { isApiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
 import type { Kernel } from "../kernel.ts";
 
 /**
- * Returns what `validate` returns. Upstream reserves the addresses and ports of a Service before anything else. So if nothing can be
- * reserved, clients only hear that, and nothing about other errors, quota or warnings.
+ * Runs `validate`, and adds the warnings that it returns to `warnings`. Upstream reserves the addresses and ports of a Service before
+ * anything else. So if nothing can be reserved, clients only hear that, and nothing about other errors, quota or warnings.
+ * @returns for a Service, a copy with the addresses and ports that it will get. Validating admission has to see them.
  */
-export async function validated<T>(
+export async function validated(
   kernel: Kernel,
   def: ResourceDefinition,
   object: KubeObject,
   old: KubeObject | undefined,
-  dryRun: boolean,
-  validate: () => T,
-): Promise<T> {
+  { dryRun, warnings }: { dryRun: boolean; warnings: string[] },
+  validate: () => string[],
+): Promise<Draft | undefined> {
   const hook = hookOf(kernel.hooks, def);
   const reserve = dryRun ? hook?.beforeDryRun : hook?.checkWrite;
-  let result: T;
+  let found: string[];
   try {
-    result = validate();
+    found = validate();
   } catch (error) {
     if (!reserve || !isApiError(error, "Invalid")) throw error;
     await reserve(object, old);
@@ -27,12 +28,16 @@ export async function validated<T>(
     validate();
     throw error;
   }
-  if (reserve) {
+  let draft: Draft | undefined;
+  if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
     // Clients that create an object which is there already must hear just that, and not that its own address is taken.
     const isThere = !old && cacheOf(kernel, def).get(keyOf(def, namespace, name)) !== undefined;
-    // What is chosen here belongs to nobody yet, so it doesn't go into the object.
-    if (!isThere) await reserve(cloneJson(object), old);
+    draft = await draftOf(hook, object, old, dryRun).catch((error) => {
+      if (!isThere) throw error;
+      return undefined;
+    });
   }
-  return result;
+  warnings.push(...found);
+  return draft;
 }
