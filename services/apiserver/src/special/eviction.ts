@@ -47,6 +47,7 @@ export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinit
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(kernel, pods, namespace, name);
   removeSystemFields(eviction.metadata);
+  eviction.apiVersion = "policy/v1";
   // Admission may change the options.
   const options = await admitUnstored(kernel, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction));
   const admitted = { ...kernel, admission: NO_ADMISSION };
