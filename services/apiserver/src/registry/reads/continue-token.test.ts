@@ -7,6 +7,11 @@ test("a decoded token equals the original", () => {
   assert.deepEqual(decodeContinue(encodeContinue(token)), token);
 });
 
+test("a page may end with a name that contains two dots", () => {
+  const token = { revision: 42, after: "default/a..b" };
+  assert.deepEqual(decodeContinue(encodeContinue(token)), token);
+});
+
 for (const bad of [
   "",
   "x",

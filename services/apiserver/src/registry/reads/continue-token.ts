@@ -26,7 +26,9 @@ export function decodeContinue(text: string): ContinueToken {
   if (!Number.isSafeInteger(rv) || rv === 0 || (rv as number) < LATEST)
     throw invalid(`incorrect encoded start resourceVersion (version ${VERSION})`);
   if (typeof start !== "string" || start === "") throw invalid(`encoded start key empty (version ${VERSION})`);
-  if (start.includes("..")) throw invalid(start);
+  // A name may contain two dots, such as that of a role, so only whole steps of the path are refused.
+  const steps = start.replace(/^\//, "").split("/");
+  if (steps.some((step) => step === "" || step === "." || step === "..")) throw invalid(start);
   return { revision: rv as number, after: start };
 }
 
