@@ -32,6 +32,11 @@ import { modify } from "./update.ts";
 const { schema, group, version, kind } = scales;
 const SCALE = { schema, group, version, kind };
 
+/** Stands for the replicas of a custom resource that has none, so that a patch which names no number doesn't scale it to zero. */
+const NO_REPLICAS = -(2 ** 31);
+
+const replicasOf = (scale: KubeObject) => (scale["spec"] as { replicas?: number } | undefined)?.replicas;
+
 /** Handles get, update and patch of …/scale, which shows an object as an autoscaling/v1 Scale. */
 export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
   const view = def.scale;
@@ -49,7 +54,11 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
   // Admission plug-ins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
   const admitting: Kernel = { ...kernel, admission: throughView(kernel.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
-    const wanted = change(scaleWithManagers(def, current));
+    const shown = scaleWithManagers(def, current);
+    if (view.whyUnreadable?.(current)) shown["spec"] = { replicas: NO_REPLICAS };
+    const wanted = change(shown);
+    if (def.custom && replicasOf(wanted) === NO_REPLICAS)
+      throw apiError("BadRequest", `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`);
     // The validation of a custom resource checks the number where it is stored.
     if (!def.custom) checkScale(def, wanted, current, call.info.verb);
     const object = cloneJson(current);
@@ -84,7 +93,7 @@ async function changeOf(kernel: Kernel, call: Call, def: ResourceDefinition, opt
   return (current) => {
     const wanted = cloneJson(next(current));
     // Zero is the same as no number (omitempty), so who scales an object down to zero doesn't own the field.
-    if (wanted["spec"] && (wanted["spec"] as { replicas?: number }).replicas === 0) wanted["spec"] = {};
+    if (replicasOf(wanted) === 0) wanted["spec"] = {};
     trackManagedFields(scales, wanted, current, written());
     return wanted;
   };
@@ -95,7 +104,7 @@ function checkScale(def: ResourceDefinition, scale: KubeObject, current: KubeObj
   const { name = "", uid } = scale.metadata;
   const errors = new FieldErrors();
   validateMeta(scales, scale.metadata, errors);
-  nonNegative("spec.replicas", (scale as { spec?: { replicas?: number } }).spec?.replicas, errors);
+  nonNegative("spec.replicas", replicasOf(scale), errors);
   if (!errors.empty) throw invalidError(SCALE.group, SCALE.kind, name, errors);
   if (verb === "patch" && uid && uid !== current.metadata.uid)
     throw conflict(scaleOf(def), name, unexpected("UID", uid, current.metadata.uid!));
