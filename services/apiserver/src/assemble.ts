@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { parseCsr } from "@flotilla/pki";
 import type { Component, MainPorts } from "@flotilla/process";
 import type { Config } from "./config.ts";
@@ -17,7 +17,11 @@ export interface ApiServer extends Component {
 /** Starts an API server. It listens at once, but answers with 503 until it is ready (see `bootstrapped`). */
 export async function createApiServer(ports: MainPorts, config: Config): Promise<ApiServer> {
   const certificates = new Certificates(ports, config.tls.files, config.tls.texts);
-  const cryptography = { parseRequest: parseCsr, parseCertificate: (pem: string) => new X509Certificate(pem) };
+  const cryptography = {
+    parseRequest: parseCsr,
+    parseCertificate: (pem: string) => new X509Certificate(pem),
+    isKeyOf: (certificate: string, key: string) => new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)),
+  };
   const core = createCore({ ...ports, certificates, cryptography }, config);
   const { handle } = core;
   const front = { ...ports, metrics: core.metrics };

@@ -26,7 +26,7 @@ export function checkedDefinitions(
     authorize: (asked: Attributes) => authorizer.authorize(asked),
   };
   return builtinDefinitions((definition) => {
-    const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(withKeyPairWarning(definition)))));
+    const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(withKeyPairWarning(definition, cryptography)))));
     const complete = withDeviceChecks(cryptography ? withCertificateChecks(checked, cryptography) : checked, devices);
     return privileged ? complete : withoutPrivileged(complete);
   });

@@ -1,11 +1,13 @@
 /** Checks for CertificateSigningRequests that need cryptography. The kind's own validation only looks at the PEM blocks. */
 import type { CertificateSigningRequest, FieldErrors, ResourceDefinition, UpdateStrategy } from "@flotilla/api";
 
-/** Each function takes a PEM block, and throws if its content is malformed. */
+/** Each function takes PEM blocks, and throws if their content is malformed. */
 export interface Cryptography {
   /** Also throws if the request isn't signed by its own key. */
   parseRequest(pem: string): unknown;
   parseCertificate(pem: string): unknown;
+  /** Whether a private key belongs to the first certificate. */
+  isKeyOf(certificate: string, key: string): boolean;
 }
 
 const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;

@@ -1,15 +1,16 @@
 /** Warns about a TLS Secret whose certificate and key can't be used together. Upstream passes on the words of Go's TLS library. */
 import { pemBlocksOf, type ResourceDefinition, type Secret } from "@flotilla/api";
 import { keyPairProblem } from "@flotilla/pki";
+import type { Cryptography } from "./certificate-checks.ts";
 
 type Block = ReturnType<typeof pemBlocksOf>[number];
 
 /** Adds this warning to Secrets. Other kinds are returned unchanged. */
-export function withKeyPairWarning(definition: ResourceDefinition): ResourceDefinition {
+export function withKeyPairWarning(definition: ResourceDefinition, cryptography: Cryptography | undefined): ResourceDefinition {
   if (definition.group !== "" || definition.resource !== "secrets") return definition;
   const { strategy } = definition;
   const warnings = (secret: Secret, old?: Secret) => {
-    const problem = secret.type === "kubernetes.io/tls" ? problemOf(secret) : undefined;
+    const problem = secret.type === "kubernetes.io/tls" ? problemOf(secret, cryptography) : undefined;
     return [...(strategy.warnings?.(secret, old) ?? []), ...(problem === undefined ? [] : [problem])];
   };
   return { ...definition, strategy: { ...strategy, warnings } };
@@ -18,14 +19,26 @@ export function withKeyPairWarning(definition: ResourceDefinition): ResourceDefi
 const isCertificate = ({ label }: Block): boolean => label === "CERTIFICATE";
 const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label);
 const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
+const pemOf = ({ label, content = "" }: Block): string => `-----BEGIN ${label}-----\n${content.trim()}\n-----END ${label}-----\n`;
 
-function problemOf({ data = {} }: Secret): string | undefined {
+function problemOf({ data = {} }: Secret, cryptography: Cryptography | undefined): string | undefined {
   const certificates = pemBlocksOf(data["tls.crt"] ?? "");
   const certificate = certificates.find(isCertificate);
   if (!certificate) return missingCertificate(certificates);
   const keys = pemBlocksOf(data["tls.key"] ?? "");
   const key = keys.find(isKey);
-  return key ? keyPairProblem(derOf(certificate), derOf(key)) : missingKey(keys);
+  if (!key) return missingKey(keys);
+  return keyPairProblem(derOf(certificate), derOf(key)) ?? (cryptography && mismatch(cryptography, certificate, key));
+}
+
+/** Finds a wrong key that doesn't contain its public part, such as an Ed25519 key. That part has to be computed. */
+function mismatch(cryptography: Cryptography, certificate: Block, key: Block): string | undefined {
+  try {
+    return cryptography.isKeyOf(pemOf(certificate), pemOf(key)) ? undefined : "tls: private key does not match public key";
+  } catch {
+    // Go may be able to read what this library can't.
+    return undefined;
+  }
 }
 
 function missingCertificate(blocks: readonly Block[]): string {
