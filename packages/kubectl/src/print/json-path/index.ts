@@ -1,11 +1,12 @@
 import { isObject } from "@flotilla/api";
+import { type FindOptions, findAll } from "@flotilla/api/json-path/find.ts";
+import { type Part, parseTemplate } from "@flotilla/api/json-path/parse.ts";
 import { goText } from "../go-text.ts";
 import { compactJson, prettyJson } from "../json.ts";
-import { type FindOptions, findAll } from "./find.ts";
-import { type Part, parseTemplate } from "./parse.ts";
 
-export { compareValues, findAll } from "./find.ts";
-export { type Part, parseTemplate } from "./parse.ts";
+export { findAll } from "@flotilla/api/json-path/find.ts";
+export { type Part, parseTemplate } from "@flotilla/api/json-path/parse.ts";
+export { compareValues } from "./compare.ts";
 
 /** Prints a template with the values of an object. Objects and lists appear as JSON. */
 export const printTemplate = (parts: readonly Part[], root: unknown, options: FindOptions): string =>

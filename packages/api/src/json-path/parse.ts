@@ -1,8 +1,9 @@
-/** Parses kubectl's JSONPath templates, such as `{range .items[*]}{.metadata.name}{"\n"}{end}` (client-go: util/jsonpath). */
+/** Parses JSONPath templates, such as `{range .items[*]}{.metadata.name}{"\n"}{end}` (client-go: util/jsonpath). */
+import { wholeNumber } from "@flotilla/base";
 
 export type Node =
   | { type: "text"; text: string }
-  | { type: "value"; value: number | boolean }
+  | { type: "value"; value: number | bigint | boolean }
   | { type: "field"; name: string }
   | { type: "wildcard" }
   | { type: "recursive" }
@@ -118,7 +119,7 @@ class ActionReader {
     const [digits] = /^[-+]?[\d.]*/.exec(this.text.slice(this.at))!;
     this.at += digits.length;
     if (digits === "" || Number.isNaN(Number(digits))) throw new Error(`cannot parse number ${digits}`);
-    return { type: "value", value: Number(digits) };
+    return { type: "value", value: /^-?\d{1,19}$/.test(digits) ? wholeNumber(BigInt(digits)) : Number(digits) };
   }
 
   private quote(mark: string): Node {

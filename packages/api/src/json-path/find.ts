@@ -1,4 +1,5 @@
-import { compareQuantity, isObject, jsonEqual, parseQuantity } from "@flotilla/api";
+import { jsonEqual } from "../json-equal.ts";
+import { isObject } from "../schema/conform.ts";
 import type { Node, Part, Path } from "./parse.ts";
 
 export interface FindOptions {
@@ -102,24 +103,3 @@ function compare(operator: string, left: any, right: any): boolean {
 }
 
 const isNumber = (value: unknown): boolean => typeof value === "number" || typeof value === "bigint";
-
-/** Sorts by values as --sort-by does. Texts that are both quantities, such as "100m" and "2", are compared as such. */
-export function compareValues(left: unknown, right: unknown): number {
-  if (typeof left === "string" && typeof right === "string") {
-    const [a, b] = [quantityOf(left), quantityOf(right)];
-    if (a && b) return compareQuantity(a, b);
-  }
-  if (Array.isArray(left) && Array.isArray(right)) {
-    const at = left.findIndex((item, index) => index < right.length && compareValues(item, right[index]) !== 0);
-    return at < 0 ? 0 : compareValues(left[at], right[at]);
-  }
-  return (left as string) < (right as string) ? -1 : (left as string) > (right as string) ? 1 : 0;
-}
-
-function quantityOf(text: string) {
-  try {
-    return parseQuantity(text);
-  } catch {
-    return undefined;
-  }
-}
