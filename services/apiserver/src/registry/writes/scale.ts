@@ -49,13 +49,15 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
     if (problem) throw apiError("InternalError", `Internal error occurred: ${problem}`, { causes: [{ message: problem }] });
     return asScale(view.get(entry.object));
   }
-  const options = writeOptions(call, mediaType(call.contentType) === APPLY);
+  const isApply = mediaType(call.contentType) === APPLY;
+  const options = writeOptions(call, isApply);
   const change = await changeOf(kernel, call, def, options);
   // Admission plug-ins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
   const admitting: Kernel = { ...kernel, admission: throughView(kernel.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
     const shown = scaleWithManagers(def, current);
-    if (view.whyUnreadable?.(current)) shown["spec"] = { replicas: NO_REPLICAS };
+    // An apply would have a conflict with this made-up number.
+    if (!isApply && view.whyUnreadable?.(current)) shown["spec"] = { replicas: NO_REPLICAS };
     const wanted = change(shown);
     if (def.custom && replicasOf(wanted) === NO_REPLICAS)
       throw apiError("BadRequest", `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`);
