@@ -72,6 +72,11 @@ test("printer columns read JSONPaths", () => {
     [".spec['a.b']", 1],
     [".spec.m.*", "1", "2"],
     [".spec.none.at.all"],
+    [".spec.list[?(1<@.v)].n", "y"],
+    [".spec.list[?(@.n==@.n)].v", 1, 2],
+    [".spec.list[1:2,0].n", "y", "x"],
+    [".spec.list[0]['v','n']", 1, "x"],
+    [".spec.list[0:9].n"],
   ] as [string, ...unknown[]][]) {
     assert.deepEqual(parseJsonPath(path)(root), wanted, path);
   }

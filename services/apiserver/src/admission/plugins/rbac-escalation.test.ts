@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { KubeObject } from "@flotilla/api";
 import { createAuthorizer } from "../../authz/modes.ts";
-import { admit, MemoryStore, type What } from "../testing/rig.ts";
+import { createAdmission } from "../admission.ts";
+import { admit, attributesFor, MemoryStore, type What } from "../testing/rig.ts";
 import { rbacEscalation } from "./rbac-escalation.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
@@ -76,3 +78,13 @@ for (const [name, answer, expected] of TABLE) {
     else assert.match(await answer, expected);
   });
 }
+
+test("a role that grants too much is refused before validation, also if a mutating plug-in has added the rules", async () => {
+  const store = new MemoryStore() as never;
+  const adding = { name: "adding", mutate: (_: unknown, object: KubeObject) => void (object["rules"] = [GET_SECRETS]) };
+  const admission = createAdmission([rbacEscalation({ store, authorizer: createAuthorizer(store, ["RBAC"]) }), adding]);
+  const attributes = attributesFor({ group: GROUP, ...CREATE, name: "" });
+  await assert.rejects(admission.mutate(attributes, { metadata: { generateName: "a/" } }, undefined), {
+    message: /^clusterroles.rbac.authorization.k8s.io is forbidden: user "jane"/,
+  });
+});

@@ -125,3 +125,14 @@ test("a claim that changes its class is charged to the quota of the new class", 
   assert.equal(await admit(plugin, claims, claim("gold", "3Gi"), claim("gold", "2Gi")), "");
   assert.deepEqual(usedOf("q"), { persistentvolumeclaims: "1", "requests.storage": "3Gi" });
 });
+
+test("the status of a claim is charged even beyond the limit, because its volume has grown already", async () => {
+  const { plugin, usedOf } = rig(quota({ "requests.storage": "5Gi" }, { "requests.storage": "1Gi" }));
+  const claim = { metadata: { name: "x", namespace: "ns" }, spec: { resources: { requests: { storage: "1Gi" } } } };
+  const grown = { ...claim, status: { allocatedResources: { storage: "9Gi" } } };
+  const what: What = { resource: "persistentvolumeclaims", operation: "UPDATE", subresource: "status" };
+  assert.equal(await admit(plugin, { ...what, dryRun: true }, grown, claim), "");
+  assert.deepEqual(usedOf("q"), { "requests.storage": "1Gi" });
+  assert.equal(await admit(plugin, what, grown, claim), "");
+  assert.deepEqual(usedOf("q"), { "requests.storage": "9Gi" });
+});

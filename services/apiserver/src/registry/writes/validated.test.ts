@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { KubeObject, Service } from "@flotilla/api";
+import { seededRandom } from "@flotilla/base";
+import { servicesRig } from "../testing/services.ts";
+
+const SERVICES = "/api/v1/namespaces/ns/services";
+const service = (name: string, spec: object = {}) => ({ metadata: { name }, spec: { type: "NodePort", ports: [{ port: 80 }], ...spec } });
+
+function rig(validate: (service: Service) => Promise<void> | void) {
+  const before = [{ name: "test", validate: (_: unknown, object: KubeObject | undefined) => validate(object as Service) }];
+  const ports = { first: 30_000, last: 30_100, reserved: 0 };
+  return servicesRig({ random: seededRandom(1), hard: { services: "9" }, cidr: "10.96.0.0/24", ports, before });
+}
+
+test("validating admission sees the address, the IP family and the node port that a Service gets", async () => {
+  let seen: Service["spec"];
+  const { ask } = rig(({ spec }) => void (seen = spec));
+  const { spec } = (await ask("POST", SERVICES, service("a"))) as Service;
+  assert.ok(spec?.clusterIP && spec.ipFamilies && spec.ports?.[0]?.nodePort);
+  assert.deepEqual(seen, spec);
+});
+
+test("a Service gets another address if its own is taken while admission checks it", async () => {
+  let taken: string | undefined;
+  const { ask, reserved } = rig(async ({ metadata, spec }) => {
+    if (metadata.name === "a")
+      taken = ((await ask("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service).spec?.clusterIP;
+  });
+  const { spec } = (await ask("POST", SERVICES, service("a"))) as Service;
+  assert.notEqual(spec?.clusterIP, taken);
+  assert.deepEqual(reserved().addresses, [spec?.clusterIP, taken].sort());
+});
