@@ -53,8 +53,7 @@ export const negativeNames = (usage: ResourceList): string[] =>
     .filter((name) => parseQuantity(usage[name]!).nanos < 0n)
     .sort();
 
-/** `used` contains the charge, also if it is beyond the limit. */
-export type Charge = { ok: true; used: ResourceList } | { ok: false; used: ResourceList; message: string };
+export type Charge = { ok: true; used: ResourceList } | { ok: false; message: string };
 
 /** Adds `delta` to the used amounts if the sum stays within `hard`, or returns upstream's message if it doesn't. */
 export function chargeQuota(name: string, hard: ResourceList, used: ResourceList, delta: ResourceList): Charge {
@@ -68,11 +67,15 @@ export function chargeQuota(name: string, hard: ResourceList, used: ResourceList
   }
   if (exceeded.length === 0) return { ok: true, used: after };
   const show = (list: ResourceList) => exceeded.map((resource) => `${resource}=${list[resource] ?? "0"}`).join(",");
-  return {
-    ok: false,
-    used: after,
-    message: `exceeded quota: ${name}, requested: ${show(delta)}, used: ${show(used)}, limited: ${show(hard)}`,
-  };
+  return { ok: false, message: `exceeded quota: ${name}, requested: ${show(delta)}, used: ${show(used)}, limited: ${show(hard)}` };
+}
+
+/** Adds `delta` to the used amounts, whatever the limits are. */
+export function overdrawQuota(used: ResourceList, delta: ResourceList): ResourceList {
+  const after = { ...used };
+  for (const [resource, amount] of Object.entries(delta))
+    if (after[resource] !== undefined) after[resource] = formatQuantity(addQuantity(parseQuantity(after[resource]), parseQuantity(amount)));
+  return after;
 }
 
 /** Takes back the charge for a write that failed. */

@@ -1,4 +1,13 @@
-export { type Charge, chargeQuota, missingRequirements, negativeNames, quotaResources, refundQuota, usageDelta } from "./charge.ts";
+export {
+  type Charge,
+  chargeQuota,
+  missingRequirements,
+  negativeNames,
+  overdrawQuota,
+  quotaResources,
+  refundQuota,
+  usageDelta,
+} from "./charge.ts";
 export { DEVICE_CLASS_PREFIX, type DeviceObjects, EXTENDED_RESOURCE_CLAIM } from "./device-usage.ts";
 export { attributesClassesOf, inQuotaScopes, isTerminating } from "./scopes.ts";
 export { countName, type QuotaTarget, quotaUsage, sumUsage, usesQuotaResource } from "./usage.ts";

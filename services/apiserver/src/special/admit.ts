@@ -39,9 +39,16 @@ export function admitUnstored<T>(
 }
 
 /** Records the client as the manager of the fields in such a request's body. */
-export function trackSender(call: Call, def: ResourceDefinition, kind: ExpectedKind, object: KubeObject, { manager }: WriteOptions): void {
+export function trackSender(
+  { clock }: Pick<Kernel, "clock">,
+  call: Call,
+  def: ResourceDefinition,
+  kind: ExpectedKind,
+  object: KubeObject,
+  { manager }: WriteOptions,
+): void {
   const { subresource } = call.info;
-  trackManagedFields(shownAs(def, kind), object, undefined, { manager, now_ms: call.now_ms, ...(subresource ? { subresource } : {}) });
+  trackManagedFields(shownAs(def, kind), object, undefined, { manager, now_ms: clock.now(), ...(subresource ? { subresource } : {}) });
 }
 
 /**

@@ -35,7 +35,7 @@ export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinitio
   const binding = decodeSubresource(call, def, BINDING, await call.body(), options);
   // As in upstream, a UID is only a precondition in a request to the subresource.
   if (call.info.subresource === "") removeSystemFields(binding.metadata);
-  trackSender(call, def, BINDING, binding, options);
+  trackSender(kernel, call, def, BINDING, binding, options);
   const node = await admitUnstored(kernel, call, { definition: def, kind: BINDING, dryRun: options.dryRun }, binding, () => {
     if (call.info.name !== "" && call.info.name !== binding.metadata.name)
       throw apiError("BadRequest", "name in URL does not match name in Binding object");

@@ -44,7 +44,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
     const options = writeOptions(call);
     const request = decodeSubresource(call, def, TOKEN_REQUEST, await call.body(), options);
     request["spec"] = { expirationSeconds: SECONDS_DEFAULT, ...(request["spec"] as Spec | undefined) };
-    trackSender(call, def, TOKEN_REQUEST, request, options);
+    trackSender(kernel, call, def, TOKEN_REQUEST, request, options);
     const now_ms = kernel.clock.now();
     const spec = await admitUnstored(kernel, call, { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun }, request, async () => {
       checkName(name, request.metadata.name);

@@ -1,4 +1,4 @@
-import { chargeQuota, type KubeObject, type ResourceList, type ResourceQuota, refundQuota } from "@flotilla/api";
+import { chargeQuota, type KubeObject, overdrawQuota, type ResourceList, type ResourceQuota, refundQuota } from "@flotilla/api";
 import { type Attempt, compareAndSwap } from "../../storage/compare-and-swap.ts";
 import { type Entry, encodeForStorage } from "../../storage/entry.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
@@ -86,8 +86,10 @@ function apply(entry: Entry, batch: Posting[]): { object: KubeObject; refusals: 
   let changed = false;
   const refusals = batch.map(({ delta, kind }): Refusal => {
     const result =
-      kind === "refund" ? { ok: true as const, used: refundQuota(used, delta) } : chargeQuota(quota.metadata.name!, hard, used, delta);
-    if (!result.ok && kind === "charge") return result.message;
+      kind === "charge"
+        ? chargeQuota(quota.metadata.name!, hard, used, delta)
+        : { ok: true as const, used: (kind === "refund" ? refundQuota : overdrawQuota)(used, delta) };
+    if (!result.ok) return result.message;
     changed = true;
     used = result.used;
     return undefined;
