@@ -297,3 +297,13 @@ test("a definition can't replace kinds in a built-in version of a group", async 
   assert.equal((await lease("after")).status, 201);
   assert.equal((await admin.ask(pathOf("v1", "leases"))).json.items.length, 2);
 });
+
+test("a patch of the Scale must name the replicas if the object has none", async () => {
+  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  assert.equal((await admin.post(CRDS, crd("bare.example.com", { schema, selectableFields: [] }))).status, 201);
+  const path = "/apis/bare.example.com/v1/namespaces/default/crontabs";
+  const object = { ...cronTab("a", {}), apiVersion: "bare.example.com/v1" };
+  await eventually("the new kind is served", async () => (await admin.post(path, object)).status === 201);
+  assert.equal((await admin.merge(`${path}/a/scale`, {})).json.message, 'the spec replicas field ".spec.replicas" cannot be empty');
+  assert.equal((await admin.merge(`${path}/a/scale`, { spec: { replicas: 0 } })).status, 200);
+});
