@@ -1,6 +1,7 @@
 import type { Node, Pod } from "@flotilla/api";
 import { NodeInfo, podKey } from "./node-info.ts";
 import type { Amounts } from "./resources.ts";
+import { alternatingZones, zoneOf } from "./zones.ts";
 
 /**
  * Owns the scheduler's view of the nodes and their pods. Invariants:
@@ -14,9 +15,13 @@ export class Cache {
   private readonly placed = new Map<string, string>();
   private readonly assumed = new Set<string>();
   private readonly homeless = new Map<string, Pod>();
+  /** The result of `nodes`, until a node is added, removed or moved to another zone. */
+  private ordered: readonly NodeInfo[] | undefined;
 
-  nodes(): NodeInfo[] {
-    return [...this.byName.values()];
+  /** In a large cluster, each decision only looks at a part of this list. The zones alternate, so that every part has nodes of all. */
+  nodes(): readonly NodeInfo[] {
+    this.ordered ??= alternatingZones(this.byName.values());
+    return this.ordered;
   }
 
   node(name: string): NodeInfo | undefined {
@@ -26,6 +31,7 @@ export class Cache {
   setNode(node: Node): void {
     const name = node.metadata.name!;
     const info = this.byName.get(name);
+    if (!info || zoneOf(info.node) !== zoneOf(node)) this.ordered = undefined;
     if (info) {
       info.setNode(node);
       return;
@@ -42,6 +48,7 @@ export class Cache {
     const info = this.byName.get(name);
     if (!info) return;
     this.byName.delete(name);
+    this.ordered = undefined;
     for (const [key, { pod }] of info.pods) {
       this.placed.delete(key);
       this.homeless.set(key, pod);

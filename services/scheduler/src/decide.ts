@@ -111,6 +111,7 @@ function best(running: Running[], feasible: NodeInfo[], random: Random): NodeInf
   for (const { instance, weight } of running) {
     const { score } = instance;
     if (!score || weight === 0) continue;
+    instance.beforeScores?.(feasible);
     const scores = new Map(feasible.map((n) => [n, score(n)]));
     instance.normalize?.(scores);
     for (const [node, value] of scores) totals.set(node, totals.get(node)! + value * weight);

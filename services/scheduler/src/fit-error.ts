@@ -1,5 +1,6 @@
-import type { Pod } from "@flotilla/api";
-import type { Rejection } from "./plugin.ts";
+import type { Framework } from "./decide.ts";
+import type { Cycle, Rejection } from "./plugin.ts";
+import type { PreemptionResult } from "./preempt.ts";
 
 export const NO_NODES = "no nodes available to schedule pods";
 
@@ -13,12 +14,39 @@ export function fitError(nodes: number, rejections: ReadonlyMap<string, Rejectio
   return remedies.length > 0 ? `${body} ${remedies.join(", ")}` : body;
 }
 
+/**
+ * Returns what was tried to make room for the pod, or nothing if preemption succeeds.
+ * @param done what the plug-ins have done in `postFilter`
+ */
+export function remedies(
+  cycle: Cycle,
+  framework: Framework,
+  result: PreemptionResult | undefined,
+  rejections: ReadonlyMap<string, Rejection>,
+  done: string[],
+): string[] {
+  const hasDevices = framework.plugins.some(({ plugin }) => plugin.name === "DynamicResources");
+  const claims = done.length === 0 && hasDevices ? [claimsError(cycle)] : done;
+  switch (result?.kind) {
+    case undefined:
+      return claims;
+    case "found":
+      return [];
+    case "none":
+      return [...claims, `preemption: ${preemptionError(cycle.nodes.length, rejections, result.tried)}`];
+    case "ineligible":
+      return [...claims, `preemption: ${result.why}`];
+  }
+}
+
 /** Tells that no devices can be taken from other claims, as upstream's plug-in DynamicResources does it for every pod. */
-export const claimsError = ({ spec }: Pod): string =>
-  (spec?.resourceClaims ?? []).length > 0 ? "still not schedulable" : "no new claims to deallocate";
+function claimsError({ pod, amounts, listers }: Cycle): string {
+  const needsDevices = (pod.spec!.resourceClaims ?? []).length > 0 || listers.devices.offered(amounts.requested).size > 0;
+  return needsDevices ? "still not schedulable" : "no new claims to deallocate";
+}
 
 /** Builds the message that tells why preemption was not possible: on some nodes it cannot help, on others it finds no victims. */
-export function preemptionError(nodes: number, rejections: ReadonlyMap<string, Rejection>, tried: ReadonlyMap<string, string[]>): string {
+function preemptionError(nodes: number, rejections: ReadonlyMap<string, Rejection>, tried: ReadonlyMap<string, string[]>): string {
   const reasons = [...rejections].flatMap(([name, r]) => tried.get(name) ?? (r.unresolvable ? NOT_HELPFUL : NO_VICTIMS));
   return `0/${nodes} nodes are available: ${histogram(reasons)}.`;
 }

@@ -91,3 +91,22 @@ test("a pod that is nominated while its volume is created counts once on its nod
   await s.pass();
   assert.deepEqual(s.where(), { waiting: "", second: "w1", third: "" });
 });
+
+test("the room of a nominated pod is given to others when the pod goes to another node", async (t) => {
+  const s = await preempting(t);
+  await s.pod("small", { nodeSelector: { "kubernetes.io/hostname": "w1" }, ...asks("1") });
+  await s.pass(2_000);
+  s.node("w2", { cpu: "2" });
+  await s.pass(5_000);
+  assert.deepEqual(s.where(), { victim: "w1", boss: "w2", small: "w1" });
+});
+
+test("no room is kept for a deleted pod that only waits for its finalizer", async (t) => {
+  const s = await preempting(t);
+  await s.api.patch(Pods, "boss", { type: "merge", body: { metadata: { finalizers: ["example.com/keep"] } } }, { namespace });
+  await s.pod("small", asks("1"));
+  await s.pass(2_000);
+  await s.api.delete(Pods, "boss", { namespace });
+  await s.pass(2_000);
+  assert.deepEqual(s.where(), { victim: "w1", boss: "", small: "w1" });
+});

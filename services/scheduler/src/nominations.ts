@@ -29,7 +29,7 @@ export class Nominations {
   }
 
   /** Returns the nodes as they look for `pod`: including the nominated pods whose room it must leave free. */
-  apply(nodes: NodeInfo[], pod: Pod): NodeInfo[] {
+  apply(nodes: readonly NodeInfo[], pod: Pod): readonly NodeInfo[] {
     if (this.byPod.size === 0) return nodes;
     const own = podKey(pod);
     const counted = [...this.byPod].filter(([key, n]) => key !== own && (n.pod.spec!.priority ?? 0) >= (pod.spec!.priority ?? 0));

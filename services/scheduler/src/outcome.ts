@@ -11,14 +11,33 @@ export interface OutcomePorts {
   log: Logger;
 }
 
-/** Binds a pod to a node, through an extender if one binds pods. Rejects if the API server or the extender refuses. */
-export async function bind(ports: OutcomePorts, pod: Pod, nodeName: string, binder?: Extender): Promise<void> {
+/** Binds a pod to a node, through the first of the extenders if there are any. Rejects if the API server or the extender refuses. */
+export async function bind(ports: OutcomePorts, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
   const { name, namespace, uid } = pod.metadata;
-  const target = { apiVersion: "v1", kind: "Node", name: nodeName };
-  const binding = { apiVersion: "v1", kind: "Binding", metadata: { name, namespace, uid }, target };
-  if (binder?.bind) await binder.bind(pod, nodeName);
-  else await ports.client.createSubresource(Pods, name!, "binding", binding, { namespace });
+  if (binders.length === 0 || !(await bindByExtender(ports, pod, nodeName, binders))) {
+    const target = { apiVersion: "v1", kind: "Node", name: nodeName };
+    const binding = { apiVersion: "v1", kind: "Binding", metadata: { name, namespace, uid }, target };
+    try {
+      await ports.client.createSubresource(Pods, name!, "binding", binding, { namespace });
+    } catch (error) {
+      throw isNotFound(error) ? error : new Error(`running Bind plugin "DefaultBinder": ${(error as Error).message}`);
+    }
+  }
   ports.recorder.event(reference(pod), "Normal", "Scheduled", `Successfully assigned ${namespace}/${name} to ${nodeName}`);
+}
+
+/** Resolves to false if all extenders have failed and are ignorable, so that the scheduler must bind the pod itself. */
+async function bindByExtender({ log }: OutcomePorts, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<boolean> {
+  for (const binder of binders) {
+    try {
+      await binder.bind!(pod, nodeName);
+      return true;
+    } catch (error) {
+      if (!binder.ignorable) throw error;
+      log.warn("extender is left out", { url: binder.url, why: (error as Error).message });
+    }
+  }
+  return false;
 }
 
 /** Records why a pod has no node, as an event and in its condition PodScheduled. */
@@ -32,8 +51,8 @@ export async function reportUnscheduled(
   await setPodScheduled(ports, pod, reason, message);
 }
 
-/** Marks and deletes the victims, and records the chosen node in the preemptor's status. */
-export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<void> {
+/** Marks and deletes the victims. If one can't be deleted, the rest would leave in vain, so it spares them and resolves to false. */
+export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
   const message = `${schedulerOf(preemptor)}: preempting to accommodate a higher priority pod`;
   const now = rfc3339(ports.clock.now());
   const why = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler", message, lastTransitionTime: now };
@@ -45,9 +64,12 @@ export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: strin
       await ports.client.delete(Pods, name!, { namespace, preconditions: { uid } });
       ports.recorder.event(reference(victim), "Normal", "Preempted", preemptedBy(preemptor, nodeName));
     } catch (error) {
-      if (!isNotFound(error)) ports.log.warn("could not preempt a pod", { pod: `${namespace}/${name}`, error });
+      if (isNotFound(error)) continue;
+      ports.log.warn("could not preempt a pod", { pod: `${namespace}/${name}`, error });
+      return false;
     }
   }
+  return true;
 }
 
 /** Records that a victim has lost its room before it was bound. */

@@ -10,12 +10,14 @@ import type { VolumeBook } from "./volumes/volume-book.ts";
 export type ClusterEvent =
   | "node-added"
   | "node-changed"
+  | "node-removed"
   | "pod-added"
   | "pod-changed"
   | "pod-removed"
   | "service-changed"
   | "volumes-changed"
-  | "claims-changed";
+  | "claims-changed"
+  | "device-classes-changed";
 
 /** Gives plug-ins access to other objects than nodes and pods. */
 export interface Listers {
@@ -63,6 +65,8 @@ export interface Instance {
    * that tells users so. It returns undefined if there is nothing to do.
    */
   postFilter?(): Promise<string> | undefined;
+  /** Called once before `score` with all nodes that will be scored. It isn't called if at most one node fits. */
+  beforeScores?(feasible: readonly NodeInfo[]): void;
   /** Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the scores of all nodes to it. */
   score?(node: NodeInfo): number;
   normalize?(scores: Map<NodeInfo, number>): void;

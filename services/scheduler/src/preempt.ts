@@ -18,7 +18,10 @@ export type PreemptionResult =
   | { kind: "none"; tried: Map<string, string[]> }
   | { kind: "ineligible"; why: string };
 
-/** Maximum number of candidates. Upstream's limit is 10 % of the nodes, but at least 100. */
+/**
+ * The search ends with this many candidates, unless all of them violate a PodDisruptionBudget. Upstream's limit is 10 % of the nodes, but
+ * at least 100.
+ */
 const NODES_LIMIT = 100;
 
 const priority = (pod: Pod) => pod.spec?.priority ?? 0;
@@ -30,12 +33,12 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
   const tried = new Map<string, string[]>();
   const found: Preemption[] = [];
   for (const node of cycle.nodes) {
-    if (found.length >= NODES_LIMIT) break;
     if (rejections.get(node.name)?.unresolvable !== false) continue;
     const outcome = victimsOn(cycle, framework, node);
     if (!outcome) continue;
     if ("victims" in outcome) found.push(outcome);
     else tried.set(node.name, outcome.reasons);
+    if (found.length >= NODES_LIMIT && found.some(({ violations }) => violations === 0)) break;
   }
   if (found.length === 0) return { kind: "none", tried };
   return { kind: "found", candidates: found };

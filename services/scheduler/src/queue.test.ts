@@ -124,3 +124,16 @@ test("a pod never skips the back-off after an error", () => {
   clock.advance(500);
   assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 1_500]);
 });
+
+test("a pod that has changed during its attempt is tried again without an event", () => {
+  const { clock, queue, fit, pop } = setUp();
+  queue.set(pod("a"), false);
+  pop();
+  queue.set(pod("a"), true);
+  queue.failed(pod("a"), fit);
+  clock.advance(2_000);
+  assert.equal(pop(), "a");
+  queue.failed(pod("a"), fit);
+  clock.advance(20_000);
+  assert.equal(pop(), undefined, "the change only counts once");
+});

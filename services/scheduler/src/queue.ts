@@ -37,6 +37,8 @@ interface Entry {
   early: boolean;
   /** Whether the last attempt has ended with an error. */
   erred: boolean;
+  /** Whether the pod has changed since it was last taken. */
+  changed: boolean;
 }
 
 /**
@@ -46,6 +48,7 @@ interface Entry {
  * 3. Pods are taken by priority, and pods of the same priority by the time since they were added or last failed.
  * 4. A pod is only taken before its back-off ends if no other pod is ready, and if an event has revived it (KEP-5142). After an
  *    error it always waits, since that back-off protects the API server.
+ * 5. A change between `pop` and `failed` counts as if it had come afterwards, because extenders may have answered before it.
  */
 export class Queue {
   private readonly entries = new Map<string, Entry>();
@@ -54,6 +57,8 @@ export class Queue {
   private readonly backoff: Backoff;
   private readonly clock: Clock;
   private readonly interested: (plugin: string, event: ClusterEvent) => boolean;
+  /** The events since the last pod was taken. */
+  private readonly recent = new Set<ClusterEvent>();
   private order = 0;
   /** No pod is taken early before this time. */
   private earlyFrom_ms = 0;
@@ -73,7 +78,7 @@ export class Queue {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (!entry) {
-      const fresh: Entry = { pod, order: this.order++, place: { at: "taken" }, until_ms: 0, early: false, erred: false };
+      const fresh: Entry = { pod, order: this.order++, place: { at: "taken" }, until_ms: 0, early: false, erred: false, changed: false };
       this.entries.set(key, fresh);
       this.move(fresh, { at: "active" });
       return;
@@ -82,7 +87,14 @@ export class Queue {
     this.move(entry, { at: "taken" }); // the pod's priority, and with it its position, may have changed
     entry.pod = pod;
     this.move(entry, place);
-    if (changed && entry.place.at === "unschedulable") this.revive(entry);
+    entry.changed ||= changed;
+    if (changed) this.tryAgain(pod);
+  }
+
+  /** Lets an unschedulable pod be tried again without an event, after the rest of its back-off. */
+  tryAgain(pod: Pod): void {
+    const entry = this.entries.get(podKey(pod));
+    if (entry?.place.at === "unschedulable") this.revive(entry);
   }
 
   remove(pod: Pod): void {
@@ -110,6 +122,8 @@ export class Queue {
     const best = first ? this.active.get(first) : this.firstEarly();
     if (!best) return undefined;
     best.early = false;
+    best.changed = false;
+    this.recent.clear();
     this.move(best, { at: "taken" });
     return best.pod;
   }
@@ -119,7 +133,9 @@ export class Queue {
    */
   failed(pod: Pod, plugins: ReadonlySet<string>): void {
     const entry = this.taken(pod, false);
-    if (entry) this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins });
+    if (!entry) return;
+    this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins });
+    if (entry.changed || [...this.recent].some((event) => this.mayHelp(event, plugins))) this.revive(entry);
   }
 
   /** Lets a pod that has returned by `failed` skip its back-off once it is revived. Returns true if it has been revived already. */
@@ -138,11 +154,9 @@ export class Queue {
 
   /** Reports a change in the cluster. Pods that may fit now are tried again, at the latest after the rest of their back-off. */
   moved(event: ClusterEvent): void {
+    this.recent.add(event);
     for (const entry of [...this.waiting.unschedulable]) {
-      const { place } = entry;
-      if (place.at !== "unschedulable") continue;
-      // Without any nodes, no plug-in has rejected the pod, so every event may help.
-      if (place.plugins.size === 0 || [...place.plugins].some((p) => this.interested(p, event))) this.revive(entry);
+      if (entry.place.at === "unschedulable" && this.mayHelp(event, entry.place.plugins)) this.revive(entry);
     }
   }
 
@@ -165,6 +179,11 @@ export class Queue {
 
   sizes(): Record<"active" | "backoff" | "unschedulable", number> {
     return { active: this.active.size, backoff: this.waiting.backoff.size, unschedulable: this.waiting.unschedulable.size };
+  }
+
+  /** Whether the event may help a pod that these plug-ins have rejected. Without any nodes there are none, and every event may help. */
+  private mayHelp(event: ClusterEvent, plugins: ReadonlySet<string>): boolean {
+    return plugins.size === 0 || [...plugins].some((plugin) => this.interested(plugin, event));
   }
 
   private taken(pod: Pod, erred: boolean): Entry | undefined {

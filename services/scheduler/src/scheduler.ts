@@ -5,14 +5,14 @@ import { type Decision, decide, type Framework, type ReservedBy } from "./decide
 import { agreedPreemptions } from "./extenders/agree-preemption.ts";
 import { consult } from "./extenders/consult.ts";
 import type { Extender } from "./extenders/extender.ts";
-import { claimsError, fitError, NO_NODES, preemptionError } from "./fit-error.ts";
+import { fitError, NO_NODES, remedies } from "./fit-error.ts";
 import type { SchedulerMetrics } from "./metrics.ts";
 import { type NodeInfo, podKey } from "./node-info.ts";
 import type { Nominations } from "./nominations.ts";
 import { bind, evict, nominate, type OutcomePorts, reportPreemptedInMemory, reportUnscheduled } from "./outcome.ts";
-import type { Cycle, Listers, Plugin, Rejection } from "./plugin.ts";
+import type { Cycle, Listers, Plugin } from "./plugin.ts";
 import { PreBinds } from "./pre-binds.ts";
-import { cheapest, type Preemption, type PreemptionResult, preempt } from "./preempt.ts";
+import { cheapest, type Preemption, preempt } from "./preempt.ts";
 import type { Queue } from "./queue.ts";
 import { podAmounts } from "./resources.ts";
 import { schedulerOf } from "./scheduler-name.ts";
@@ -145,6 +145,9 @@ export class Scheduler {
     const reservations = decision.reserve();
     cache.assume(pod, decision.node.name);
     this.parts.nominations.remove(pod);
+    // If room was kept for the pod on another node, it is free for others now.
+    const nominated = pod.status?.nominatedNodeName;
+    if (nominated && nominated !== decision.node.name) this.parts.queue.moved("pod-removed");
     if (reservations.length === 0) void this.bind(pod, decision.node.name, begun_ms);
     else void this.commit(pod, decision.node.name, reservations, begun_ms);
   }
@@ -191,7 +194,7 @@ export class Scheduler {
     if (result?.kind === "found") this.makeRoom(cycle, ports, result.candidates);
     const withdrawn = !result || result.kind === "none" ? this.withdrawNomination(pod) : undefined;
     const report = async (done: string[]) => {
-      const message = fitError(count, rejections, remedies(cycle, profile, result, rejections, done), refusal);
+      const message = fitError(count, rejections, remedies(cycle, framework, result, rejections, done), refusal);
       // The recorder drops a pod's warnings if there are too many. Early attempts without news must not use them up.
       if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
       await reportUnscheduled(ports, pod, "Unschedulable", message);
@@ -238,8 +241,16 @@ export class Scheduler {
       if (this.preBinds.preempt(victim)) reportPreemptedInMemory(ports, pod, node.name, victim);
       else bound.push(victim);
     }
-    void nominate(ports, pod, node.name).then(() => evict(ports, pod, node.name, bound));
+    void this.evict(pod, ports, node.name, bound);
     for (const other of outranked) void nominate(ports, other, null);
+  }
+
+  private async evict(preemptor: Pod, ports: OutcomePorts, nodeName: string, victims: readonly Pod[]): Promise<void> {
+    await nominate(ports, preemptor, nodeName);
+    if (await evict(ports, preemptor, nodeName, victims)) return;
+    // The victim stays, so there will be no event that revives the preemptor.
+    this.parts.queue.tryAgain(preemptor);
+    this.poke();
   }
 
   /**
@@ -265,15 +276,15 @@ export class Scheduler {
     this.binds.set(podKey(pod), this.ports.clock.monotonic());
     try {
       const resources = podAmounts(pod).requested;
-      const binder = this.parts.extenders.find((extender) => extender.bind && extender.concerns(resources));
-      await bind(this.profileOf(pod).ports, pod, nodeName, binder);
+      const binders = this.parts.extenders.filter((extender) => extender.bind && extender.concerns(resources));
+      await bind(this.profileOf(pod).ports, pod, nodeName, binders);
       metrics.attempts.inc({ result: "scheduled" });
       metrics.attemptDuration.observe((this.ports.clock.monotonic() - begun_ms) / 1000);
       queue.remove(pod);
     } catch (error) {
       this.forget(pod);
       if (isNotFound(error)) queue.remove(pod);
-      else await this.failed(pod, `binding rejected: ${(error as Error).message}`);
+      else await this.failed(pod, (error as Error).message);
     } finally {
       this.binds.delete(podKey(pod));
       this.poke();
@@ -293,30 +304,5 @@ export class Scheduler {
     this.parts.queue.retry(pod);
     void this.withdrawNomination(pod);
     await reportUnscheduled(this.profileOf(pod).ports, pod, "SchedulerError", why);
-  }
-}
-
-/**
- * Returns what was tried to make room for the pod, or nothing if preemption succeeds.
- * @param done what the plug-ins have done in `postFilter`
- */
-function remedies(
-  { pod, nodes }: Cycle,
-  { framework }: RunningProfile,
-  result: PreemptionResult | undefined,
-  rejections: ReadonlyMap<string, Rejection>,
-  done: string[],
-): string[] {
-  const hasDevices = framework.plugins.some(({ plugin }) => plugin.name === "DynamicResources");
-  const claims = done.length === 0 && hasDevices ? [claimsError(pod)] : done;
-  switch (result?.kind) {
-    case undefined:
-      return claims;
-    case "found":
-      return [];
-    case "none":
-      return [...claims, `preemption: ${preemptionError(nodes.length, rejections, result.tried)}`];
-    case "ineligible":
-      return [...claims, `preemption: ${result.why}`];
   }
 }

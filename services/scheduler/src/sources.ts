@@ -64,6 +64,7 @@ export function createSources(ports: Ports) {
     volumeBook: volumes.book,
     storage: volumes.informers,
     devices: devices.informers,
+    deviceClasses: devices.classes,
     /**
      * The informers whose caches must be filled first. Those for devices aren't among them, because API servers before 1.34 don't have
      * these kinds.
@@ -82,6 +83,8 @@ function createVolumeBook(ports: Ports) {
   const capacities = informers.informer(CSIStorageCapacities);
   const attachments = informers.informer(VolumeAttachments);
   const book = new VolumeBook(ports, {
+    pods: informers.informer(Pods).lister,
+    nodes: informers.informer(Nodes).lister,
     claims: claims.lister,
     volumes: volumes.lister,
     classes: classes.lister,
@@ -99,5 +102,5 @@ function createDeviceBook(ports: Ports) {
   const classes = informers.informer(DeviceClasses);
   const slices = informers.informer(ResourceSlices);
   const book = new DeviceBook(ports, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
-  return { book, informers: [claims, classes, slices] as Informer<any>[] };
+  return { book, classes, informers: [claims, classes, slices] as Informer<any>[] };
 }

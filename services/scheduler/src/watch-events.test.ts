@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, Nodes, Pods } from "@flotilla/api";
+import { apiError, DeviceClasses, Nodes, Pods } from "@flotilla/api";
 import { asks, setUp } from "./testing/rig.ts";
 
 test("a pod is tried again when the kubelet has made another one smaller", async (t) => {
@@ -44,4 +44,32 @@ test("a pod is tried again when the bind of the pod that took its room has faile
   await s.start();
   await s.pass(30_000);
   assert.deepEqual(s.where(), { refused: "", next: "w1" });
+  assert.ok(s.events().includes('Warning FailedScheduling running Bind plugin "DefaultBinder": no'));
+});
+
+test("a pod is tried again when the node of an empty topology domain is deleted", async (t) => {
+  const s = setUp(t);
+  s.node("w1");
+  s.node("w2", { unschedulable: true });
+  const labelSelector = { matchLabels: { app: "a" } };
+  const constraint = { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "DoNotSchedule", labelSelector };
+  await s.pod("there", { nodeName: "w1" }, { app: "a" });
+  await s.pod("next", { topologySpreadConstraints: [constraint] }, { app: "a" });
+  await s.start();
+  assert.equal(s.where()["next"], "");
+  await s.api.delete(Nodes, "w2");
+  await s.pass(2_000);
+  assert.equal(s.where()["next"], "w1");
+});
+
+test("a pod is tried again when a device class offers its extended resource", async (t) => {
+  const s = setUp(t);
+  s.node("w1");
+  const gpu = { "example.com/gpu": "1" };
+  await s.pod("a", { containers: [{ name: "c", image: "i", resources: { requests: gpu, limits: gpu } }] });
+  await s.start();
+  assert.match(s.events().at(-1)!, /1 Insufficient example.com\/gpu/);
+  await s.api.create(DeviceClasses, { metadata: { name: "gpu" }, spec: { extendedResourceName: "example.com/gpu" } });
+  await s.pass(2_000);
+  assert.match(s.events().at(-1)!, /1 cannot allocate all claims. still not schedulable, /);
 });

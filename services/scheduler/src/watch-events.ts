@@ -35,7 +35,10 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
       cache.setNode(node);
       if (nodeChanged(node, old)) happened("node-changed");
     },
-    delete: (node) => cache.removeNode(node.metadata.name!),
+    delete(node) {
+      cache.removeNode(node.metadata.name!);
+      happened("node-removed");
+    },
   });
   const seen = (pod: Pod, old?: Pod) => {
     if (isPodTerminal(pod)) return gone(pod);
@@ -43,7 +46,8 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
       const event = storeBound(ports, pod, old);
       return event && happened(event);
     }
-    if (!ports.schedules(schedulerOf(pod)) || isPodTerminating(pod)) return queue.remove(pod);
+    if (!ports.schedules(schedulerOf(pod))) return;
+    if (isPodTerminating(pod)) return gone(pod);
     if ((pod.spec!.schedulingGates ?? []).length > 0) return ports.gated(pod);
     if (awaitsClaims(pod)) return;
     if (cache.isAssumed(pod)) return; // its bind has not ended yet
@@ -74,6 +78,8 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
   for (const informer of sources.storage) informer.subscribe({ add: storage, update: storage, delete: storage });
   const devices = () => happened("claims-changed");
   for (const informer of sources.devices) informer.subscribe({ add: devices, update: devices, delete: devices });
+  const classes = () => happened("device-classes-changed");
+  sources.deviceClasses.subscribe({ add: classes, update: classes });
 }
 
 /** Stores a pod that has a node, and returns what this means for the pods that wait. */

@@ -82,8 +82,8 @@ function scoringOnly(plugin: Plugin): Plugin {
   return {
     ...plugin,
     begin(cycle): Instance {
-      const { score, normalize } = plugin.begin(cycle);
-      return { score, normalize };
+      const { beforeScores, score, normalize } = plugin.begin(cycle);
+      return { beforeScores, score, normalize };
     },
   };
 }

@@ -138,3 +138,29 @@ test("an extender that never answers is reported as a fault, since no other pod 
   await s.pass(2_000);
   assert.equal(s.fault(), "the extenders have been asked about a pod for 301 s");
 });
+
+test("a node that is added while an extender is asked gets its chance", async (t) => {
+  const answer = Promise.withResolvers<void>();
+  const s = await withExtender(t, "filterVerb: filter, nodeCacheCapable: true", {
+    filter: ({ NodeNames }) => answer.promise.then(() => ({ NodeNames: NodeNames.filter((name: string) => name === "w4") })),
+  });
+  await s.pod("a");
+  await s.pass();
+  s.node("w4");
+  await s.pass();
+  answer.resolve();
+  await s.pass(2_000);
+  assert.deepEqual(s.where(), { a: "w4" });
+});
+
+test("if an extender fails to bind a pod, the scheduler only does it itself if the extender is ignorable", async (t) => {
+  const verbs = { bind: () => ({ Error: "broken" }) };
+  const strict = await withExtender(t, "bindVerb: bind", verbs);
+  const lenient = await withExtender(t, "bindVerb: bind, ignorable: true", verbs);
+  for (const s of [strict, lenient]) {
+    await s.pod("a");
+    await s.pass();
+  }
+  assert.deepEqual([strict.where(), strict.events()], [{ a: "" }, ["Warning FailedScheduling broken"]]);
+  assert.notEqual(lenient.where()["a"], "");
+});

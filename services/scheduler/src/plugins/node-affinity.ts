@@ -27,7 +27,9 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
     const spec = pod.spec!;
     const own = spec.affinity?.nodeAffinity;
     const preferred = [own, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
-    const instance: Instance = { nodeNames: namedNodes(own) };
+    const nodeNames = namedNodes(own);
+    if (nodeNames?.size === 0) return { refusal: "pod affinity terms conflict" };
+    const instance: Instance = { nodeNames };
     if (added || spec.nodeSelector || own?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {
         if (added && !matchesNodeAffinity(added, node)) return reject("node(s) didn't match scheduler-enforced node affinity", true);
@@ -45,11 +47,13 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
 
 /** Returns the nodes that the required terms name, as in the pods of a DaemonSet, or undefined if a term allows any name. */
 function namedNodes(own: Affinity | undefined): Set<string> | undefined {
+  const terms = own?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  if (terms.length === 0) return undefined;
   const names = new Set<string>();
-  for (const { matchFields = [] } of own?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []) {
+  for (const { matchFields = [] } of terms) {
     const lists = matchFields.filter(({ key, operator }) => key === "metadata.name" && operator === "In").map(({ values = [] }) => values);
     if (lists.length === 0) return undefined;
     for (const name of lists[0]!) if (lists.every((list) => list.includes(name))) names.add(name);
   }
-  return names.size > 0 ? names : undefined;
+  return names;
 }

@@ -9,7 +9,7 @@ import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-s
  */
 export const nodeResourcesFit: Plugin = {
   name: "NodeResourcesFit",
-  retryOn: ["node-added", "node-changed", "pod-removed", "pod-changed"],
+  retryOn: ["node-added", "node-changed", "pod-removed", "pod-changed", "device-classes-changed"],
   begin: fit({ scoringStrategy: LEAST_ALLOCATED }),
   settings: { schema: FIT_SCHEMA, apply: fit },
 };

@@ -58,3 +58,22 @@ test("the event of a pod that names its node only tells what is wrong with this 
   await s.start();
   assert.match(s.events()[0]!, /available: 1 Insufficient cpu, 2 node\(s\) didn't satisfy plugin\(s\) \[NodeAffinity\]\. /);
 });
+
+test("the event tells if a pod's affinity requires a node with two different names", async (t) => {
+  const s = setUp(t);
+  s.node("w1");
+  const nodeSelectorTerms = [{ matchFields: ["w1", "w2"].map((name) => ({ key: "metadata.name", operator: "In", values: [name] })) }];
+  await s.pod("a", { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } });
+  await s.start();
+  assert.match(s.events()[0]!, /available: pod affinity terms conflict\. /);
+});
+
+test("in a large cluster whose nodes were added zone by zone, a decision looks at nodes of every zone", async (t) => {
+  const s = setUp(t);
+  const zone = "topology.kubernetes.io/zone";
+  for (const name of ["a", "b"]) for (let i = 0; i < 110; i++) s.node(`${name}${i}`, { labels: { [zone]: name } });
+  const wish = { weight: 100, preference: { matchExpressions: [{ key: zone, operator: "In", values: ["b"] }] } };
+  await s.pod("p", { affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [wish] } } });
+  await s.start();
+  assert.match(s.where()["p"]!, /^b/);
+});

@@ -39,7 +39,7 @@ interface Args {
  */
 export const podTopologySpread: Plugin = {
   name: "PodTopologySpread",
-  retryOn: ["node-added", "node-changed", "pod-added", "pod-changed", "pod-removed"],
+  retryOn: ["node-added", "node-changed", "node-removed", "pod-added", "pod-changed", "pod-removed"],
   begin: spread({ defaultingType: "System" }),
   settings: {
     schema: {
@@ -178,30 +178,16 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
   };
 }
 
-/**
- * Gives domains with fewer matching pods a higher score. A constraint's weight grows with the logarithm of the number of its
- * domains.
- */
-function softScore({ pod, nodes }: Cycle, constraints: Constraint[]): Pick<Instance, "score" | "normalize"> {
+/** Gives domains with fewer matching pods a higher score. */
+function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "beforeScores" | "score" | "normalize"> {
   const ignored = (node: NodeInfo) => constraints.some((c) => !c.system && !(c.key in node.labels));
-  const states = constraints.map((constraint) => {
-    const domains = new Map<string, number>();
-    for (const node of nodes) {
-      const domain = node.labels[constraint.key];
-      if (domain === undefined || ignored(node) || !takesPart(node, constraint, pod)) continue;
-      domains.set(domain, (domains.get(domain) ?? 0) + countOn(node, pod, constraint.matcher));
-    }
-    return { constraint, domains, weight: Math.log(domains.size + 2) };
-  });
+  let crowdings: Crowding[] = [];
   return {
-    score(node) {
-      let sum = 0;
-      for (const { constraint, domains, weight } of states) {
-        const domain = node.labels[constraint.key];
-        if (domain !== undefined) sum += (domains.get(domain) ?? 0) * weight + (constraint.maxSkew - 1);
-      }
-      return Math.round(sum);
+    beforeScores(feasible) {
+      const [counted, scored] = [cycle.nodes.filter((node) => !ignored(node)), feasible.filter((node) => !ignored(node))];
+      crowdings = constraints.map((constraint) => crowdingOf(constraint, cycle.pod, counted, scored));
     },
+    score: (node) => Math.round(crowdings.reduce((sum, crowding) => sum + crowding(node), 0)),
     normalize(scores) {
       const valid = [...scores].filter(([node]) => !ignored(node)).map(([, score]) => score);
       const max = Math.max(...valid);
@@ -212,4 +198,26 @@ function softScore({ pod, nodes }: Cycle, constraints: Constraint[]): Pick<Insta
       }
     },
   };
+}
+
+/** Tells how crowded a node's domain is by one constraint. */
+type Crowding = (node: NodeInfo) => number;
+
+/**
+ * The weight of each matching pod grows with the logarithm of the number of domains in which the pod could run.
+ * @param counted the nodes whose pods count
+ * @param scored the nodes on which the pod could run
+ */
+function crowdingOf(constraint: Constraint, pod: Pod, counted: readonly NodeInfo[], scored: readonly NodeInfo[]): Crowding {
+  const { key, matcher, maxSkew } = constraint;
+  const crowding = (count: number, domains: number) => count * Math.log(domains + 2) + (maxSkew - 1);
+  if (key === HOSTNAME) return (node) => (key in node.labels ? crowding(countOn(node, pod, matcher), scored.length) : 0);
+  // As upstream, the nodes without the label add one to the number of domains.
+  const counts = new Map<string | undefined, number>(scored.map(({ labels }) => [labels[key], 0]));
+  for (const node of counted) {
+    const domain = node.labels[key];
+    if (domain === undefined || !counts.has(domain) || !takesPart(node, constraint, pod)) continue;
+    counts.set(domain, counts.get(domain)! + countOn(node, pod, matcher));
+  }
+  return ({ labels }) => (key in labels ? crowding(counts.get(labels[key]) ?? 0, counts.size) : 0);
 }

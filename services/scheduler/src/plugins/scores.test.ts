@@ -7,6 +7,7 @@ import { podAmounts } from "../resources.ts";
 import { imageLocality } from "./image-locality.ts";
 import { interPodAffinity } from "./inter-pod-affinity.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
+import { podTopologySpread } from "./pod-topology-spread.ts";
 import { LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 
 const podWith = (requests: Record<string, string>, spec: Partial<PodSpec> = {}): Pod => ({
@@ -79,4 +80,18 @@ test("only extended resources can be ignored", () => {
     reasons.filter((reason) => reason.startsWith("Insufficient")),
     ["Insufficient cpu", "Insufficient hugepages-2Mi"],
   );
+});
+
+test("only domains in which the pod could run add to the weight of a topology constraint", () => {
+  for (const topologyKey of ["zone", "kubernetes.io/hostname"]) {
+    const nodes = Array.from({ length: 20 }, (_, i) => new NodeInfo({ metadata: { name: `w${i}`, labels: { [topologyKey]: `d${i}` } } }));
+    nodes[0]!.add(podWith({}));
+    const constraint = { maxSkew: 1, topologyKey, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: { app: "a" } } };
+    const instance = podTopologySpread.begin({ ...cycleOf(podWith({}, { topologySpreadConstraints: [constraint] }), nodes[0]!), nodes });
+    const scoreAmong = (count: number) => {
+      instance.beforeScores!(nodes.slice(0, count));
+      return instance.score!(nodes[0]!);
+    };
+    assert.deepEqual([scoreAmong(2), scoreAmong(20)], [1, 3]);
+  }
 });

@@ -39,7 +39,7 @@ export const volumeBinding: Plugin = {
       },
       reserve(node) {
         const choice = choose(waiting, node, book);
-        return "reasons" in choice || waiting.length === 0 ? undefined : book.reserve(choice, node);
+        return "reasons" in choice || waiting.length === 0 ? undefined : book.reserve(choice, pod, node);
       },
     };
   },
@@ -60,14 +60,14 @@ function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, 
  * created.
  */
 function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeBook): VolumeChoice | Rejection {
-  const taken = new Set(book.taken);
+  const taken = new Set<string>();
   const choice = { bindings: [] as VolumeChoice["bindings"][number][], provisions: [] as PersistentVolumeClaim[] };
   const bySize = (a: PersistentVolumeClaim, b: PersistentVolumeClaim) =>
     compareQuantity(parseQuantity(storageRequest(a)), parseQuantity(storageRequest(b)));
   for (const claim of claims.toSorted(bySize)) {
     const promised = book.nodeOf(claim);
     if (promised !== undefined && promised !== node.name) return reject(NO_VOLUME, true);
-    const volume = promised === undefined ? findVolumeFor(claim, book.volumes(), { node: node.node, taken }) : undefined;
+    const volume = promised === undefined ? findVolumeFor(claim, book.volumesFor(claim), { node: node.node, taken }) : undefined;
     if (volume) {
       taken.add(volume.metadata.name!);
       choice.bindings.push({ claim, volume });

@@ -11,6 +11,7 @@ import {
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
   PersistentVolumes,
+  type Pod,
   parseQuantity,
   reserveFor,
   SELECTED_NODE,
@@ -35,6 +36,8 @@ export interface VolumeChoice {
 }
 
 export interface VolumeListers {
+  pods: Lister<Pod>;
+  nodes: Lister<Node>;
   claims: Lister<PersistentVolumeClaim>;
   volumes: Lister<PersistentVolume>;
   classes: Lister<StorageClass>;
@@ -54,7 +57,8 @@ const claimKey = ({ metadata }: PersistentVolumeClaim): string => metadata.uid ?
  * Invariant: until `commit` has ended, a volume is reserved for one claim, and a claim for one node.
  */
 export class VolumeBook {
-  readonly taken = new Set<string>();
+  /** Maps the name of each reserved volume to the key of its claim. */
+  private readonly taken = new Map<string, string>();
   private readonly nodes = new Map<string, string>();
   private readonly ports: { client: ApiClient; clock: Clock };
   private readonly listers: VolumeListers;
@@ -67,7 +71,6 @@ export class VolumeBook {
 
   claim = (namespace: string, name: string): PersistentVolumeClaim | undefined => this.listers.claims.get(name, namespace);
   volume = (name: string): PersistentVolume | undefined => this.listers.volumes.get(name);
-  volumes = (): PersistentVolume[] => this.listers.volumes.list();
   storageClass = (name: string): StorageClass | undefined => this.listers.classes.get(name);
   csiNode = (name: string): CSINode | undefined => this.listers.csiNodes.get(name);
   attachments = (): VolumeAttachment[] => this.listers.attachments.list();
@@ -90,6 +93,13 @@ export class VolumeBook {
       );
   }
 
+  /** Returns the volumes that the claim may get. If another pod with this claim has reserved one, it is the only one. */
+  volumesFor(claim: PersistentVolumeClaim): PersistentVolume[] {
+    const all = this.listers.volumes.list();
+    const own = all.find(({ metadata }) => this.taken.get(metadata.name!) === claimKey(claim));
+    return own ? [own] : all.filter(({ metadata }) => !this.taken.has(metadata.name!));
+  }
+
   /** Returns the node for which the claim's volume is being created. */
   nodeOf(claim: PersistentVolumeClaim): string | undefined {
     return this.nodes.get(claimKey(claim)) ?? claim.metadata.annotations?.[SELECTED_NODE];
@@ -103,17 +113,18 @@ export class VolumeBook {
   }
 
   /** Reserves the volumes for the node. `commit` then writes the bindings, or releases the reservation and rejects. */
-  reserve(choice: VolumeChoice, node: NodeInfo): Reservation {
-    for (const { volume } of choice.bindings) this.taken.add(volume.metadata.name!);
+  reserve(choice: VolumeChoice, pod: Pod, node: NodeInfo): Reservation {
+    for (const { claim, volume } of choice.bindings) this.taken.set(volume.metadata.name!, claimKey(claim));
     for (const claim of choice.provisions) this.nodes.set(claimKey(claim), node.name);
     const release = () => {
       for (const { volume } of choice.bindings) this.taken.delete(volume.metadata.name!);
       for (const claim of choice.provisions) this.nodes.delete(claimKey(claim));
     };
-    return { commit: (signal) => this.commit(choice, node, signal).finally(release), release };
+    return { commit: (signal) => this.commit(choice, pod, node, signal).finally(release), release };
   }
 
-  private async commit({ bindings, provisions }: VolumeChoice, node: NodeInfo, signal: AbortSignal): Promise<void> {
+  private async commit(choice: VolumeChoice, pod: Pod, node: NodeInfo, signal: AbortSignal): Promise<void> {
+    const { bindings, provisions } = choice;
     const { client, clock } = this.ports;
     for (const { claim, volume } of bindings) {
       const reserved = reserveFor(volume, claim);
@@ -125,10 +136,8 @@ export class VolumeBook {
       await client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, annotations } });
     }
     const end_ms = clock.monotonic() + BIND_LIMIT_MS;
-    const written = new Set<string>();
-    const claims = [...bindings.map(({ claim }) => claim), ...provisions];
-    while (!claims.every((claim) => this.isDone(claim, node, written))) {
-      if (clock.monotonic() >= end_ms) throw new Error("binding volumes: context deadline exceeded");
+    while (!this.isDone(choice, pod, node)) {
+      if (clock.monotonic() >= end_ms) throw bindingError("context deadline exceeded");
       const wake = new AbortController();
       this.waiting.push(wake);
       await sleep(clock, LOOK_AGAIN_MS, wake.signal, signal);
@@ -136,24 +145,51 @@ export class VolumeBook {
     }
   }
 
-  /** @throws Error if the claim can no longer be bound for this node, so that the pod needs a new decision */
-  private isDone(known: PersistentVolumeClaim, node: NodeInfo, written: Set<string>): boolean {
+  /** @throws Error if there is no use in waiting any longer, so that the pod needs a new decision */
+  private isDone({ bindings, provisions }: VolumeChoice, { metadata }: Pod, { name }: NodeInfo): boolean {
+    const node = this.listers.nodes.get(name);
+    if (!node) throw bindingError(`failed to get node "${name}": node "${name}" not found`);
+    if (this.listers.pods.get(metadata.name!, metadata.namespace)?.metadata.uid !== metadata.uid)
+      throw bindingError(`pod does not exist any more: pod "${metadata.name}" not found`);
+    return (
+      bindings.every(({ claim, volume }) => this.isBoundFor(claim, node, () => this.checkReserved(volume))) &&
+      provisions.every((claim) => this.isBoundFor(claim, node, (current) => checkSelected(claim, current, name)))
+    );
+  }
+
+  /** @param checkUnbound throws if the claim, which isn't bound yet, will not be bound either */
+  private isBoundFor(known: PersistentVolumeClaim, node: Node, checkUnbound: (current: PersistentVolumeClaim) => void): boolean {
     const { name, namespace, uid } = known.metadata;
     const claim = this.claim(namespace!, name!);
-    if (claim?.metadata.uid !== uid) throw new Error(`binding volumes: persistentvolumeclaim "${name}" not found`);
-    if (isBound(claim!)) {
-      const volume = this.volume(claim!.spec!.volumeName!);
-      if (!volume) return false;
-      if (isReachableFrom(volume, node.node)) return true;
-      throw new Error(
-        `binding volumes: pv "${volume.metadata.name}" node affinity doesn't match node "${node.name}": no matching NodeSelectorTerms`,
-      );
+    if (!claim || claim.metadata.uid !== uid) throw bindingError(`persistentvolumeclaim "${name}" not found`);
+    if (!isBound(claim)) {
+      checkUnbound(claim);
+      return false;
     }
-    if (!this.nodes.has(claimKey(known))) return false;
-    // A provisioner that gives up removes the annotation. This can only be recognized if our cache has shown the annotation
-    // before.
-    if (claim!.metadata.annotations?.[SELECTED_NODE] === node.name) written.add(uid!);
-    else if (written.has(uid!)) throw new Error(`binding volumes: provisioning failed for PVC "${name}"`);
-    return false;
+    const volume = this.volume(claim.spec!.volumeName!);
+    if (!volume) return false;
+    if (isReachableFrom(volume, node)) return true;
+    throw bindingError(
+      `pv "${volume.metadata.name}" node affinity doesn't match node "${node.metadata.name}": no matching NodeSelectorTerms`,
+    );
+  }
+
+  private checkReserved(known: PersistentVolume): void {
+    const { name } = known.metadata;
+    const volume = this.volume(name!);
+    if (!volume) throw bindingError(`failed to check binding: persistentvolumes "${name}" not found`);
+    if (isNewer(volume, known) && !volume.spec?.claimRef?.uid) throw bindingError(`ClaimRef got reset for pv "${name}"`);
   }
 }
+
+/** A provisioner that gives up removes the annotation with the node. */
+function checkSelected(known: PersistentVolumeClaim, claim: PersistentVolumeClaim, nodeName: string): void {
+  if (isNewer(claim, known) && claim.metadata.annotations?.[SELECTED_NODE] !== nodeName)
+    throw bindingError(`provisioning failed for PVC "${claim.metadata.name}"`);
+}
+
+/** Whether the cache has caught up with our update of `known`. That update had to follow it directly, so any other version will do. */
+const isNewer = (cached: PersistentVolume | PersistentVolumeClaim, known: typeof cached): boolean =>
+  cached.metadata.resourceVersion !== known.metadata.resourceVersion;
+
+const bindingError = (why: string): Error => new Error(`binding volumes: ${why}`);

@@ -241,3 +241,37 @@ test("a node gets a reason for the bound claims and one for those that wait", as
   const reasons = "1 node(s) didn't match PersistentVolume's node affinity, 2 node(s) didn't find available persistent volumes to bind";
   assert.deepEqual(c.events(), [`0/2 nodes are available: ${reasons}. ${NOT_HELPFUL}`]);
 });
+
+type Cluster = Awaited<ReturnType<typeof cluster>>;
+const MISHAPS: Record<string, (c: Cluster) => Promise<unknown>> = {
+  'failed to get node "w2": node "w2" not found': (c) => c.api.delete(Nodes, "w2"),
+  'pod does not exist any more: pod "a" not found': (c) => c.api.delete(Pods, "a", { namespace: "n" }),
+  'failed to check binding: persistentvolumes "v" not found': (c) => c.api.delete(PersistentVolumes, "v"),
+  'ClaimRef got reset for pv "v"': (c) => c.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { claimRef: null } } }),
+};
+
+for (const [why, mishap] of Object.entries(MISHAPS)) {
+  test(`the wait for a volume ends early: ${why}`, async (t) => {
+    const c = await cluster(t, [on("v", "w2")]);
+    await c.claim("a", "by-hand");
+    await c.pod("a", "a");
+    await c.clock.advanceAsync(500);
+    await mishap(c);
+    await c.clock.advanceAsync(1_000);
+    assert.equal(c.events()[0], `running PreBind plugin "VolumeBinding": binding volumes: ${why}`);
+  });
+}
+
+test("two pods that share a claim reserve only one volume for it", async (t) => {
+  const c = await cluster(t, [on("v1", "w1"), on("v2", "w2")]);
+  await c.claim("shared", "by-hand");
+  for (const name of ["a", "b"]) {
+    await c.pod(name, "shared");
+    await c.clock.advanceAsync(500);
+  }
+  const reserved = c.api.all(PersistentVolumes).filter(({ spec }) => spec?.claimRef);
+  assert.equal(reserved.length, 1);
+  await c.bind("shared", reserved[0]!.metadata.name!);
+  const node = reserved[0]!.metadata.name === "v1" ? "w1" : "w2";
+  assert.deepEqual(c.where(), { a: node, b: node });
+});
