@@ -35,8 +35,8 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
         return undefined;
       }
       const owned = await claim(context, DaemonSets, set, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
-      const hash = await history.keep(set, owned);
-      const plan = planDaemonSet({ set, hash, nodes: nodes.lister.list(), pods: owned, now_ms: clock.now() });
+      const { hash, alike } = await history.keep(set, owned);
+      const plan = planDaemonSet({ set, hash, alike, nodes: nodes.lister.list(), pods: owned, now_ms: clock.now() });
       const { error, wait_ms } = podControl.isCurrent(key) ? await carryOut(key, set, hash, plan) : {};
       if (!semanticEqual(plan.status, set.status)) await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;

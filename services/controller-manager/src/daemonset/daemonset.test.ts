@@ -286,3 +286,20 @@ test("a deleted revision of the current template is created again", async () => 
   assert.equal(c.api.all(ControllerRevisions)[0]?.metadata.name, name);
   c.stop.abort();
 });
+
+test("a quantity that is only written in another way makes a new revision, but replaces no pod", async () => {
+  const c = cluster(node("n1"));
+  const asking = (memory: string) => {
+    const containers = [{ name: "c", image: "a", resources: { requests: { memory } } }];
+    return set("a", { template: { metadata: { labels }, spec: { containers } } });
+  };
+  const requests = () => c.api.all(Pods).map(({ spec }) => spec!.containers[0]!.resources!.requests!["memory"]);
+  await c.api.create(DaemonSets, asking("1Ki"));
+  await c.run();
+  await c.ready();
+  await c.change((s) => ({ ...s, spec: asking("1024").spec }));
+  assert.deepEqual(requests(), ["1Ki"]);
+  assert.deepEqual([c.api.all(ControllerRevisions).length, c.api.all(DaemonSets)[0]!.status!.updatedNumberScheduled], [2, 1]);
+  await c.change((s) => ({ ...s, spec: asking("2Ki").spec }));
+  assert.deepEqual(requests(), ["2Ki"]);
+});

@@ -3,13 +3,14 @@ import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { controllerIndex } from "../shared/indexes.ts";
 import { createRevision, deleteRevisions, ownRevisions } from "../shared/revisions.ts";
-import { hashLabelOf, planHistory } from "./history.ts";
+import { alikeHashes, hashLabelOf, planHistory } from "./history.ts";
+import type { DaemonSetView } from "./plan.ts";
 
 export interface HistoryKeeper {
   /** The cache of this informer must be filled before `keep` is called. */
   revisions: Informer<ControllerRevision>;
-  /** Updates the ControllerRevisions. @returns the value of the hash label for pods of the current template */
-  keep(set: DaemonSet, pods: Pod[]): Promise<string>;
+  /** Updates the ControllerRevisions. @returns the values of the hash label for pods of the current template */
+  keep(set: DaemonSet, pods: Pod[]): Promise<Pick<DaemonSetView, "hash" | "alike">>;
 }
 
 export function createHistoryKeeper({ client, informers }: Needs<"client" | "informers">): HistoryKeeper {
@@ -17,13 +18,15 @@ export function createHistoryKeeper({ client, informers }: Needs<"client" | "inf
   return {
     revisions,
     async keep(set, pods) {
-      const plan = planHistory(set, await ownRevisions(client, revisions, DaemonSets, set), pods);
-      if (set.metadata.deletionTimestamp) return plan.hash;
+      const own = await ownRevisions(client, revisions, DaemonSets, set);
+      const plan = planHistory(set, own, pods);
+      const hashes = { hash: plan.hash, alike: alikeHashes(set, own, pods) };
+      if (set.metadata.deletionTimestamp) return hashes;
       if (plan.update) await client.update(ControllerRevisions, plan.update);
       await deleteRevisions(client, plan.delete);
-      if (!plan.create) return plan.hash;
+      if (!plan.create) return hashes;
       const created = await createRevision(client, plan.create);
-      if (created) return hashLabelOf(created) ?? plan.hash;
+      if (created) return { ...hashes, hash: hashLabelOf(created) ?? plan.hash };
       // Two different templates have the same hash. The increased collisionCount changes the next hash.
       const collisionCount = (set.status?.collisionCount ?? 0) + 1;
       await client.updateStatus(DaemonSets, { ...set, status: { ...set.status!, collisionCount } });

@@ -1,5 +1,5 @@
-import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod } from "@flotilla/api";
-import { byRevision, holdsTemplate, newRevision, nextRevision, revisionData } from "../shared/revisions.ts";
+import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, sameMeaning } from "@flotilla/api";
+import { byRevision, holdsTemplate, newRevision, nextRevision, revisionData, templateOf } from "../shared/revisions.ts";
 import { HASH_LABEL, hashOf } from "./template.ts";
 
 export interface HistoryPlan {
@@ -33,4 +33,15 @@ export function planHistory(set: DaemonSet, revisions: ControllerRevision[], pod
     return { ...plan, create: newRevision(DaemonSets, set, { data: revisionData(template), revision: next, hash, hashLabel: HASH_LABEL }) };
   }
   return current.revision < next ? { ...plan, update: { ...current, revision: next } } : plan;
+}
+
+/**
+ * Returns the hashes of the pods whose template differs from the current one at most in how quantities are written, such as 1Ki and 1024.
+ * These pods are not replaced. Upstream recognizes them by their label pod-template-generation, but that also spares the outdated pods
+ * which a new DaemonSet has adopted.
+ */
+export function alikeHashes(set: DaemonSet, revisions: ControllerRevision[], pods: Pod[]): Set<string> {
+  const running = new Set(pods.map(hashLabelOf));
+  const isAlike = (revision: ControllerRevision) => sameMeaning("core/v1.PodTemplateSpec", templateOf(revision), set.spec!.template);
+  return new Set(revisions.filter((r) => running.has(hashLabelOf(r)) && isAlike(r)).flatMap((r) => hashLabelOf(r) ?? []));
 }

@@ -8,6 +8,8 @@ export interface DaemonSetView {
   set: DaemonSet;
   /** The value of the hash label for pods of the current template. */
   hash: string;
+  /** Other values of the hash label whose templates mean the same. */
+  alike: ReadonlySet<string>;
   nodes: Node[];
   /** All pods that the DaemonSet owns. */
   pods: Pod[];
@@ -56,7 +58,7 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
     const fit = fitNode(set, node);
     if (fit.shouldRun || (fit.mayStay && pods.length > 0)) places.push({ node: name, pods, shouldRun: fit.shouldRun });
     if (!fit.shouldRun && pods.length > 0) misscheduled++;
-    placeOn(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view.hash) : undefined, plan);
+    placeOn(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view) : undefined, plan);
   }
   // Delete pods that were never scheduled and whose node is gone, because nothing else would delete them.
   const known = new Set(nodes.map((n) => n.metadata.name));
@@ -95,14 +97,14 @@ const isRolling = (set: DaemonSet): boolean => (set.spec?.updateStrategy?.type ?
 
 /** Replaces pods of an old template, within the limits of maxUnavailable or maxSurge. */
 function rollingUpdate(view: DaemonSetView, places: Place[], plan: Omit<DaemonSetPlan, "status">): void {
-  const { set, hash, now_ms } = view;
+  const { set, now_ms } = view;
   if (!isRolling(set)) return;
   const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now_ms);
   const wanted = places.filter(({ shouldRun }) => shouldRun);
   const split = places.map(({ pods, ...place }): Pair => {
     const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
     // An old pod that has ended is being replaced anyway.
-    return { ...place, fresh: alive.find((p) => isCurrent(p, hash)), stale: alive.find((p) => !isCurrent(p, hash) && !isPodTerminal(p)) };
+    return { ...place, fresh: alive.find((p) => isCurrent(p, view)), stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)) };
   });
   if (isSurging(set)) {
     surge(split, available, scaledValue(rolling(set)!.maxSurge as string, wanted.length, "up"), plan);
@@ -149,10 +151,10 @@ function withoutSuccessor(split: Pair[], available: (pod: Pod) => boolean, desir
   return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];
 }
 
-const isCurrent = (pod: Pod, hash: string): boolean => hashLabelOf(pod) === hash;
+const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => hashLabelOf(pod) === hash || alike.has(hashLabelOf(pod) ?? "");
 
 function statusOf(view: DaemonSetView, wanted: { pods: Pod[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
-  const { set, hash, now_ms } = view;
+  const { set, now_ms } = view;
   const minReady = set.spec?.minReadySeconds ?? 0;
   // Only the first pod of a node counts. So a node whose old pod still serves, since the new one isn't available yet, counts as ready but
   // not as updated.
@@ -165,7 +167,7 @@ function statusOf(view: DaemonSetView, wanted: { pods: Pod[] }[], numberMissched
     numberReady: first.filter(isPodReady).length,
     ...omitEmpty({
       observedGeneration: set.metadata.generation,
-      updatedNumberScheduled: first.filter((p) => isCurrent(p, hash)).length,
+      updatedNumberScheduled: first.filter((p) => isCurrent(p, view)).length,
       numberAvailable,
       numberUnavailable: wanted.length - numberAvailable,
       collisionCount: set.status?.collisionCount,
