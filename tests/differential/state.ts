@@ -107,6 +107,7 @@ const REPEATED = new Set([
   "FailedScheduling",
   "FailedBinding",
   "WaitForFirstConsumer",
+  "ExternalProvisioning",
   "FailedCreate",
   "FailedDelete",
   "NoPods",

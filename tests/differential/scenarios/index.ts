@@ -11,11 +11,13 @@ import { MISHAPS } from "./mishaps.ts";
 import { NODES_THAT_FAIL } from "./nodes.ts";
 import { PLACEMENT } from "./placement.ts";
 import { POLICIES } from "./policies.ts";
+import { QUANTITIES } from "./quantities.ts";
 import { REPLICAS } from "./replicas.ts";
 import { SCHEDULING } from "./scheduling.ts";
 import { SERVICES } from "./services.ts";
 import { STATEFUL_SETS } from "./stateful-sets.ts";
 import { VOLUMES } from "./volumes.ts";
+import { WAITING } from "./waiting.ts";
 
 export const SCENARIOS: readonly Scenario[] = [
   ...JOBS,
@@ -32,7 +34,9 @@ export const SCENARIOS: readonly Scenario[] = [
   ...POLICIES,
   ...DEVICES,
   ...DAEMON_SETS,
+  ...QUANTITIES,
   ...SCHEDULING,
   ...PLACEMENT,
+  ...WAITING,
   ...NODES_THAT_FAIL,
 ];

@@ -1,0 +1,85 @@
+// Pods that wait, and the changes in the cluster after which the scheduler must look at them again.
+import type { Scenario, Stage } from "../scenario.ts";
+import { HOST, on, placed, podOf, refused } from "./pods.ts";
+
+const RACK = "example.com/rack";
+
+/** Creates a node without a kubelet. */
+const spareNode = (stage: Stage, name: string) =>
+  stage.create("nodes", name, {
+    metadata: { labels: { [HOST]: name, [RACK]: name } },
+    spec: { taints: [{ key: "spare", effect: "NoSchedule" }] },
+    status: { allocatable: { cpu: "1", memory: "1Gi", pods: "10" } },
+  });
+
+const told = (stage: Stage, words: string) =>
+  stage.until(`an event says ${words}`, async () => (await stage.list("events")).some(({ message }) => message.includes(words)));
+
+/** Creates a pod that waits on this node for a volume that nobody creates. */
+async function awaitingVolume(stage: Stage, name: string, node: string): Promise<void> {
+  const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "never", resources: { requests: { storage: "1Gi" } } };
+  await stage.create("persistentvolumeclaims", name, { spec });
+  await stage.until(`claim ${name} waits`, async () =>
+    (await stage.list("events")).some(({ reason, involvedObject }) => reason === "WaitForFirstConsumer" && involvedObject.name === name),
+  );
+  const volumes = [{ name: "v", persistentVolumeClaim: { claimName: name } }];
+  await stage.create("pods", name, podOf({ ...on(node), volumes, tolerations: [{ operator: "Exists" }] }));
+  await stage.until(`claim ${name} has a node`, async () => {
+    const { metadata } = await stage.get("persistentvolumeclaims", name);
+    return metadata.annotations?.["volume.kubernetes.io/selected-node"] === node;
+  });
+}
+
+export const WAITING: Scenario[] = [
+  {
+    name: "scheduler: what ends the waiting",
+    alone: true,
+    comparesNodes: true,
+    steps: {
+      async "nothing, if the node must have two names"(stage) {
+        const matchFields = ["n1", "n2"].map((name) => ({ key: "metadata.name", operator: "In", values: [name] }));
+        const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
+        await stage.create("pods", "torn", podOf({ affinity: { nodeAffinity } }));
+        await refused(stage, "torn");
+        await stage.remove("pods", "torn");
+      },
+      async "a class of devices for the pod's resource"(stage) {
+        const containers = [{ name: "c", image: "run", resources: { limits: { "example.com/toy": "1" } } }];
+        await stage.create("pods", "toy", podOf({ containers }));
+        await refused(stage, "toy");
+        await stage.create("deviceclasses", "toy", { spec: { extendedResourceName: "example.com/toy" } });
+        await told(stage, "cannot allocate all claims");
+        await stage.remove("pods", "toy");
+        await stage.remove("deviceclasses", "toy");
+      },
+      async "the deletion of an empty rack's last node"(stage) {
+        await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: "n1" } } });
+        await spareNode(stage, "empty");
+        const labelSelector = { matchLabels: { app: "s" } };
+        const topologySpreadConstraints = [{ maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector }];
+        await stage.create("pods", "first", podOf({ topologySpreadConstraints }, { app: "s" }));
+        await placed(stage, "first");
+        await stage.create("pods", "second", podOf({ topologySpreadConstraints }, { app: "s" }));
+        await refused(stage, "second");
+        await stage.remove("nodes", "empty");
+        await placed(stage, "second");
+        await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: null } } });
+      },
+      async "the deletion of a pod that waits for its volume"(stage) {
+        await stage.create("storageclasses", "never", { provisioner: "example.com/never", volumeBindingMode: "WaitForFirstConsumer" });
+        await awaitingVolume(stage, "impatient", "n1");
+        await stage.remove("pods", "impatient");
+        await told(stage, "pod does not exist any more");
+      },
+      async "the deletion of the node on which a pod waits for its volume"(stage) {
+        await spareNode(stage, "doomed");
+        await awaitingVolume(stage, "homeless", "doomed");
+        await stage.remove("nodes", "doomed");
+        await told(stage, "failed to get node");
+        await told(stage, "didn't match Pod's node affinity");
+        await stage.remove("pods", "homeless");
+        await stage.remove("storageclasses", "never");
+      },
+    },
+  },
+];
