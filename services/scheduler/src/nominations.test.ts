@@ -94,9 +94,10 @@ test("a pod that is nominated while its volume is created counts once on its nod
 
 test("the room of a nominated pod is given to others when the pod goes to another node", async (t) => {
   const s = await preempting(t);
-  await s.pod("small", { nodeSelector: { "kubernetes.io/hostname": "w1" }, ...asks("1") });
-  await s.pass(2_000);
-  s.node("w2", { cpu: "2" });
+  s.node("w2", { taints: [{ key: "no", effect: "NoSchedule" }] });
+  await s.pod("small", asks("1"));
+  await s.pass(5_000);
+  await s.api.patch(Pods, "boss", { type: "merge", body: { spec: { tolerations: [{ operator: "Exists" }] } } }, { namespace });
   await s.pass(5_000);
   assert.deepEqual(s.where(), { victim: "w1", boss: "w2", small: "w1" });
 });

@@ -66,9 +66,14 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
     if (placed) happened("pod-removed");
   };
   sources.pods.subscribe({ add: (pod) => seen(pod), update: seen, delete: gone });
+  watchOthers(sources, happened);
+}
+
+/** Watches the kinds other than nodes and pods, which plug-ins read through the listers. */
+function watchOthers(sources: SchedulerSources, happened: (event: ClusterEvent) => void): void {
   const service = () => happened("service-changed");
   sources.services.subscribe({ add: service, update: service, delete: service });
-  // Changes of these kinds trigger nothing. Plug-ins read their objects through the listers.
+  // Changes of these kinds trigger nothing.
   for (const informer of sources.owners) informer.subscribe({});
   sources.budgets.subscribe({});
   const storage = () => {
