@@ -215,7 +215,8 @@ export const zeroOf = (field: Field): string | number | boolean | undefined => f
 export function goTypeName(field: Field, inner = false): string {
   const element = goElementName(field);
   if (inner || field.container === "one") return element;
-  if (field.alias !== undefined && field.container !== "list" && field.scalar === "quantity") return shortName(field.alias);
+  // For strings, the alias is the type of the items. Otherwise it is that of the whole list or map.
+  if (field.alias !== undefined && field.scalar !== "string") return shortName(field.alias);
   if (field.container === "list") return field.listMessage ? shortName(field.alias!) : `[]${element}`;
   return `map[${QUALIFIED_KEYS.has(field.ref) ? "v1.QualifiedName" : "string"}]${element}`;
 }
