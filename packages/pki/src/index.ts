@@ -3,6 +3,6 @@ export * from "./certificate.ts";
 export * from "./cluster.ts";
 export * from "./csr.ts";
 export { keyPairProblem } from "./key-pair.ts";
-export { caCertHash, createServiceAccountKey } from "./keys.ts";
+export { caCertHash, createServiceAccountKey, pem } from "./keys.ts";
 export * from "./kubeconfig.ts";
 export type { Subject } from "./name.ts";

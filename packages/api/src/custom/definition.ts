@@ -138,7 +138,10 @@ function customDefinition(
   };
 }
 
-/** Without a webhook only the apiVersion changes. Nothing is pruned, so that nulls and fields that the other version lacks survive the way back. */
+/**
+ * Returns the versions of a custom resource for its field managers. Without a webhook, a conversion only changes the apiVersion. It removes
+ * no fields, so an object that is converted there and back stays the same.
+ */
 function versionsOf(crd: CustomResourceDefinition, schemas: ReadonlyMap<string, LazySchema>, webhook: Convert | undefined): KindVersions {
   return {
     mayHaveChanged: (crd.metadata.generation ?? 1) > 1,

@@ -123,8 +123,8 @@ export class ClientStream implements OpenStream, Receiver {
     if (this.closed) return;
     this.closed = true;
     for (const { taken } of this.unsent.splice(0)) taken?.();
-    // The map of a connection's streams leaves old copies of its table behind, which keep this stream until the whole heap is collected.
-    // Through the handler they would keep the caller's whole request, too.
+    // V8 often keeps a closed stream until it collects the whole heap. The stream forgets its handler, so that the caller's request,
+    // to which the handler refers, can be collected sooner.
     const { handler } = this;
     this.handler = NOBODY;
     handler.closed(error);

@@ -1,6 +1,6 @@
 /** Warns about a TLS Secret whose certificate and key can't be used together. Upstream passes on the words of Go's TLS library. */
 import { pemBlocksOf, type ResourceDefinition, type Secret } from "@flotilla/api";
-import { keyPairProblem } from "@flotilla/pki";
+import { keyPairProblem, pem } from "@flotilla/pki";
 import type { Cryptography } from "./certificate-checks.ts";
 
 type Block = ReturnType<typeof pemBlocksOf>[number];
@@ -19,7 +19,7 @@ export function withKeyPairWarning(definition: ResourceDefinition, cryptography:
 const isCertificate = ({ label }: Block): boolean => label === "CERTIFICATE";
 const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label);
 const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
-const pemOf = ({ label, content = "" }: Block): string => `-----BEGIN ${label}-----\n${content.trim()}\n-----END ${label}-----\n`;
+const pemOf = (block: Block): string => pem(block.label!, derOf(block));
 
 function problemOf({ data = {} }: Secret, cryptography: Cryptography | undefined): string | undefined {
   const certificates = pemBlocksOf(data["tls.crt"] ?? "");

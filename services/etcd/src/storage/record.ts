@@ -47,7 +47,8 @@ export interface DiskRecord {
 /**
  * Reads the record at `offset`. Instead of a record it returns
  * - "end" at the end of the data
- * - "torn" after an incomplete write, which leaves missing bytes, disk sectors full of zeros, or the zeros that it was to overwrite
+ * - "torn" after an incomplete write: bytes are missing, a disk sector is full of zeros, or the record ends in zeros that fill the rest
+ *   of the data
  * - "corrupt" for any other damage
  */
 export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "torn" | "corrupt" {

@@ -29,7 +29,7 @@ export interface WalBatch {
 const ENTRY_HEADER_BYTES = 17;
 /** A small write that makes its segment grow is followed by this many zeros. */
 const ZEROS_BYTES = 256 << 10;
-/** Larger writes get no zeros, because writing each byte twice would cost them more than it saves. */
+/** Larger writes get no zeros, because few of them would fit into these, and each byte would be written twice. */
 const SMALL_WRITE_BYTES_MAX = 8 << 10;
 
 /** Where the log stands after some records: the index of its last entry, and Raft's hard state. */
