@@ -49,7 +49,9 @@ const builtins = {
       const names = JSON.stringify(
         [...new Set([...Object.getOwnPropertyNames(module), "default"])].filter((name) => !(name in (() => {}))),
       );
-      return { contents: `module.exports = (${lazyModule})(() => process.getBuiltinModule("${path}"), ${names});`, loader: "js" };
+      // The module is kept, because looking it up takes longer than some of its functions, such as a checksum of a few bytes.
+      const load = `() => (loaded ??= process.getBuiltinModule("${path}"))`;
+      return { contents: `let loaded; module.exports = (${lazyModule})(${load}, ${names});`, loader: "js" };
     });
     // Some libraries write "crypto" instead of "node:crypto".
     build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>

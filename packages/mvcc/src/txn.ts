@@ -34,7 +34,7 @@ export function deleteRange(space: Space, op: DeleteOp): { deleted: number; prev
  */
 export function txn(space: Space, op: TxnOp): TxnResult {
   const plan = decide(space.store, op);
-  check(space, plan, new Set());
+  check(space, plan, []);
   space.store.begin();
   const result = run(space, plan);
   space.store.commit();
@@ -54,12 +54,13 @@ function decide(store: Store, op: TxnOp): Plan {
   return { succeeded, ops: branch.map((o) => (o.kind === "txn" ? { kind: "plan", plan: decide(store, o.txn) } : o)) };
 }
 
-function check(space: Space, plan: Plan, written: Set<string>): void {
+/** @param written the keys of the puts so far. They are seldom searched, so a list is cheaper than a set */
+function check(space: Space, plan: Plan, written: string[]): void {
   for (const op of plan.ops) {
     if (op.kind === "plan") check(space, op.plan, written);
     else if (op.kind === "put") {
       checkPut(space, op.put, written);
-      written.add(op.put.key);
+      written.push(op.put.key);
     } else if (op.kind === "range") {
       // A transaction may read its own writes, which have the next revision.
       if (op.range.revision > space.store.revision + 1) throw new StoreError("future-revision");
@@ -68,8 +69,8 @@ function check(space: Space, plan: Plan, written: Set<string>): void {
   }
 }
 
-function checkPut(space: Space, op: PutOp, written: Set<string> | undefined): void {
-  if ((op.ignoreValue || op.ignoreLease) && !space.store.get(op.key) && !written?.has(op.key)) throw new StoreError("key-not-found");
+function checkPut(space: Space, op: PutOp, written: readonly string[] | undefined): void {
+  if ((op.ignoreValue || op.ignoreLease) && !space.store.get(op.key) && !written?.includes(op.key)) throw new StoreError("key-not-found");
   if (op.lease !== "0" && !space.lessor.has(op.lease)) throw new StoreError("lease-not-found");
 }
 

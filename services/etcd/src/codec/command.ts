@@ -59,6 +59,6 @@ export function encodeCommand(kind: CommandKind, origin: number, sequence: numbe
 }
 
 export function decodeCommand(data: Uint8Array): Command {
-  const b = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+  const b = data instanceof Buffer ? data : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   return { kind: kindOf(b[0]!), origin: b.readDoubleLE(1), sequence: b.readDoubleLE(9), payload: b.subarray(COMMAND_HEADER_BYTES) };
 }

@@ -1,5 +1,5 @@
 import type { Entry } from "@flotilla/raft";
-import { decodeCommand } from "../codec/command.ts";
+import { decodeCommand, kindOf } from "../codec/command.ts";
 import type { PublishEntry } from "./state-machine.ts";
 
 /**
@@ -10,10 +10,8 @@ import type { PublishEntry } from "./state-machine.ts";
 export function loggedPublications(entries: readonly Entry[]): Map<number, string> {
   const known = new Map<number, string>();
   for (const entry of entries) {
-    if (entry.kind !== "normal" || entry.data.length === 0) continue;
-    const { kind, payload } = decodeCommand(entry.data);
-    if (kind !== "publish") continue;
-    const { id, dataId } = JSON.parse(payload.toString()) as PublishEntry;
+    if (entry.kind !== "normal" || entry.data.length === 0 || kindOf(entry.data[0]!) !== "publish") continue;
+    const { id, dataId } = JSON.parse(decodeCommand(entry.data).payload.toString()) as PublishEntry;
     if (dataId) known.set(Number(id), dataId);
   }
   return known;

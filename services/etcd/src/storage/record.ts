@@ -55,17 +55,16 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
   if (offset === data.length) return "end";
   const rest = data.length - offset;
   if (rest < RECORD_HEADER_BYTES) return "torn";
-  const header = data.subarray(offset, offset + RECORD_HEADER_BYTES);
-  if (header.readUInt32LE(12) !== crc32(header.subarray(0, 12))) {
+  if (data.readUInt32LE(offset + 12) !== crc32(data.subarray(offset, offset + 12))) {
     return isUnfinished(data, offset, offset + RECORD_HEADER_BYTES) ? "torn" : "corrupt";
   }
-  const length = header.readUInt32LE(0);
+  const length = data.readUInt32LE(offset);
   if (length > RECORD_BYTES_MAX) return "corrupt";
   const end = offset + RECORD_HEADER_BYTES + length;
   if (end > data.length) return "torn";
   const payload = data.subarray(offset + RECORD_HEADER_BYTES, end);
-  if (crc32(payload) !== header.readUInt32LE(8)) return isUnfinished(data, offset, end) ? "torn" : "corrupt";
-  const type = header.readUInt32LE(4);
+  if (crc32(payload) !== data.readUInt32LE(offset + 8)) return isUnfinished(data, offset, end) ? "torn" : "corrupt";
+  const type = data.readUInt32LE(offset + 4);
   return { type: (type & ~SYNCED_BEFORE) >>> 0, syncedBefore: type >= SYNCED_BEFORE, payload, end };
 }
 
