@@ -50,6 +50,17 @@ test("a store limits the memory for its values, and releases its places in the f
   assert.equal(file.places, 0);
 });
 
+test("the memory stays limited while no write to the file ends, as during a restart", () => {
+  const values = new Values({ file: new MemorySlabFile(() => false), resident_bytes_max: 2 << 20 });
+  const kept = Array.from({ length: 400 }, (_, i) => {
+    const slab = values.append(filled(100_000, i % 256));
+    return { slab, at: slab.used_bytes - 100_000 };
+  });
+  const inMemory = new Set(kept.map(({ slab }) => slab).filter(({ bytes }) => bytes !== undefined));
+  assert.equal(inMemory.size, 5, "twice the limit, and the open slab");
+  for (const [i, { slab, at }] of kept.entries()) assert.deepEqual(values.read(slab, at, 100_000), filled(100_000, i % 256));
+});
+
 test("a discarded store keeps its values until the snapshot that is being read from it is complete", () => {
   const file = new MemorySlabFile(() => false);
   const fill = (byte: number) => {

@@ -16,6 +16,8 @@ import type { Bytes } from "./types.ts";
 export interface SlabFile {
   /** Writes a slab. `done` is called later with its place in the file, or with undefined if it could not be written. */
   write(bytes: Uint8Array, done: (place: number | undefined) => void): void;
+  /** Does the same as `write`, but blocks until it is done, and returns the place. */
+  writeNow(bytes: Uint8Array): number | undefined;
   read(place: number, length: number): Uint8Array;
   free(place: number): void;
 }
@@ -116,6 +118,8 @@ export class Values {
     slab.used_bytes += length;
     slab.live_bytes += length;
     this.live_bytes += length;
+    // At most one slab leaves for each new one, so that a backlog after a full disk doesn't block the member.
+    if (at === 0 && this.resident_bytes > 2 * this.resident_bytes_max) this.spillNow();
     this.spill();
     return slab;
   }
@@ -190,6 +194,18 @@ export class Values {
       else this.moved(slab, place);
       this.spill();
     });
+  }
+
+  /**
+   * Moves the oldest slab to the file without waiting for the event loop. A member that restarts appends all its values in a few
+   * turns, so `spill` alone would leave them all in memory. This is also faster, because the next slab reuses the memory.
+   */
+  private spillNow(): void {
+    const slab = this.file && this.full.find((s) => s.state === "movable");
+    if (!slab) return;
+    const place = this.file!.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
+    if (place === undefined) this.refused(slab);
+    else this.moved(slab, place);
   }
 
   /** Called when the disk is full, for example. The slab stays in memory until the file has taken another one. */

@@ -17,12 +17,14 @@ export class MemorySlabFile implements SlabFile {
 
   write(bytes: Uint8Array, done: (place: number | undefined) => void): void {
     const copy = bytes.slice();
-    this.waiting.push(() => {
-      if (this.fails()) return done(undefined);
-      const place = this.next++ * 2 ** 24;
-      this.slabs.set(place, copy);
-      done(place);
-    });
+    this.waiting.push(() => done(this.writeNow(copy)));
+  }
+
+  writeNow(bytes: Uint8Array): number | undefined {
+    if (this.fails()) return undefined;
+    const place = this.next++ * 2 ** 24;
+    this.slabs.set(place, bytes.slice());
+    return place;
   }
 
   read(place: number, length: number): Uint8Array {

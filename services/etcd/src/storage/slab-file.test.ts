@@ -23,6 +23,7 @@ test("slabs are read back, their places are used again, and no file remains", as
     assert.deepEqual([...file.read(c, 1), ...file.read(again, 1)], [3, 4]);
     file.free(again);
     assert.equal(await put(5, 3 << 20), b, "and so are neighbouring places for a large value");
+    assert.deepEqual([...file.read(file.writeNow(Uint8Array.of(6, 7))!, 2)], [6, 7]);
     assert.throws(() => file.read(c + (5 << 20), 1), /missing/);
     assert.deepEqual(readdirSync(folder), [], "the file has no name");
     file.close();

@@ -1,4 +1,4 @@
-import { closeSync, ftruncateSync, mkdirSync, openSync, readSync, rmSync, write } from "node:fs";
+import { closeSync, ftruncateSync, mkdirSync, openSync, readSync, rmSync, write, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import type { SlabFile } from "@flotilla/mvcc";
@@ -40,6 +40,17 @@ export function openSlabFile(folder: string, log: Logger): SlabFile & { close():
     end = 0;
     ftruncateSync(fd, 0);
   };
+  const failed = (first: number, error: Error): void => {
+    log.warn("values stay in memory: they cannot be written to disk", { error: error.message });
+    pause = PAUSE_WRITES;
+    giveBack(first);
+  };
+  /** Tells whether this write is left out because another one has failed recently, and counts it. */
+  const isPausing = (): boolean => {
+    if (pause === 0) return false;
+    pause--;
+    return true;
+  };
 
   /** Waits for a running write, because the number of a closed file descriptor could belong to another file by then. */
   const close = (): void => {
@@ -49,10 +60,7 @@ export function openSlabFile(folder: string, log: Logger): SlabFile & { close():
 
   return {
     write(bytes, done) {
-      if (pause > 0) {
-        pause--;
-        return void queueMicrotask(() => done(undefined));
-      }
+      if (isPausing()) return void queueMicrotask(() => done(undefined));
       const first = take(Math.ceil(bytes.length / SLOT_BYTES));
       writing++;
       const next = (at: number): void =>
@@ -61,12 +69,21 @@ export function openSlabFile(folder: string, log: Logger): SlabFile & { close():
           writing--;
           if (closing) return close();
           if (!error) return done(first * SLOT_BYTES);
-          log.warn("values stay in memory: they cannot be written to disk", { error: error.message });
-          pause = PAUSE_WRITES;
-          giveBack(first);
+          failed(first, error);
           done(undefined);
         });
       next(0);
+    },
+    writeNow(bytes) {
+      if (closing || isPausing()) return undefined;
+      const first = take(Math.ceil(bytes.length / SLOT_BYTES));
+      try {
+        for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at);
+        return first * SLOT_BYTES;
+      } catch (error) {
+        failed(first, error as Error);
+        return undefined;
+      }
     },
     read(place, length) {
       const out = new Uint8Array(length);
