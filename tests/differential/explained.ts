@@ -58,6 +58,14 @@ const EXPLAINED: readonly Explanation[] = [
     },
   },
   {
+    why: "Upstream's scheduler means to name the preemptor as the related object, but in 1.36.2 it fails to make a reference to it",
+    resources: ["events"],
+    apply(event) {
+      if (event.reason === "Preempted") delete event.related;
+      return undefined;
+    },
+  },
+  {
     why: "A node that is ready again loses its two taints one after the other. Whether a pod gets onto it in between is chance",
     resources: ["events"],
     apply: ({ reason, message }) => (reason === "TaintManagerEviction" && message.startsWith("Cancelling") ? "only-there" : undefined),

@@ -122,6 +122,12 @@ const REPEATED = new Set([
   "FailedToUpdateEndpointSlices",
 ]);
 
+/** Describes the fields of events.k8s.io, which the scheduler's events have. */
+function detailsOf({ action, related, reportingComponent, reportingInstance, eventTime }: Json): string {
+  if (!action) return "";
+  return ` (${action}${related ? ` for ${related.kind} ${related.name}` : ""} by ${reportingComponent}, ${reportingInstance} at ${eventTime})`;
+}
+
 function eventLines(events: Json[], comparesNodes: boolean): string[] {
   const counts = new Map<string, number>();
   for (const event of events) {
@@ -129,7 +135,7 @@ function eventLines(events: Json[], comparesNodes: boolean): string[] {
     if (explain("events", event) === "only-there") continue;
     const { involvedObject: about, reason, type, message } = event;
     const told = REPEATED.has(reason) ? message.replace("(combined from similar events): ", "") : message;
-    const text = `event ${about.kind} ${about.name}: ${type} ${reason}: ${told}`;
+    const text = `event ${about.kind} ${about.name}: ${type} ${reason}: ${told}${detailsOf(event)}`;
     counts.set(text, (counts.get(text) ?? 0) + Math.max(event.count ?? 1, event.series?.count ?? 1));
   }
   return [...counts].map(([text, count]) => {

@@ -55,7 +55,7 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
   const informers = createInformerFactory({ ...ports, client });
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
-    const made = createEventRecorder({ ...ports, client }, { component });
+    const made = createEventRecorder({ ...ports, client }, { component, instance: `${component}-${os.hostname()}` });
     recorders.push(made);
     return made;
   };

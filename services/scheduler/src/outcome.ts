@@ -23,7 +23,8 @@ export async function bind(ports: OutcomePorts, pod: Pod, nodeName: string, bind
       throw isNotFound(error) ? error : new Error(`running Bind plugin "DefaultBinder": ${(error as Error).message}`);
     }
   }
-  ports.recorder.event(reference(pod), "Normal", "Scheduled", `Successfully assigned ${namespace}/${name} to ${nodeName}`);
+  const message = `Successfully assigned ${namespace}/${name} to ${nodeName}`;
+  ports.recorder.event(reference(pod), "Normal", "Scheduled", message, { action: "Binding" });
 }
 
 /** Resolves to false if all extenders have failed and are ignorable, so that the scheduler must bind the pod itself. */
@@ -47,7 +48,7 @@ export async function reportUnscheduled(
   reason: "Unschedulable" | "SchedulerError",
   message: string,
 ): Promise<void> {
-  ports.recorder.event(reference(pod), "Warning", "FailedScheduling", message);
+  ports.recorder.event(reference(pod), "Warning", "FailedScheduling", message, { action: "Scheduling" });
   await setPodScheduled(ports, pod, reason, message);
 }
 
@@ -62,7 +63,7 @@ export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: strin
     try {
       await patchStatus(ports, victim, { conditions: [{ ...why, observedGeneration }] });
       await ports.client.delete(Pods, name!, { namespace, preconditions: { uid } });
-      ports.recorder.event(reference(victim), "Normal", "Preempted", preemptedBy(preemptor, nodeName));
+      reportPreempted(ports, preemptor, nodeName, victim);
     } catch (error) {
       if (isNotFound(error)) continue;
       ports.log.warn("could not preempt a pod", { pod: `${namespace}/${name}`, error });
@@ -74,10 +75,13 @@ export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: strin
 
 /** Records that a victim has lost its room before it was bound. */
 export function reportPreemptedInMemory(ports: OutcomePorts, preemptor: Pod, nodeName: string, victim: Pod): void {
-  ports.recorder.event(reference(victim), "Normal", "Preempted", `${preemptedBy(preemptor, nodeName)} (in kube-scheduler memory).`);
+  reportPreempted(ports, preemptor, nodeName, victim, " (in kube-scheduler memory).");
 }
 
-const preemptedBy = ({ metadata }: Pod, nodeName: string) => `Preempted by pod ${metadata.uid} on node ${nodeName}`;
+function reportPreempted({ recorder }: OutcomePorts, preemptor: Pod, nodeName: string, victim: Pod, ending = ""): void {
+  const message = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}${ending}`;
+  recorder.event(reference(victim), "Normal", "Preempted", message, { action: "Preempting", related: reference(preemptor) });
+}
 
 /** Writes nominatedNodeName into the pod's status. The value null removes the nomination. */
 export async function nominate(ports: OutcomePorts, pod: Pod, nodeName: string | null): Promise<void> {

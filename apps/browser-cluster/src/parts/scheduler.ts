@@ -13,7 +13,7 @@ export function scheduler(servers: readonly string[], machine: string, nameOf = 
     const client = connect(process, { user: "system:kube-scheduler", servers });
     const ports = { clock, random, log, client };
     const informers = createInformerFactory(ports);
-    const recorder = (component: string) => createEventRecorder(ports, { component });
+    const recorder = (component: string) => createEventRecorder(ports, { component, instance: `${component}-${machine}` });
     const profiles = [plainProfile("default-scheduler", DEFAULT_PLUGINS)];
     const running = createScheduler({ ...ports, informers, recorder }, { profiles });
     const { signal } = new AbortController();

@@ -74,3 +74,13 @@ test("two processes choose the same name for an event, and neither event is lost
   await Promise.all([recorder.flush(), other.flush()]);
   assert.equal(events().length, 2);
 });
+
+test("an event with details has the fields of events.k8s.io, and a message of at most 1024 bytes", async () => {
+  const { recorder, pod, api } = setup();
+  for (let i = 0; i < 2; i++) recorder.event(pod, "Normal", "Preempted", "€".repeat(500), { action: "Preempting", related: pod });
+  await recorder.flush();
+  const { action, related, reportingInstance, eventTime, message, count } = api.all(Events)[0]!;
+  assert.deepEqual([action, related?.name, reportingInstance, count], ["Preempting", "a", "test", 2]);
+  assert.match(eventTime!, /\.\d{6}Z$/);
+  assert.equal(message, `${"€".repeat(340)} ...`);
+});

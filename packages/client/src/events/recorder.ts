@@ -1,5 +1,5 @@
-import { type Event, Events, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
-import { type Clock, type Logger, rfc3339, sleep } from "@flotilla/base";
+import { byteLength, type Event, Events, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
+import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
 import { COMBINED, EventCorrelator, type KnownEvent } from "./correlator.ts";
 
@@ -20,9 +20,23 @@ export interface ObjectReference {
   fieldPath?: string;
 }
 
+/** What the API events.k8s.io adds to an event. */
+export interface EventDetails {
+  /** What the component did or tried to do, such as "Binding". */
+  action: string;
+  /** A second object that took part, such as the pod for which another one was preempted. */
+  related?: KubeObject;
+}
+
 export interface EventRecorder {
   /** Queues an event without waiting, and never throws. Events only inform people, so nothing may depend on them. */
-  event(object: KubeObject | ObjectReference | { metadata: object }, type: "Normal" | "Warning", reason: string, message: string): void;
+  event(
+    object: KubeObject | ObjectReference | { metadata: object },
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+    details?: EventDetails,
+  ): void;
   /** Resolves when everything recorded so far has been sent or given up. */
   flush(): Promise<void>;
 }
@@ -31,6 +45,8 @@ const QUEUE_MAX = 1_000;
 const TRIES = 12;
 const RETRY_MS = 1_000;
 const MESSAGE_CHARS_MAX = 1_024;
+const NOTE_BYTES_MAX = 1_024;
+const CUT = " ...";
 
 interface Pending {
   reference: ObjectReference;
@@ -38,6 +54,7 @@ interface Pending {
   reason: string;
   message: string;
   at_ms: number;
+  details: EventDetails | undefined;
 }
 
 /**
@@ -54,9 +71,12 @@ function nextSerial(clock: Clock): number {
 
 /**
  * Creates a recorder that writes core/v1 Events in order from a bounded queue. Repeated events raise a count instead.
- * @param source the component's name, and its host if it runs on one node
+ * @param source the component's name, and its host if it runs on one node. `instance` names the process in events with details.
  */
-export function createEventRecorder(ports: RecorderPorts, source: { component: string; host?: string }): EventRecorder {
+export function createEventRecorder(
+  ports: RecorderPorts,
+  { instance, ...source }: { component: string; host?: string; instance?: string },
+): EventRecorder {
   const { client, clock, log } = ports;
   const correlator = new EventCorrelator();
   const queue: Pending[] = [];
@@ -95,7 +115,8 @@ export function createEventRecorder(ports: RecorderPorts, source: { component: s
 
   /** Raises the count of an existing event. Returns undefined if that event has expired meanwhile. */
   const again = async (known: KnownEvent, pending: Pending): Promise<Event | undefined> => {
-    const message = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
+    const whole = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
+    const message = pending.details ? noteOf(whole) : whole;
     const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.at_ms), message };
     try {
       return await client.patch(Events, known.name, { type: "strategic", body }, { namespace: known.namespace });
@@ -105,11 +126,11 @@ export function createEventRecorder(ports: RecorderPorts, source: { component: s
     }
   };
 
-  const newEvent = ({ reference, type, reason, message, at_ms }: Pending): Event => {
+  const newEvent = ({ reference, type, reason, message, at_ms, details }: Pending): Event => {
     const namespace = reference.namespace || "default";
     // Upstream derives the name from nanoseconds. We only have milliseconds, so a serial number makes the name unique.
     const suffix = (BigInt(Math.floor(at_ms)) * 1_000_000n + BigInt(nextSerial(clock) % 1_000_000)).toString(16);
-    return {
+    const event: Event = {
       metadata: { name: `${reference.name}.${suffix}`, namespace },
       involvedObject: reference,
       type,
@@ -122,16 +143,34 @@ export function createEventRecorder(ports: RecorderPorts, source: { component: s
       reportingComponent: source.component,
       reportingInstance: source.host ?? "",
     };
+    return details ? withDetails(event, details, instance ?? source.component, at_ms) : event;
   };
 
   return {
-    event(object, type, reason, message) {
+    event(object, type, reason, message, details) {
       if (queue.length >= QUEUE_MAX) return log.warn("event queue full, dropped", { reason });
-      queue.push({ reference: referenceTo(object), type, reason, message: message.slice(0, MESSAGE_CHARS_MAX), at_ms: clock.now() });
+      const kept = details ? noteOf(message) : message.slice(0, MESSAGE_CHARS_MAX);
+      queue.push({ reference: referenceTo(object), type, reason, message: kept, at_ms: clock.now(), details });
       sending ??= Promise.resolve().then(drain);
     },
     flush: () => sending ?? Promise.resolve(),
   };
+}
+
+/**
+ * Adds the fields of events.k8s.io. The older times and the count stay, although upstream leaves them out. Without them, kubectl would
+ * sort the event behind those that kubelets write later in the same second.
+ */
+function withDetails(event: Event, { action, related }: EventDetails, reportingInstance: string, at_ms: number): Event {
+  const added = { action, eventTime: rfc3339Micro(at_ms), reportingInstance, ...(related ? { related: referenceTo(related) } : {}) };
+  return { ...event, ...added, message: noteOf(event.message!) };
+}
+
+/** Shortens a message, because the API server refuses an event with an eventTime whose message has too many bytes. */
+function noteOf(message: string): string {
+  if (byteLength(message) <= NOTE_BYTES_MAX) return message;
+  const { read } = new TextEncoder().encodeInto(message, new Uint8Array(NOTE_BYTES_MAX - CUT.length));
+  return message.slice(0, read) + CUT;
 }
 
 const knownEvent = ({ metadata: { name, namespace }, count = 1, message = "" }: Event): KnownEvent => ({
