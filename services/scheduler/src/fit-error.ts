@@ -17,6 +17,7 @@ export function fitError(nodes: number, rejections: ReadonlyMap<string, Rejectio
 /**
  * Returns what was tried to make room for the pod, or nothing if preemption succeeds.
  * @param done what the plug-ins have done in `postFilter`
+ * @param refusal is set if a plug-in has refused the pod before any node was looked at
  */
 export function remedies(
   cycle: Cycle,
@@ -24,9 +25,10 @@ export function remedies(
   result: PreemptionResult | undefined,
   rejections: ReadonlyMap<string, Rejection>,
   done: string[],
+  refusal: string | undefined,
 ): string[] {
   const hasDevices = framework.plugins.some(({ plugin }) => plugin.name === "DynamicResources");
-  const claims = done.length === 0 && hasDevices ? [claimsError(cycle)] : done;
+  const claims = done.length === 0 && hasDevices ? [claimsError(cycle, refusal)] : done;
   switch (result?.kind) {
     case undefined:
       return claims;
@@ -40,9 +42,9 @@ export function remedies(
 }
 
 /** Tells that no devices can be taken from other claims, as upstream's plug-in DynamicResources does it for every pod. */
-function claimsError({ pod, amounts, listers }: Cycle): string {
+function claimsError({ pod, amounts, listers }: Cycle, refusal: string | undefined): string {
   const needsDevices = (pod.spec!.resourceClaims ?? []).length > 0 || listers.devices.offered(amounts.requested).size > 0;
-  return needsDevices ? "still not schedulable" : "no new claims to deallocate";
+  return needsDevices && refusal === undefined ? "still not schedulable" : "no new claims to deallocate";
 }
 
 /** Builds the message that tells why preemption was not possible: on some nodes it cannot help, on others it finds no victims. */

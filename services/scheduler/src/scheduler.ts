@@ -194,7 +194,7 @@ export class Scheduler {
     if (result?.kind === "found") this.makeRoom(cycle, ports, result.candidates);
     const withdrawn = !result || result.kind === "none" ? this.withdrawNomination(pod) : undefined;
     const report = async (done: string[]) => {
-      const message = fitError(count, rejections, remedies(cycle, framework, result, rejections, done), refusal);
+      const message = fitError(count, rejections, remedies(cycle, framework, result, rejections, done, refusal), refusal);
       // The recorder drops a pod's warnings if there are too many. Early attempts without news must not use them up.
       if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
       await reportUnscheduled(ports, pod, "Unschedulable", message);

@@ -4,6 +4,7 @@ import { CLUSTER } from "./cluster.ts";
 import { DAEMON_SETS } from "./daemon-sets.ts";
 import { DELETION_ORDER } from "./deletion-order.ts";
 import { DEPLOYMENTS } from "./deployments.ts";
+import { DEVICE_CHOICE } from "./device-choice.ts";
 import { DEVICES } from "./devices.ts";
 import { JOB_POLICIES } from "./job-policies.ts";
 import { JOBS } from "./jobs.ts";
@@ -33,6 +34,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...AUTOSCALING,
   ...POLICIES,
   ...DEVICES,
+  ...DEVICE_CHOICE,
   ...DAEMON_SETS,
   ...QUANTITIES,
   ...SCHEDULING,

@@ -24,7 +24,7 @@ const slice = (devices: object[], spec: object = {}, name = "s"): ResourceSlice 
 const FOUR = [gpu("gpu-0", "a", "40Gi"), gpu("gpu-1", "b", "80Gi"), gpu("gpu-2", "a", "40Gi"), gpu("gpu-3", "b", "80Gi")];
 
 const claim = (requests: object[], more: object = {}): ResourceClaim =>
-  ({ metadata: { name: "c" }, spec: { devices: { requests, ...more } } }) as never;
+  ({ metadata: { namespace: "d", name: "c" }, spec: { devices: { requests, ...more } } }) as never;
 const exactly = (name: string, more: object = {}) => ({
   name,
   exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1, ...more },
@@ -85,7 +85,7 @@ test("selectors read attributes, versions and capacities", () => {
         by(`device.attributes["${DRIVER}"].colour == "red"`),
       ],
     ),
-    ["x=gpu-1", "x=gpu-2", "none", "claim: selector #0: CEL runtime error: no such key: colour"],
+    ["x=gpu-1", "x=gpu-2", "none", "claim d/c: selector #0: CEL runtime error: no such key: colour"],
   );
 });
 
@@ -123,7 +123,10 @@ test("All takes every matching device or none, and waits for pools that are bein
   const all = claim([exactly("x", { allocationMode: "All", ...cel(`device.attributes["${DRIVER}"].model == "a"`) })]);
   assert.deepEqual(devicesFor([slice(FOUR)], [all, all]), ["x=gpu-0 x=gpu-2", "none"]);
   const half = slice(FOUR, { pool: { name: "n1", generation: 2, resourceSliceCount: 2 } }, "t");
-  assert.match(devicesFor([slice([]), half], [all])[0]!, /asks for all devices, but resource pool n1 is currently being updated/);
+  assert.match(
+    devicesFor([slice([]), half], [all])[0]!,
+    /asks for all devices, but resource pool gpu.example.com\/n1 is currently being updated/,
+  );
 });
 
 test("an administrator gets devices that others use, and taints keep claims away that don't tolerate them", () => {
@@ -185,4 +188,41 @@ test("the allocation says which nodes can use the devices, and how drivers shall
   ]);
   const [shared] = allocate([wish], node("n2"), world([slice(FOUR, { nodeName: undefined, allNodes: true })]))!;
   assert.equal(shared!.nodeSelector, undefined);
+});
+
+test("a pool offers no devices while it is incomplete or invalid", () => {
+  const spec = { pool: { name: "n1", generation: 1, resourceSliceCount: 2 } };
+  const half = slice([{ name: "a" }], spec);
+  const beside = (other: object) => devicesFor([half, slice([other], spec, "t")], [claim([exactly("x")])]);
+  assert.deepEqual(devicesFor([half], [claim([exactly("x")])]), ["none"]);
+  assert.deepEqual(beside({ name: "b" }), ["x=a"]);
+  assert.deepEqual(beside({ name: "a" }), ["none"]);
+  assert.deepEqual(beside({ name: "b", consumesCounters: [{ counterSet: "lost", counters: { memory: { value: "1" } } }] }), ["none"]);
+});
+
+test("a selector that fails for a device only matters if the search gets as far as that device", () => {
+  const wish = claim([exactly("x", cel(`device.attributes["${DRIVER}"].model == "a"`))]);
+  assert.deepEqual(devicesFor([slice([FOUR[0]!, { name: "bare" }])], [wish, wish]), [
+    "x=gpu-0",
+    "claim d/c: selector #0: CEL runtime error: no such key: model",
+  ]);
+});
+
+test("All leaves out devices that are too small, but not those with taints", () => {
+  const all = (more: object = {}) => claim([exactly("x", { allocationMode: "All", ...more })]);
+  assert.deepEqual(devicesFor([slice(FOUR)], [all({ capacity: { requests: { memory: "50Gi" } } })]), ["x=gpu-1 x=gpu-3"]);
+  assert.deepEqual(devicesFor([slice([...FOUR, { name: "ill", taints: [{ key: "k", effect: "NoSchedule" }] }])], [all()]), ["none"]);
+});
+
+test("a partition that several claims share uses its counters once", () => {
+  const counters = { memory: { value: "8" } };
+  const consumesCounters = [{ counterSet: "card", counters }];
+  const capacity = { size: { value: "2" } };
+  const devices = ["a", "b"].map((name) => ({ name, allowMultipleAllocations: true, capacity, consumesCounters }));
+  const half = claim([exactly("x", { capacity: { requests: { size: "1" } } })]);
+  assert.deepEqual(devicesFor([slice(devices, { sharedCounters: [{ name: "card", counters }] })], [half, half, half]), [
+    "x=a",
+    "x=a",
+    "none",
+  ]);
 });

@@ -1,7 +1,8 @@
 import type { DeviceClass, Node, ResourceClaim } from "@flotilla/api";
+import { type Candidate, everyOf, someOf } from "./candidates.ts";
 import { allows, type Chosen } from "./constraints.ts";
-import { commonNodes, type Pool, type PooledDevice, reaches } from "./pools.ts";
-import { accepts, type Option, optionsOf } from "./request.ts";
+import { commonNodes, type Pool, type PooledDevice, poolsOn } from "./pools.ts";
+import { type Option, optionsOf, ownerName, requestError, toleratesDevice, wantsAll } from "./request.ts";
 import { type AllocatedDevice, type Allocation, consumptionOf, type DeviceUsage } from "./usage.ts";
 
 /** The most devices that one claim can have (AllocationResultsMaxSize). */
@@ -38,18 +39,15 @@ interface Taken extends Chosen {
   consumed: ReturnType<typeof consumptionOf>;
 }
 
-const hasToWait = ({ device }: PooledDevice): boolean => Boolean(device.bindingConditions?.length);
-
 class Search {
   private readonly claims: readonly ResourceClaim[];
   private readonly world: DeviceWorld;
-  private readonly devices: readonly PooledDevice[];
+  private readonly pools: readonly Pool[];
   /** Only this node. A device with `bindsToNode` can't be used elsewhere once it is allocated. */
   private readonly here: PooledDevice["reach"];
-  private readonly incomplete: Pool | undefined;
   /** The devices chosen so far, for each claim. */
   private readonly taken: Taken[][];
-  private readonly suitable = new Map<Option, PooledDevice[]>();
+  private readonly suitable = new Map<Option, Candidate[]>();
   private tries = 0;
 
   constructor(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld) {
@@ -57,17 +55,11 @@ class Search {
     this.world = world;
     this.taken = claims.map(() => []);
     this.here = { nodeName: node.metadata.name! };
-    const pools = world.pools.filter((pool) => pool.devices.some((device) => reaches(device, node)));
-    this.incomplete = pools.find(({ complete }) => !complete);
-    const devices = pools.flatMap((pool) => pool.devices.filter((device) => reaches(device, node)));
-    // A pod has to wait for devices with binding conditions, so they are only chosen if no others are left.
-    this.devices = devices.toSorted((a, b) => Number(hasToWait(a)) - Number(hasToWait(b)));
+    this.pools = poolsOn(world.pools, node);
   }
 
   run(): boolean {
-    const steps = this.claims.flatMap((claim, index) =>
-      (claim.spec.devices?.requests ?? []).map((request) => ({ index, options: optionsOf(request, this.world.deviceClass) })),
-    );
+    const steps = this.claims.flatMap((claim, index) => this.requestsOf(claim).map((options) => ({ index, options })));
     const fulfil = (step: number): boolean => {
       const next = steps[step];
       return !next || next.options.some((option) => this.take(next.index, option, () => fulfil(step + 1)));
@@ -75,15 +67,23 @@ class Search {
     return fulfil(0);
   }
 
+  /** Returns the options of each request. @throws Error if even the smallest of them need more devices than a claim can have */
+  private requestsOf(claim: ResourceClaim): Option[][] {
+    const requests = (claim.spec.devices?.requests ?? []).map((request) => optionsOf(claim, request, this.world.deviceClass));
+    const least = requests.reduce((sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))), 0);
+    if (least > RESULTS_MAX)
+      throw new Error(`${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${RESULTS_MAX}`);
+    return requests;
+  }
+
+  private countOf(option: Option): number {
+    return wantsAll(option) ? this.candidates(option).length : Number(option.count ?? 1);
+  }
+
   /** Chooses all devices of an option, and then calls `rest`. Takes them back if `rest` returns false. */
   private take(claim: number, option: Option, rest: () => boolean): boolean {
     const candidates = this.candidates(option);
-    const all = option.allocationMode === "All";
-    if (all && this.incomplete)
-      throw new Error(
-        `request ${option.fullName}: asks for all devices, but resource pool ${this.incomplete.name} is currently being updated`,
-      );
-    const count = all ? candidates.length : Number(option.count ?? 1);
+    const count = this.countOf(option);
     if (count === 0 || this.taken[claim]!.length + count > RESULTS_MAX) return false;
     // Candidates are tried in order, and each only after the one before it. So no set of devices is tried twice.
     const choose = (left: number, from: number): boolean => {
@@ -93,29 +93,40 @@ class Search {
         const undo = this.add(claim, option, candidates[i]!);
         if (undo && choose(left - 1, i + 1)) return true;
         undo?.();
-        if (all) return false; // the request is for all devices, so no other device can replace this one
+        if (wantsAll(option)) return false; // the request is for all devices, so no other device can replace this one
       }
       return false;
     };
     return choose(count, 0);
   }
 
-  private candidates(option: Option): PooledDevice[] {
-    const known = this.suitable.get(option) ?? this.devices.filter((device) => accepts(option, device));
+  private candidates(option: Option): Candidate[] {
+    const known = this.suitable.get(option) ?? (wantsAll(option) ? everyOf : someOf)(this.pools, option, this.world.usage);
     this.suitable.set(option, known);
     return known;
   }
 
+  /** An administrator can have the devices of other claims. Other requests of the same pod don't get the administrator's devices. */
+  private isOccupied(claim: number, option: Option, pooled: PooledDevice): boolean {
+    if (option.adminAccess) return this.taken[claim]!.some((one) => one.pooled === pooled);
+    return this.world.usage.isOwned(pooled) || this.taken.some((taken) => taken.some((one) => one.pooled === pooled && !one.consumed));
+  }
+
   /** Returns a function that takes the choice back, or undefined if the device can't be chosen. */
-  private add(claim: number, option: Option, pooled: PooledDevice): (() => void) | undefined {
+  private add(claim: number, option: Option, { pooled, error }: Candidate): (() => void) | undefined {
     const { usage } = this.world;
     const others = this.taken[claim]!;
+    if (this.isOccupied(claim, option, pooled)) return undefined;
+    if (error) throw error;
     const consumed = consumptionOf(pooled.device, option.capacity?.requests);
-    if (consumed === "refused") return undefined;
-    if (option.adminAccess ? others.some((one) => one.pooled === pooled) : !usage.isFree(pooled, consumed)) return undefined;
+    if (consumed === "refused" || !toleratesDevice(option, pooled)) return undefined;
+    if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled))) return undefined;
     const next = { request: option.fullName, pooled, option, consumed };
     const constraints = this.claims[claim]!.spec.devices?.constraints ?? [];
-    if (!constraints.every((constraint) => allows(constraint, others, next))) return undefined;
+    if (!constraints.every((constraint) => allows(constraint, others, next))) {
+      if (wantsAll(option)) throw requestError(option, `cannot add device ${pooled.id} because a claim constraint would not be satisfied`);
+      return undefined;
+    }
     if (!option.adminAccess) usage.take(pooled, consumed);
     others.push(next);
     return () => {

@@ -21,6 +21,8 @@ export interface Pool {
   devices: readonly PooledDevice[];
   /** False while the driver is still writing some of the pool's ResourceSlices. */
   complete: boolean;
+  /** False if two counter sets have the same name, or if a device uses a counter that doesn't exist. */
+  valid: boolean;
   /** Amounts that several devices share, by "counter set/counter": partitions of a GPU share its memory, for example. */
   counters: ReadonlyMap<string, string>;
 }
@@ -28,10 +30,11 @@ export interface Pool {
 export const deviceId = ({ driver, pool, device }: { driver: string; pool: string; device: string }): string =>
   `${driver}/${pool}/${device}`;
 
-/** Collects the pools of all drivers, in a stable order. */
+/** Collects the pools of all drivers, ordered by driver and then by name. */
 export function poolsOf(slices: readonly ResourceSlice[]): Pool[] {
   const groups = Map.groupBy(newestSlices(slices), ({ spec }) => poolKey(spec.driver, spec.pool.name));
-  return [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => poolOf(group));
+  const isBefore = (a: Pool, b: Pool) => (a.driver === b.driver ? a.name < b.name : a.driver < b.driver);
+  return [...groups.values()].map(poolOf).sort((a, b) => (isBefore(a, b) ? -1 : 1));
 }
 
 function poolOf(slices: readonly ResourceSlice[]): Pool {
@@ -43,15 +46,33 @@ function poolOf(slices: readonly ResourceSlice[]): Pool {
       return { id: deviceId({ driver, pool: pool.name, device: device.name }), driver, pool: pool.name, device, reach };
     }),
   );
-  const counters = slices.flatMap(({ spec }) =>
-    (spec.sharedCounters ?? []).flatMap((set) =>
-      Object.entries(set.counters ?? {}).map(([name, { value }]) => [`${set.name}/${name}`, String(value)] as const),
-    ),
+  const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? []);
+  const counters = new Map(
+    sets.flatMap((set) => Object.entries(set.counters ?? {}).map(([name, { value }]) => [`${set.name}/${name}`, String(value)])),
   );
-  return { driver, name: pool.name, devices, complete: slices.length === pool.resourceSliceCount, counters: new Map(counters) };
+  const uses = devices.flatMap(({ device }) => device.consumesCounters ?? []);
+  const exist = uses.every((use) => Object.keys(use.counters ?? {}).every((name) => counters.has(`${use.counterSet}/${name}`)));
+  const valid = exist && areDistinct(sets.map(({ name }) => name));
+  return { driver, name: pool.name, devices, complete: slices.length >= pool.resourceSliceCount, valid, counters };
 }
 
-export function reaches({ reach }: Pick<PooledDevice, "reach">, node: Node): boolean {
+const areDistinct = (names: readonly string[]): boolean => new Set(names).size === names.length;
+
+const hasToWait = ({ devices }: Pool): boolean => devices.some(({ device }) => device.bindingConditions?.length);
+
+/**
+ * Returns the pools with only those devices that a node can use. A pool in which two of them have the same name is invalid. A pod has to
+ * wait for devices with binding conditions, so their pools come last.
+ */
+export function poolsOn(pools: readonly Pool[], node: Node): Pool[] {
+  const reached = pools.flatMap((pool) => {
+    const devices = pool.devices.filter((device) => reaches(device, node));
+    return devices.length === 0 ? [] : [{ ...pool, devices, valid: pool.valid && areDistinct(devices.map(({ id }) => id)) }];
+  });
+  return reached.sort((a, b) => Number(hasToWait(a)) - Number(hasToWait(b)));
+}
+
+function reaches({ reach }: Pick<PooledDevice, "reach">, node: Node): boolean {
   if (reach.allNodes) return true;
   if (reach.nodeName) return reach.nodeName === node.metadata.name;
   return selects(reach.nodeSelector, node);
@@ -63,17 +84,15 @@ export const selects = (selector: NodeSelector | undefined, node: Node): boolean
 
 /**
  * Returns the selector of the nodes that can use all these devices, or undefined if every node can. The devices' selectors have one
- * term each, so their requirements can be joined in one term.
+ * term each, so their requirements can be joined in one term. If a device belongs to one node, the selector only names that node.
  */
 export function commonNodes(devices: readonly Pick<PooledDevice, "reach">[]): NodeSelector | undefined {
-  const terms = devices.flatMap(({ reach }) => {
-    if (reach.allNodes) return [];
-    if (reach.nodeName) return [{ matchFields: [{ key: "metadata.name", operator: "In", values: [reach.nodeName] }] }];
-    return reach.nodeSelector?.nodeSelectorTerms ?? [];
-  });
+  const nodeName = devices.find(({ reach }) => reach.nodeName)?.reach.nodeName;
+  if (nodeName) return { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] }] };
+  const terms = devices.flatMap(({ reach }) => reach.nodeSelector?.nodeSelectorTerms ?? []);
   const unique = <T>(requirements: readonly T[]): T[] => [...new Map(requirements.map((one) => [JSON.stringify(one), one])).values()];
   const matchFields = unique(terms.flatMap((term) => term.matchFields ?? []));
-  const matchExpressions = unique(terms.flatMap((term) => ("matchExpressions" in term ? (term.matchExpressions ?? []) : [])));
+  const matchExpressions = unique(terms.flatMap((term) => term.matchExpressions ?? []));
   if (matchFields.length + matchExpressions.length === 0) return undefined;
   const term = { ...(matchExpressions.length ? { matchExpressions } : {}), ...(matchFields.length ? { matchFields } : {}) };
   return { nodeSelectorTerms: [term] };

@@ -47,7 +47,7 @@ test("a device that can't be attached is taken from the claim, and the pod is tr
   const s = await waiting(t);
   const allocated = s.claim().status!.allocation!.allocationTimestamp;
   await s.report("AttachFailed", "CableMissing", "port 3 is dark");
-  const why = 'running PreBind plugin "DynamicResources": claim gpu binding failed: reason=CableMissing, message="port 3 is dark"';
+  const why = 'running PreBind plugin "DynamicResources": device binding failed: claim=gpu, reason=CableMissing, message="port 3 is dark"';
   assert.ok(s.events().includes(`Warning FailedScheduling ${why}`), s.events().join("\n"));
   await s.pass(11_000);
   assert.notEqual(s.claim().status!.allocation!.allocationTimestamp, allocated);
@@ -73,7 +73,7 @@ test("a device that is being attached isn't given up because the API didn't answ
 test("the scheduler gives up a device that isn't ready after ten minutes", async (t) => {
   const s = await waiting(t);
   await s.pass(TEN_MINUTES_MS + 1_000);
-  assert.match(s.events().join("\n"), /FailedScheduling .* claim gpu binding timeout/);
+  assert.match(s.events().join("\n"), /FailedScheduling .* device binding timeout: claim=gpu/);
 });
 
 test("nobody waits for the device of a deleted pod", async (t) => {

@@ -33,9 +33,8 @@ export async function prepareDevices(
   const waiting = claims.filter(({ status }) => devicesToPrepare(status?.allocation).length > 0);
   if (waiting.length === 0) return;
   const message = `waiting for binding conditions for device on node ${nodeName}`;
-  ports
-    .recorder(schedulerOf(pod))
-    .event({ ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" }, "Normal", "BindingConditionsPending", message);
+  const about = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
+  ports.recorder(schedulerOf(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
   try {
     for (const claim of waiting) await prepared(ports, claim, pod, signal);
   } catch (error) {
@@ -58,7 +57,7 @@ async function prepared(
     const claim = await client.get(ResourceClaims, name!, { namespace: namespace! });
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) throw new Error(`claim ${name} is no longer reserved for the pod`);
     if (isPrepared(claim)) return;
-    if (clock.now() >= end_ms) throw new Error(`claim ${name} binding timeout`);
+    if (clock.now() >= end_ms) throw new Error(`device binding timeout: claim=${name}`);
     await sleep(clock, LOOK_AGAIN_MS, signal);
     signal.throwIfAborted();
   }
@@ -76,7 +75,7 @@ function isPrepared({ metadata, status }: ResourceClaim): boolean {
     const device = status?.devices?.find((one) => deviceId(one) === deviceId(result) && one.shareID === result.shareID);
     const fulfilled = (device?.conditions ?? []).filter((condition) => condition.status === "True");
     const failure = fulfilled.find(({ type }) => result.bindingFailureConditions?.includes(type));
-    if (failure) throw new Error(`claim ${metadata.name} binding failed: reason=${failure.reason}, message="${failure.message}"`);
+    if (failure) throw new Error(`device binding failed: claim=${metadata.name}, reason=${failure.reason}, message="${failure.message}"`);
     return result.bindingConditions!.every((type) => fulfilled.some((condition) => condition.type === type));
   });
 }

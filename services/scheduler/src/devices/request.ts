@@ -10,28 +10,42 @@ type Exactly = NonNullable<Request["exactly"]>;
 export interface Option extends Exactly {
   /** "request", or "request/subrequest". */
   fullName: string;
+  /** What messages call the claim to which the request belongs. */
+  owner: string;
   deviceClass: DeviceClass;
 }
 
+/** Names a claim in messages. The claim for a pod's extended resources has no name yet. */
+export const ownerName = ({ metadata }: ResourceClaim): string => `claim ${metadata.namespace}/${metadata.name ?? "<extended-resources>"}`;
+
 /** Returns the ways to fulfil a request in the order of preference. @throws Error if a device class doesn't exist */
-export function optionsOf(request: Request, classOf: (name: string) => DeviceClass | undefined): Option[] {
+export function optionsOf(claim: ResourceClaim, request: Request, classOf: (name: string) => DeviceClass | undefined): Option[] {
   const choices = request.exactly
     ? [{ ...request.exactly, fullName: request.name }]
     : (request.firstAvailable ?? []).map((sub) => ({ ...sub, fullName: `${request.name}/${sub.name}` }));
   return choices.map((choice) => {
     const deviceClass = classOf(choice.deviceClassName);
     if (!deviceClass) throw new Error(`request ${request.name}: device class ${choice.deviceClassName} does not exist`);
-    return { ...choice, deviceClass };
+    return { ...choice, deviceClass, owner: ownerName(claim) };
   });
 }
 
-/** Whether the option's class and selectors accept a device, and it tolerates the device's taints. @throws Error if a selector fails */
-export function accepts({ deviceClass, selectors = [], tolerations = [] }: Option, { driver, device }: PooledDevice): boolean {
-  const taints = (device.taints ?? []).filter(({ effect }) => effect !== "None");
-  if (taints.some((taint) => !tolerations.some((toleration) => toleratesTaint(toleration, taint)))) return false;
-  const matches = (list: typeof selectors, owner: string) =>
-    list.every(({ cel }, index) => evaluate(cel?.expression ?? "", driver, device, `${owner}: selector #${index}`));
-  return matches(deviceClass.spec.selectors ?? [], `class ${deviceClass.metadata.name}`) && matches(selectors, "claim");
+/** Returns an error whose message names the claim and the request. Of an alternative it only has the last part of the name. */
+export const requestError = ({ owner, fullName }: Option, what: string): Error =>
+  new Error(`${owner}, request ${fullName.split("/").at(-1)}: ${what}`);
+
+export const wantsAll = ({ allocationMode }: Option): boolean => allocationMode === "All";
+
+export function toleratesDevice({ tolerations = [] }: Option, { device }: PooledDevice): boolean {
+  const taints = (device.taints ?? []).filter(({ effect }) => effect === "NoSchedule" || effect === "NoExecute");
+  return taints.every((taint) => tolerations.some((toleration) => toleratesTaint(toleration, taint)));
+}
+
+/** Whether the selectors of the option and its class accept a device. @throws Error if a selector fails */
+export function selectsDevice({ deviceClass, selectors = [], owner }: Option, { driver, device }: PooledDevice): boolean {
+  const matches = (list: typeof selectors, of: string) =>
+    list.every(({ cel }, index) => evaluate(cel?.expression ?? "", driver, device, `${of}: selector #${index}`));
+  return matches(deviceClass.spec.selectors ?? [], `class ${deviceClass.metadata.name}`) && matches(selectors, owner);
 }
 
 /** Compiled selectors. There are usually few different ones, and each is used for every device at every attempt. */

@@ -20,11 +20,14 @@ const quantity = (text: unknown): Quantity => parseQuantity(String(text));
  * What is in use of all devices. Invariants:
  * 1. A device that doesn't allow several allocations belongs to one claim.
  * 2. The sum of what claims use of a device's capacity, or of a shared counter, is never more than there is.
+ * 3. A device uses its shared counters once, however many claims have a share of it.
  */
 export class DeviceUsage {
   private readonly exclusive = new Set<string>();
   /** Used amounts by the name of the device and its capacity, or by pool and counter. */
   private readonly used = new Map<string, Quantity>();
+  /** The number of allocations of each device. */
+  private readonly users = new Map<string, number>();
   private readonly pools: ReadonlyMap<string, Pool>;
   private readonly devices: ReadonlyMap<string, PooledDevice>;
 
@@ -35,36 +38,50 @@ export class DeviceUsage {
       for (const result of devices?.results ?? []) {
         if (result.adminAccess) continue; // an administrator's access takes nothing from others
         const known = this.devices.get(deviceId(result));
-        if (known) this.take(known, result.consumedCapacity as Amounts | undefined);
+        // A share of a device without capacities has no amounts.
+        if (known) this.take(known, result.shareID ? ((result.consumedCapacity ?? {}) as Amounts) : undefined);
         else this.exclusive.add(deviceId(result)); // its driver has withdrawn it, and may offer it again
       }
     }
   }
 
-  /** Whether the device is free. With `consumed`, only these amounts of its capacity have to be free. */
-  isFree(pooled: PooledDevice, consumed: Amounts | undefined): boolean {
-    if (this.exclusive.has(pooled.id)) return false;
-    const { capacity = {} } = pooled.device;
-    const enough = (key: string, total: unknown, wanted: unknown) =>
-      compareQuantity(addQuantity(this.used.get(key) ?? quantity("0"), quantity(wanted)), quantity(total)) <= 0;
-    const fits = Object.entries(consumed ?? {}).every(([name, wanted]) => enough(`${pooled.id} ${name}`, capacity[name]?.value, wanted));
-    return fits && this.countersOf(pooled).every(([key, total, wanted]) => total !== undefined && enough(key, total, wanted));
+  /** Whether a claim has the device for itself alone. */
+  isOwned({ id }: PooledDevice): boolean {
+    return this.exclusive.has(id);
+  }
+
+  /** Whether these amounts of the device's capacity are free. */
+  hasCapacity({ id, device: { capacity = {} } }: PooledDevice, consumed: Amounts | undefined): boolean {
+    return Object.entries(consumed ?? {}).every(([name, wanted]) => this.isLeft(`${id} ${name}`, capacity[name]?.value, wanted));
+  }
+
+  /** Whether the device has its shared counters already, or can get them. */
+  hasCounters(pooled: PooledDevice): boolean {
+    if (this.users.get(pooled.id)) return true;
+    return this.countersOf(pooled).every(([key, total, wanted]) => total !== undefined && this.isLeft(key, total, wanted));
   }
 
   take(pooled: PooledDevice, consumed: Amounts | undefined): void {
-    this.change(pooled, consumed, addQuantity);
+    this.change(pooled, consumed, 1);
     if (!consumed) this.exclusive.add(pooled.id);
   }
 
   giveBack(pooled: PooledDevice, consumed: Amounts | undefined): void {
-    this.change(pooled, consumed, subtractQuantity);
+    this.change(pooled, consumed, -1);
     if (!consumed) this.exclusive.delete(pooled.id);
   }
 
-  private change(pooled: PooledDevice, consumed: Amounts | undefined, by: (a: Quantity, b: Quantity) => Quantity): void {
+  private isLeft(key: string, total: unknown, wanted: unknown): boolean {
+    return compareQuantity(addQuantity(this.used.get(key) ?? quantity("0"), quantity(wanted)), quantity(total)) <= 0;
+  }
+
+  private change(pooled: PooledDevice, consumed: Amounts | undefined, users: 1 | -1): void {
+    const by = users > 0 ? addQuantity : subtractQuantity;
     const change = (key: string, amount: unknown) => this.used.set(key, by(this.used.get(key) ?? quantity("0"), quantity(amount)));
     for (const [name, amount] of Object.entries(consumed ?? {})) change(`${pooled.id} ${name}`, amount);
-    for (const [key, , amount] of this.countersOf(pooled)) change(key, amount);
+    const before = this.users.get(pooled.id) ?? 0;
+    this.users.set(pooled.id, before + users);
+    if (before === 0 || before + users === 0) for (const [key, , amount] of this.countersOf(pooled)) change(key, amount);
   }
 
   /** Returns the shared counters that the device uses, with their total amounts. */
@@ -93,8 +110,8 @@ export function consumptionOf(device: Device, requested: Amounts = {}): Amounts 
   if (!allowMultipleAllocations) return undefined;
   const consumed: Amounts = {};
   for (const [name, { value, requestPolicy }] of Object.entries(capacity)) {
-    const wanted = requested[name] ?? requestPolicy?.default ?? value;
-    const allowed = roundUp(quantity(wanted), requestPolicy);
+    const wanted = requested[name];
+    const allowed = wanted === undefined ? quantity(requestPolicy?.default ?? value) : roundUp(quantity(wanted), requestPolicy);
     if (!allowed) return "refused";
     consumed[name] = formatQuantity(allowed);
   }
@@ -107,10 +124,12 @@ function roundUp(wanted: Quantity, policy: Policy | undefined): Quantity | undef
   if (policy?.validValues?.length) return policy.validValues.map(quantity).find((value) => compareQuantity(value, wanted) >= 0);
   const { min, max, step } = policy?.validRange ?? {};
   if (min === undefined) return wanted;
-  let amount = compareQuantity(wanted, quantity(min)) < 0 ? quantity(min) : wanted;
+  if (compareQuantity(wanted, quantity(min)) < 0) return quantity(min);
+  let amount = wanted;
   if (step !== undefined) {
-    const [size, above] = [quantity(step).nanos, amount.nanos - quantity(min).nanos];
-    amount = { ...amount, nanos: quantity(min).nanos + ((above + size - 1n) / size) * size };
+    const [size, above] = [quantity(step).nanos, wanted.nanos - quantity(min).nanos];
+    // Upstream writes such amounts with binary units, whichever units the claim and the device have.
+    amount = { format: "BinarySI", nanos: quantity(min).nanos + ((above + size - 1n) / size) * size };
   }
   return max !== undefined && compareQuantity(amount, quantity(max)) > 0 ? undefined : amount;
 }

@@ -103,7 +103,10 @@ test("a selector that fails for a device keeps the pod from all nodes, also from
   assert.deepEqual(s.where(), { a: "" });
   const condition = s.api.all(Pods).find(({ metadata }) => metadata.name === pod.metadata.name)?.status?.conditions?.[0];
   assert.equal(condition?.reason, "SchedulerError");
-  assert.match(condition?.message ?? "", /^running "DynamicResources" filter plugin: claim: selector #0: CEL runtime error: /);
+  assert.match(
+    condition?.message ?? "",
+    /^running "DynamicResources" filter plugin: claim default\/picky: selector #0: CEL runtime error: /,
+  );
 });
 
 test("no event is written for a pod while its claim has not been created from the template", async (t) => {

@@ -1,6 +1,8 @@
-import { controllerOf, type Pod, type ResourceClaim } from "@flotilla/api";
+import { controllerOf, type Node, type Pod, type ResourceClaim } from "@flotilla/api";
+import type { DeviceWorld } from "../devices/allocate.ts";
 import type { DeviceBook } from "../devices/device-book.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
+import { poolsOn } from "../devices/pools.ts";
 import type { Allocation } from "../devices/usage.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from "../plugin.ts";
@@ -22,7 +24,9 @@ export const awaitsClaims = (pod: Pod): boolean => claimNames(pod).includes(unde
 
 const classNames = ({ spec }: ResourceClaim): { request: string; className: string }[] =>
   (spec.devices?.requests ?? []).flatMap(({ name: request, exactly, firstAvailable = [] }) =>
-    [...(exactly ? [exactly] : []), ...firstAvailable].map(({ deviceClassName: className }) => ({ request, className })),
+    exactly
+      ? [{ request, className: exactly.deviceClassName }]
+      : firstAvailable.map(({ name, deviceClassName }) => ({ request: `${request}/${name}`, className: deviceClassName })),
   );
 
 /** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
@@ -37,7 +41,8 @@ function claimsOf(pod: Pod, book: DeviceBook): ResourceClaim[] | string {
     if (isFromTemplate && controllerOf(claim)?.uid !== uid)
       return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
     if (!book.hasRoom(claim, pod)) return "resourceclaim in use";
-    const unknown = classNames(claim).find(({ className }) => !book.deviceClass(className));
+    // A claim that has its devices no longer needs their classes.
+    const unknown = !book.allocationOf(claim) && classNames(claim).find(({ className }) => !book.deviceClass(className));
     if (unknown) return `request ${unknown.request}: device class ${unknown.className} does not exist`;
     claims.push(claim);
   }
@@ -69,6 +74,12 @@ function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
   return points;
 }
 
+/** Tells why no devices were found on a node. */
+function shortage({ pools }: DeviceWorld, node: Node): Rejection {
+  const isBroken = poolsOn(pools, node).some(({ complete, valid }) => complete && !valid);
+  return reject(isBroken ? "invalid resource pools were encountered" : "cannot allocate all claims", true);
+}
+
 interface Choice {
   /** The allocations of the pod's claims, in their order. */
   allocations: Allocation[];
@@ -96,7 +107,7 @@ export const dynamicResources: Plugin = {
       const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
         const fresh = world ? book.allocate(wanted, node, world) : [];
-        if (!fresh) return reject("cannot allocate all claims", true);
+        if (!fresh) return shortage(world!, node);
         const elsewhere = claims.filter((_, index) => present[index] && !book.isAvailableOn(node, present[index]));
         for (const claim of elsewhere) hindering.add(claim);
         if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);

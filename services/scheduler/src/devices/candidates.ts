@@ -1,0 +1,41 @@
+import { poolKey } from "@flotilla/api";
+import type { Pool, PooledDevice } from "./pools.ts";
+import { type Option, requestError, selectsDevice, toleratesDevice } from "./request.ts";
+import { consumptionOf, type DeviceUsage } from "./usage.ts";
+
+export interface Candidate {
+  pooled: PooledDevice;
+  /** Set if a selector has failed for the device. This only matters if the search gets as far as this device. */
+  error?: Error;
+}
+
+/** Returns the devices among which a request for a certain number chooses. Incomplete and invalid pools offer none. */
+export function someOf(pools: readonly Pool[], option: Option): Candidate[] {
+  const devices = pools.flatMap((pool) => (pool.complete && pool.valid ? pool.devices : []));
+  return devices.flatMap((pooled): Candidate[] => {
+    try {
+      return selectsDevice(option, pooled) && toleratesDevice(option, pooled) ? [{ pooled }] : [];
+    } catch (error) {
+      return [{ pooled, error: error as Error }];
+    }
+  });
+}
+
+/**
+ * Returns the devices that a request for all devices must get. Those with too little capacity don't count. Those that are tainted or
+ * belong to another claim do, so the request can't be fulfilled then.
+ * @throws Error if a selector fails, or if a pool doesn't tell reliably which devices it has
+ */
+export function everyOf(pools: readonly Pool[], option: Option, usage: DeviceUsage): Candidate[] {
+  const unsure = pools.find(({ complete, valid }) => !complete || !valid);
+  if (unsure) {
+    const state = unsure.complete ? "invalid" : "being updated";
+    throw requestError(option, `asks for all devices, but resource pool ${poolKey(unsure.driver, unsure.name)} is currently ${state}`);
+  }
+  const isEnough = (pooled: PooledDevice) => {
+    const consumed = consumptionOf(pooled.device, option.capacity?.requests);
+    return consumed !== "refused" && usage.hasCapacity(pooled, consumed);
+  };
+  const devices = pools.flatMap((pool) => pool.devices);
+  return devices.filter((pooled) => selectsDevice(option, pooled) && isEnough(pooled)).map((pooled) => ({ pooled }));
+}
