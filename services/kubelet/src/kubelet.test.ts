@@ -165,8 +165,8 @@ test("an image that cannot be pulled shows ErrImagePull, then ImagePullBackOff",
 
 test("a failed readiness probe makes a pod unready, and a failed liveness probe restarts it", async () => {
   let healthy = false;
-  let alive = true;
-  h.runtime.execCode = ([command]) => (command === "ready" ? (healthy ? 0 : 1) : alive ? 0 : 1);
+  const livenessCodes: number[] = [];
+  h.runtime.execCode = ([command]) => (command === "ready" ? (healthy ? 0 : 1) : (livenessCodes.shift() ?? 0));
   const probe = (command: string) => ({ exec: { command: [command] }, periodSeconds: 1, failureThreshold: 1 });
   const container = { name: "probed", image: "app:v1", readinessProbe: probe("ready"), livenessProbe: probe("alive") };
   await start(makePod("probed", { containers: [{ ...container, imagePullPolicy: "IfNotPresent" }] } as never));
@@ -175,9 +175,9 @@ test("a failed readiness probe makes a pod unready, and a failed liveness probe 
   await eventually("Unhealthy", () => h.events("Unhealthy").some((e) => e.message === "Readiness probe failed: out"));
   healthy = true;
   await eventually("Ready", () => isReady("probed"));
-  alive = false;
+  // The probe fails only once, because a second restart would follow the first without a delay.
+  livenessCodes.push(1);
   await eventually("a restart", () => h.pod("probed")?.status?.containerStatuses?.[0]?.restartCount === 1);
-  alive = true;
   assert.ok(h.events("Killing").some((e) => e.message === "Container probed failed liveness probe, will be restarted"));
 });
 

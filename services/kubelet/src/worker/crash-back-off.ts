@@ -20,6 +20,16 @@ export function endedAt_ms(observed: ObservedPod, container: Container, startedO
 }
 
 /**
+ * Returns the end from which a container's back-off is counted when it is started. If the container still ran when the sync began, this is
+ * the end of the run before. So a container that the kubelet stops itself only waits if it ran for less than its delay.
+ * @param observed the pod before this sync has stopped any container
+ */
+export function backoffSince_ms(observed: ObservedPod, container: Container, startedOver_ms: number | undefined): number | undefined {
+  if (latest(observed, container.name)?.state !== "running") return endedAt_ms(observed, container, startedOver_ms);
+  return observed.containers.find(({ name, state }) => name === container.name && state === "exited")?.finishedAt_ms;
+}
+
+/**
  * Checks whether a container may be restarted now. The first restart is immediate, and the later ones wait 10 s, 20 s and so on
  * up to 5 minutes. @throws StartError (CrashLoopBackOff) if it has to wait
  */

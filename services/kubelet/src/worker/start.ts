@@ -12,7 +12,7 @@ import { allStatuses, isCritical, usesHostNetwork } from "../pods/pod.ts";
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
 import { containerDevices, containerMounts, plainMount, terminationLog } from "../volumes/mounts.ts";
-import { checkBackoff, endedAt_ms } from "./crash-back-off.ts";
+import { backoffSince_ms, checkBackoff } from "./crash-back-off.ts";
 import { runHook } from "./hooks.ts";
 import { withImageVolumes } from "./image-volumes.ts";
 import { killContainer } from "./kill.ts";
@@ -29,6 +29,8 @@ export interface StartContext {
   secrets: readonly Secret[];
   /** When all containers of the pod were last removed to start again. */
   startedOver_ms: number | undefined;
+  /** The pod as it was before this sync stopped any of its containers. */
+  beforeKills: ObservedPod;
   starts: PodStarts;
   signal: AbortSignal;
 }
@@ -46,7 +48,7 @@ export async function startContainer(
   made: (id: string) => void,
 ): Promise<void> {
   const emit = (type: "Normal" | "Warning", reason: string, message: string) => kit.events.emit(pod, type, reason, message, container);
-  checkBackoff(kit, pod, container, endedAt_ms(observed, container, context.startedOver_ms), emit);
+  checkBackoff(kit, pod, container, backoffSince_ms(context.beforeKills, container, context.startedOver_ms), emit);
   const images = { ...context, pod, emit };
   const ensured = kit.images.ensure({ ...images, image: container.image ?? "", pullPolicy: container.imagePullPolicy });
   const image = await ensured.catch((error: unknown) => {

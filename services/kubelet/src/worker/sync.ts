@@ -138,7 +138,7 @@ async function act(
     await Promise.all(actions.kills.map((k) => killContainer(kit, pod, k.container, k.grace_s ?? grace_s, k.message)));
     for (const k of actions.kills) kit.probes.remove(k.container.id);
   }
-  const context: StartContext = { ...prepared, starts: memory.starts, sandboxId, sandbox, runtimeHandler, podIPs };
+  const context: StartContext = { ...prepared, beforeKills: observed, starts: memory.starts, sandboxId, sandbox, runtimeHandler, podIPs };
   const base = actions.kind === "adjust" && actions.kills.length > 0 ? await kit.podCache.observe(uid) : observed;
   const init = actions.kind === "recreate" ? (actions.init ? [actions.init] : []) : actions.init;
   const containers = actions.kind === "recreate" && actions.init ? [] : actions.containers;

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Nodes, Pods } from "@flotilla/api";
+import { eventually } from "@flotilla/testing";
+import { makePod, NODE, startHarness } from "../testing/harness.ts";
+
+let h: Awaited<ReturnType<typeof startHarness>>;
+before(async () => {
+  h = await startHarness({ config: { syncFrequency_ms: 60_000 } });
+  await eventually("the node", () => h.node());
+  await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
+});
+after(() => h.stop());
+
+const statusOf = (name: string) => h.pod(name)?.status?.containerStatuses?.[0];
+
+test("a container that fails its liveness probe is restarted twice before it has to wait", async () => {
+  h.runtime.execCode = () => 1;
+  const livenessProbe = { exec: { command: ["alive"] }, periodSeconds: 1, failureThreshold: 1 };
+  const container = { name: "dead", image: "app:v1", imagePullPolicy: "IfNotPresent", livenessProbe };
+  await h.api.create(Pods, makePod("dead", { containers: [container] } as never));
+  await eventually("the back-off", () => statusOf("dead")?.state?.waiting?.reason === "CrashLoopBackOff");
+  assert.equal(statusOf("dead")!.restartCount, 2);
+});
+
+test("a container whose new image is missing doesn't begin with a back-off", async () => {
+  await h.api.create(Pods, makePod("changed", { containers: [{ name: "changed", image: "app:v1", imagePullPolicy: "Never" }] }));
+  await eventually("the start", () => statusOf("changed")?.state?.running);
+  const body = [{ op: "replace", path: "/spec/containers/0/image", value: "missing:v9" }];
+  await h.api.patch(Pods, "changed", { type: "json", body }, { namespace: "default" });
+  const attempts = () => h.events("ErrImageNeverPull").reduce((sum, { count = 1 }) => sum + count, 0);
+  await eventually("the second attempt", () => attempts() >= 2);
+  assert.deepEqual(
+    h.events("BackOff").filter(({ involvedObject }) => involvedObject.name === "changed"),
+    [],
+  );
+  assert.equal(statusOf("changed")!.state?.waiting?.reason, "ErrImageNeverPull");
+});
