@@ -1,6 +1,6 @@
 /** Finds the fields in which two objects differ. */
 import { jsonEqual } from "../json-equal.ts";
-import { hasSentEmpties, hasSentOff, sentNullBytes, sentOff } from "../schema/as-sent.ts";
+import { hasSentOff, hasUnstoredInList, sentNullBytes, sentOff } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
@@ -46,8 +46,9 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (whole || (isEmpty(before) && isEmpty(after) && !hasParts)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };
-    // Upstream stores neither empty lists within such a value, nor fields whose feature is off. So sending one is always a change.
-    const hasUnstored = () => whole && ((!isEmpty(after) && hasSentEmpties(after)) || hasSentOff(after));
+    // Upstream compares lists by how Go holds them in memory. There an empty list differs from the missing one that is stored, and an
+    // unset quantity from the stored "0". Fields whose feature is off aren't stored either. So sending one of these is always a change.
+    const hasUnstored = () => whole && (hasUnstoredInList(after) || hasSentOff(after));
     return jsonEqual(before, after) && !hasUnstored() ? undefined : { modified: {} };
   }
   const lists = Array.isArray(before) || Array.isArray(after);

@@ -239,7 +239,7 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
   const { unowned = [], fixedMetadata = [] } = def.subresources.find(({ name }) => name === subresource) ?? {};
   const [owned, meta] = [without(status, unowned), without(metadata, fixedMetadata)];
   return {
-    ...(status && (unowned.length === 0 || !isEmptySet(owned)) ? { "f:status": owned } : {}),
+    ...(status && (isEmptySet(status) || !isEmptySet(owned)) ? { "f:status": owned } : {}),
     ...(isEmptySet(meta) ? {} : { "f:metadata": meta }),
   };
 }

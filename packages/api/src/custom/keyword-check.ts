@@ -54,7 +54,7 @@ function supported(schema: JsonSchema, path: string, { inMetadata, noDefault }: 
     if (isSet && !(mayBeEmpty && (isEmpty || value === undefined))) errors.forbidden(`${path}.${key}`, `${key} is not supported`);
   }
   if (type === "null") errors.forbidden(`${path}.type`, "type cannot be set to null, use nullable as an alternative");
-  if (Array.isArray(items) && items.length > 0) errors.forbidden(`${path}.items`, "items must be a schema object and not an array");
+  if (Array.isArray(items)) errors.forbidden(`${path}.items`, "items must be a schema object and not an array");
   if (inMetadata && schema[EMBEDDED]) errors.forbidden(`${path}.${EMBEDDED}`, "must not be used inside of resource meta");
 }
 

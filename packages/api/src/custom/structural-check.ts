@@ -62,8 +62,7 @@ export function validateStructural(schema: JsonSchema, path: string, errors: Fie
 function definitions(schema: JsonSchema, level: Level, path: string, errors: FieldErrors): void {
   const { type = "", items, additionalProperties } = schema;
   const properties: Record<string, JsonSchema> = schema["properties"] ?? {};
-  if (type === "array" && (items === undefined || (Array.isArray(items) && items.length === 0)))
-    errors.required(`${path}.items`, "must be specified");
+  if (type === "array" && items === undefined) errors.required(`${path}.items`, "must be specified");
   if (isObject(items)) definitions(items, "item", `${path}.items`, errors);
   for (const [name, property] of Object.entries(properties)) definitions(property, "field", `${path}.properties[${name}]`, errors);
   if (additionalProperties !== undefined && level === "root")
@@ -181,7 +180,7 @@ export function unreadable(schema: JsonSchema): string | undefined {
   const isBlank = (value: unknown) => isEmpty(value) || (isObject(value) && Object.keys(value).length === 0);
   const keyword = UNSUPPORTED.find((key) => (key === "additionalItems" ? schema[key] !== undefined : !isBlank(schema[key])));
   if (keyword) return `OpenAPIV3Schema '${keyword.replace("$s", "s")}' is not supported`;
-  if (Array.isArray(schema["items"]) && schema["items"].length > 0) return "OpenAPIV3Schema 'items' must be a schema, but is an array";
+  if (Array.isArray(schema["items"])) return "OpenAPIV3Schema 'items' must be a schema, but is an array";
   if (schema[PRESERVE] === false) return `internal error: '${PRESERVE}' must be true or undefined`;
   for (const inner of innerSchemas(schema)) {
     const problem = unreadable(inner);

@@ -1,5 +1,7 @@
 /** Checks x-kubernetes-list-type and x-kubernetes-map-type in schemas, by which apply, ratcheting and rules tell items apart. */
 import type { FieldErrors } from "../field-error.ts";
+import { internalItems } from "../internal/form.ts";
+import { asSent } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { JsonSchema } from "./structural.ts";
 
@@ -24,7 +26,7 @@ export function validateListTypes(schema: JsonSchema, path: string, errors: Fiel
     if (listType === undefined) errors.required(`${path}.x-kubernetes-list-type`, why);
     else errors.invalid(`${path}.x-kubernetes-list-type`, listType, why);
   }
-  if (listType === "map") validateKeys(keys, items, path, errors);
+  if (listType === "map") validateKeys(keys, items ?? asSent(schema, "items"), path, errors);
   if ((listType === "map" || listType === "set") && isObject(items)) neverNull(listType, keys, items, `${path}.items`, errors);
 }
 
@@ -49,7 +51,8 @@ function oneValueEach(items: JsonSchema, path: string, errors: FieldErrors): voi
 function validateKeys(keys: readonly string[], items: unknown, path: string, errors: FieldErrors): void {
   if (keys.length === 0) errors.required(`${path}.${KEYS}`, "must not be empty if x-kubernetes-list-type is map");
   if (items === undefined) return errors.required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map");
-  if (!isObject(items)) return errors.invalid(`${path}.items`, items, "must only have a single schema if x-kubernetes-list-type is map");
+  if (!isObject(items))
+    return errors.invalid(`${path}.items`, internalItems(items), "must only have a single schema if x-kubernetes-list-type is map");
   const { type, properties = {} } = items as JsonSchema;
   if (type !== "object")
     return errors.invalid(`${path}.items.type`, type ?? "", "must be object if parent array's x-kubernetes-list-type is map");

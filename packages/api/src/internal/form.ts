@@ -64,10 +64,17 @@ function memberOf(type: StructType, field: Field, pointer: boolean, member: unkn
 function element(field: Field, value: unknown): unknown {
   if (field.ref !== undefined && isObject(value)) return struct(structOf(field.ref), value);
   // In the schema of a custom resource, these hold another schema or something else. Internally, each has a member of its own.
-  if (field.scalar === "schemaOrArray") return { Schema: schemaIn(value), JSONSchemas: Array.isArray(value) ? value.map(schemaIn) : null };
+  if (field.scalar === "schemaOrArray") return internalItems(value);
+  if (field.scalar === "schemaOrStrings") return { Schema: schemaIn(value), Property: Array.isArray(value) ? value : null };
   if (field.scalar === "schemaOrBool") return { Allows: value !== false, Schema: schemaIn(value) };
   return value;
 }
+
+/** Returns the internal form of a schema's `items`. */
+export const internalItems = (items: unknown): object => ({
+  Schema: schemaIn(items),
+  JSONSchemas: Array.isArray(items) ? items.map(schemaIn) : null,
+});
 
 const schemaIn = (value: unknown): object | null => internalForm("apiextensions/v1.JSONSchemaProps", isObject(value) ? value : undefined);
 

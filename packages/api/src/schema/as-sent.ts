@@ -29,9 +29,10 @@ export function copyAsSent<T extends object>(owner: T): T {
 /** Returns whether the client sent an empty list or map anywhere in the value, which was removed. */
 export function hasSentEmpties(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
-  const isGone = (name: string) => hasSentEmpty(value, name);
-  return Object.keys(empty.get(value) ?? {}).some(isGone) || Object.values(value).some(hasSentEmpties);
+  return hasOwnSentEmpties(value) || Object.values(value).some(hasSentEmpties);
 }
+
+const hasOwnSentEmpties = (owner: object): boolean => Object.keys(empty.get(owner) ?? {}).some((name) => hasSentEmpty(owner, name));
 
 /** Remembers the members of maps of bytes that were sent as null. They are stored as empty, which for upstream is another value. */
 const nullBytes = new WeakMap<object, Set<string>>();
@@ -41,6 +42,20 @@ export function rememberNullBytes(map: object, key: string): void {
 }
 
 export const sentNullBytes = (map: unknown): ReadonlySet<string> | undefined => nullBytes.get(map as object);
+
+/** Remembers the objects and maps in which a quantity was null or missing. It is stored as "0", which for upstream is another value. */
+const unsetQuantities = new WeakSet<object>();
+
+export function rememberUnsetQuantity(owner: object): void {
+  unsetQuantities.add(owner);
+}
+
+/** Returns whether an item of a list, anywhere in the value, was sent with an empty list or map, or with an unset quantity. */
+export function hasUnstoredInList(value: unknown, inList = false): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  if (inList && (unsetQuantities.has(value) || hasOwnSentEmpties(value))) return true;
+  return Object.values(value).some((inner) => hasUnstoredInList(inner, inList || Array.isArray(value)));
+}
 
 /**
  * Remembers fields whose feature is off. They are removed from the object at once, but as in upstream, who sent them owns them.

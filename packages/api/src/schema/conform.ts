@@ -7,7 +7,7 @@
  * - Struct fields that upstream always writes are added.
  */
 import { roundedToMilli } from "../quantity.ts";
-import { rememberEmpty, rememberNullBytes, rememberOff } from "./as-sent.ts";
+import { rememberEmpty, rememberNullBytes, rememberOff, rememberUnsetQuantity } from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
 import { type Field, goTypeName, isSchemaUnion, JSON_SCHEMA, type StructType, structOf, zeroOf } from "./schema.ts";
 
@@ -75,7 +75,7 @@ class Walk implements ConformResult {
         this.fields.length = depth;
         if (value === undefined || field.off) {
           if (value !== undefined) rememberOff(tree, key, value);
-          else if (isEmptyContainer(tree[key]) || (field.scalar === "bytes" && tree[key] === "")) rememberEmpty(tree, key, tree[key]);
+          else if (isSentEmpty(field, tree[key])) rememberEmpty(tree, key, tree[key]);
           delete tree[key];
         } else tree[key] = value;
       }
@@ -99,6 +99,7 @@ class Walk implements ConformResult {
 
   private one(type: StructType, field: Field, value: unknown): unknown {
     const element = this.element(type, field, value);
+    if (field.scalar === "schemaOrArray" && holdsNoSchema(element)) return undefined;
     const droppable = field.omitEmpty && !field.pointer && field.scalar !== undefined;
     return droppable && (element === "" || element === 0 || element === false) ? undefined : element;
   }
@@ -127,6 +128,7 @@ class Walk implements ConformResult {
       this.path.push(key);
       const entry = value[key];
       if (entry === null && field.scalar === "bytes") rememberNullBytes(value, key);
+      if (entry === null && field.scalar === "quantity") rememberUnsetQuantity(value);
       if (field.container === "map-of-lists")
         value[key] = entry === null ? [] : this.list(type, { ...field, container: "list", omitEmpty: false }, entry);
       else value[key] = entry === null ? emptyElement(field) : this.element(type, field, entry);
@@ -150,10 +152,10 @@ class Walk implements ConformResult {
       if (checked === MISMATCH) {
         if (field.scalar === "schemaOrBool") throw new DecodeError("boolean or JSON schema expected");
         const error = this.mismatch(type, value, goTypeName(field, true), this.converted && readsItself(field));
-        if (readsItself(field) || isSchemaUnion(field.scalar)) throw error;
+        if (readsItself(field)) throw error;
         return this.refuse(error);
       }
-      if (isSchemaUnion(field.scalar)) this.schemas(checked);
+      if (isSchemaUnion(field.scalar)) this.union(type, field, checked);
       return checked;
     } catch (error) {
       if (!(error instanceof ScalarError)) throw error;
@@ -180,10 +182,23 @@ class Walk implements ConformResult {
     this.mismatched ??= error;
   }
 
-  /** Checks the JSON schemas in a union, whose other forms have no members. Upstream doesn't report unknown fields in them. */
-  private schemas(value: unknown): void {
-    const reported = this.unknown.length;
-    for (const schema of Array.isArray(value) ? value : [value]) if (isObject(schema)) this.struct(structOf(JSON_SCHEMA), schema);
+  /** Checks the JSON schema in a union, or its list of schemas or names. Upstream doesn't report unknown fields in these schemas. */
+  private union(type: StructType, { scalar }: Field, value: unknown): void {
+    const [reported, earlier] = [this.unknown.length, this.mismatched];
+    this.mismatched = undefined;
+    const schema = structOf(JSON_SCHEMA);
+    if (isObject(value)) this.struct(schema, value);
+    const holdsNames = scalar === "schemaOrStrings";
+    for (const [index, sent] of Array.isArray(value) ? value.entries() : []) {
+      const item = sent ?? (holdsNames ? "" : {});
+      const fits = holdsNames ? typeof item === "string" : isObject(item);
+      if (!fits) this.refuse(this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"));
+      else if (isObject(item)) this.struct(schema, item);
+      (value as unknown[])[index] = item;
+    }
+    // A union has a decoder of its own, so a wrong type in it ends the decoding at once.
+    if (this.mismatched) throw this.mismatched;
+    this.mismatched = earlier;
     this.unknown.length = reported;
   }
 
@@ -217,8 +232,11 @@ function emptyElement(field: Field): unknown {
 
 /** Adds the fields that upstream always writes, because readers of the object rely on them. */
 function fillAlways(type: StructType, tree: Tree): void {
-  for (const field of type.always)
-    if (tree[field.json] === undefined) tree[field.json] = field.ref === undefined ? zeroOf(field) : emptyStruct(structOf(field.ref));
+  for (const field of type.always) {
+    if (tree[field.json] !== undefined) continue;
+    tree[field.json] = field.ref === undefined ? zeroOf(field) : emptyStruct(structOf(field.ref));
+    if (field.scalar === "quantity") rememberUnsetQuantity(tree);
+  }
 }
 
 /** Returns a struct as Go writes it if no field has been set. */
@@ -227,6 +245,13 @@ export function emptyStruct(type: StructType): Tree {
   fillAlways(type, tree);
   return tree;
 }
+
+/** Returns whether a value that is left out of the object was there for upstream's validation. */
+function isSentEmpty({ scalar }: Field, sent: unknown): boolean {
+  return isEmptyContainer(sent) || (scalar === "bytes" && sent === "") || (scalar === "schemaOrArray" && sent !== null);
+}
+
+const holdsNoSchema = (items: unknown): boolean => items === null || (Array.isArray(items) && items.length === 0);
 
 function isEmptyContainer(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;

@@ -25,12 +25,16 @@ const CHECKS: Record<Scalar, (value: unknown) => unknown> = {
   raw: (value) => value,
   json: (value) => value,
   fields: (value) => (typeof value === "object" ? value : MISMATCH),
-  // conform.ts checks the fields of the schema itself.
-  // Upstream reads anything else as a list without schemas.
-  schemaOrArray: (value) => (typeof value === "object" ? value : []),
+  // conform.ts checks the fields of the schema itself, and the items of lists.
+  schemaOrArray: schemaOrList,
   schemaOrBool: (value) => (typeof value === "boolean" || (typeof value === "object" && !Array.isArray(value)) ? value : MISMATCH),
-  schemaOrStrings: (value) => (typeof value === "object" ? value : MISMATCH),
+  schemaOrStrings: schemaOrList,
 };
+
+/** Upstream reads anything else as a union that is there but holds nothing, and writes that as null. */
+function schemaOrList(value: unknown): unknown {
+  return typeof value === "object" ? value : null;
+}
 
 export function checkScalar(scalar: Scalar, value: unknown): unknown {
   return CHECKS[scalar](value);
