@@ -56,6 +56,8 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
     const decoded = decodeBody(def, body, decodeOptionsOf(call, options));
     warnings.push(...decoded.warnings);
     checkIdentity(def, decoded.object, { namespace, name });
+    // In the result of a patch, upstream looks for duplicates only after admission.
+    dedupOwners(decoded.object, warnings, false);
     return decoded.object;
   };
   // An attempt to write the object changes it, so further attempts read the body again.
@@ -111,7 +113,6 @@ async function attemptUpdate(
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
   const { object, applied } = await transform(old);
   const { dryRun } = options;
-  dedupOwners(object, call.warnings, false);
   checkPreconditions(def, object, shownKey(def, stored.key, dryRun), old, call.info);
   const context = writeContext(kernel, namespace, call);
   const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
@@ -121,6 +122,9 @@ async function attemptUpdate(
   if (!applied && spansVersions(def, object, old)) await trackAcrossVersions(def, object, old, write);
   else if (!applied) trackManagedFields(def, object, old, write);
   await kernel.admission.mutate(attributes, object, old);
+  // A write that changes nothing keeps the times of the managers, because it isn't stored. A dry run shows the same times.
+  if (dryRun && old.metadata.managedFields && sameButTimes(withoutUnset(def, object), withoutUnset(def, entry.object)))
+    object.metadata.managedFields = old.metadata.managedFields;
   dedupOwners(object, call.warnings, true);
   const validate = () => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context);
   if (subresource !== "") call.warnings.push(...validate());
