@@ -20,8 +20,8 @@ export type FieldErrorType = keyof typeof TYPES;
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
-  /** The error doesn't count in an update if the stored object has one of these values at this path. */
-  readonly mayStay?: { path: readonly string[]; values: readonly unknown[] };
+  /** The error doesn't count in an update if the stored object has one of these values at this path. Those in `instead` count then. */
+  readonly mayStay?: { path: readonly string[]; values: readonly unknown[]; instead?: readonly FieldError[] };
   /** The message without the field, such as `Invalid value: "x": must be …`. */
   readonly message: string;
 }
@@ -77,18 +77,27 @@ export class FieldErrors {
     }
   }
 
-  /** Adds a NotSupported error about a value whose feature is off. Stored objects that use the field already may have the value. */
-  notSupportedIfUnused(field: string, value: string, supported: readonly string[]): void {
+  /**
+   * Checks the value of a field for which a feature that is off has further values. Stored objects that use the field already may have
+   * any of `all`.
+   */
+  oneOfIfUnused(field: string, value: string | undefined, supported: readonly string[], all: readonly string[]): void {
+    if (value === undefined || supported.includes(value)) return;
+    const ifUsed = new FieldErrors();
+    if (!all.includes(value)) ifUsed.notSupported(field, value, all);
     this.notSupported(field, value, supported);
-    this.list.push({ ...this.list.pop()!, mayStay: { path: namesIn(field), values: [value, ...supported] } });
+    this.list.push({ ...this.list.pop()!, mayStay: { path: namesIn(field), values: all, instead: ifUsed.list } });
   }
 
   /** Returns the errors that count in an update of the object `old`. Wrong values that it already had may stay. */
   withoutStored(old: unknown): FieldErrors {
     const kept = new FieldErrors();
-    kept.list.push(
-      ...this.list.filter(({ mayStay }) => !mayStay || !valuesAt(old, mayStay.path).some((value) => mayStay.values.includes(value))),
-    );
+    for (const error of this.list) {
+      const { mayStay } = error;
+      if (mayStay && valuesAt(old, mayStay.path).some((value) => mayStay.values.includes(value)))
+        kept.list.push(...(mayStay.instead ?? []));
+      else kept.list.push(error);
+    }
     return kept;
   }
 

@@ -8,6 +8,7 @@ import { defaultPodTemplate } from "./pod-spec/defaults.ts";
 import { workloadWarnings } from "./pod-spec/warnings/index.ts";
 import { type ReplicationController, ReplicationControllers } from "./types.ts";
 import { containerImages, containerNames, countColumn } from "./workload/columns.ts";
+import { keepTemplateLabels } from "./workload/labels.ts";
 import { podNameWarnings } from "./workload/name-warnings.ts";
 import { replicasScale } from "./workload/scale.ts";
 import { validateReplicaStatus, validateTemplateOf, withCounts } from "./workload/validation.ts";
@@ -20,6 +21,7 @@ export const replicationControllers = defineResource(ReplicationControllers, {
   subresources: [
     scaleSubresource(),
     statusSubresource<ReplicationController>("ReplicationController", {
+      prepareForUpdate: keepTemplateLabels,
       validateUpdate: (controller, _old, errors) => validateReplicaStatus(controller, errors),
     }),
   ],

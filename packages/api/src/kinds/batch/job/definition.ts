@@ -3,6 +3,7 @@ import { humanDuration } from "../../../duration.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import { templateColumns } from "../../core/workload/columns.ts";
+import { keepTemplateLabels } from "../../core/workload/labels.ts";
 import { podNameWarnings } from "../../core/workload/name-warnings.ts";
 import { type Job, Jobs } from "../types.ts";
 import { defaultJob } from "./defaults.ts";
@@ -14,7 +15,7 @@ const GENERATED_LABELS = ["", PREFIX].flatMap((prefix) => [`${prefix}job-name`, 
 
 export const jobs = defineResource(Jobs, {
   categories: ["all"],
-  subresources: [statusSubresource<Job>("Job", { validateUpdate: validateJobStatus })],
+  subresources: [statusSubresource<Job>("Job", { prepareForUpdate: keepTemplateLabels, validateUpdate: validateJobStatus })],
   table: [
     nameColumn(),
     column("Status", status),

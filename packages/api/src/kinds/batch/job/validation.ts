@@ -80,7 +80,7 @@ function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): 
   for (const [key, value] of Object.entries(expected)) {
     const field = `spec.template.metadata.labels[${key}]`;
     if (labels[key] === undefined) errors.required(field, `must be '${value}'`);
-    else if (labels[key] !== value) errors.invalid(field, labels, `must be '${value}'`);
+    else if (labels[key] !== value) errors.invalid(field, asSent(spec.template?.metadata, "labels"), `must be '${value}'`);
   }
   if (isUsableSelector(spec.selector) && !matchesLabelSelector(spec.selector, expected)) {
     errors.invalid("spec.selector", spec.selector, "`selector` not auto-generated");

@@ -1,7 +1,7 @@
 /** Updates of a Service by clients that leave out allocated fields, or send fields that the new type doesn't have. */
 import { jsonEqual } from "../../../json-equal.ts";
 import type { Service } from "../types.ts";
-import { isExternallyAccessible, needsHealthCheck, takesAddress, takesNodePorts } from "./traits.ts";
+import { isExternallyAccessible, isHeadless, needsHealthCheck, takesAddress, takesNodePorts } from "./traits.ts";
 
 type Spec = NonNullable<Service["spec"]>;
 
@@ -11,7 +11,8 @@ export function keepAllocated(spec: Spec, before: Spec): void {
     if (!spec.clusterIP && before.clusterIP) spec.clusterIP = before.clusterIP;
     if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs) spec.clusterIPs = before.clusterIPs;
     const keepsAddresses = jsonEqual(spec.clusterIPs, before.clusterIPs);
-    if (isUnset(spec.ipFamilies) && before.ipFamilies && keepsAddresses) spec.ipFamilies = before.ipFamilies;
+    if (isUnset(spec.ipFamilies) && before.ipFamilies && keepsAddresses && !mayLoseFamily(spec, before))
+      spec.ipFamilies = before.ipFamilies;
     spec.ipFamilyPolicy ??= before.ipFamilyPolicy as string;
     if (spec.ipFamilyPolicy === undefined) delete spec.ipFamilyPolicy;
   }
@@ -21,6 +22,12 @@ export function keepAllocated(spec: Spec, before: Spec): void {
     spec.healthCheckNodePort = before.healthCheckNodePort;
   }
 }
+
+/** A headless Service without a selector has both families in any cluster. With its first selector, it gets those of the cluster. */
+const mayLoseFamily = (spec: Spec, before: Spec): boolean =>
+  isHeadless(before) && before.ipFamilies?.length === 2 && !hasSelector(before) && hasSelector(spec);
+
+const hasSelector = ({ selector = {} }: Spec): boolean => Object.keys(selector).length > 0;
 
 const hasNodePorts = ({ type }: Spec): boolean => type === "NodePort" || type === "LoadBalancer";
 

@@ -45,9 +45,7 @@ export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldE
   validateWindowsOptions(context.windowsOptions, `${at}.windowsOptions`, errors);
   validateAppArmor(context.appArmorProfile, `${at}.appArmorProfile`, errors);
   optionalOneOf(`${at}.supplementalGroupsPolicy`, context.supplementalGroupsPolicy, ["Merge", "Strict"], errors);
-  const relabeling = context.seLinuxChangePolicy;
-  if (relabeling === "MountOption") errors.notSupportedIfUnused(`${at}.seLinuxChangePolicy`, relabeling, ["Recursive"]);
-  else optionalOneOf(`${at}.seLinuxChangePolicy`, relabeling, ["Recursive"], errors);
+  errors.oneOfIfUnused(`${at}.seLinuxChangePolicy`, context.seLinuxChangePolicy, ["Recursive"], ["MountOption", "Recursive"]);
 }
 
 /** Checks the ports of containers that use the machine's own network. */
