@@ -144,7 +144,7 @@ async function attemptUpdate(
     const metadata = { ...object.metadata, resourceVersion: old.metadata.resourceVersion! };
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
-  if (removes) return removeReleased(kernel, def, stored, old, object, reply);
+  if (removes) return removeReleased(kernel, def, stored, old, draft?.object ?? object, reply);
   // An update that changes nothing is not written, unless the stored value is encrypted with an old key and so needs a new one, or
   // upstream would fill in defaults now.
   const isSame =
