@@ -43,7 +43,8 @@ interface SpecReport {
 }
 
 const SUITE_NAME = "Kubernetes e2e suite";
-const SPEC_MINUTES_MAX = 20;
+/** The longest specs watch the kubelets' use of resources for 20 minutes, after they have started 100 pods on each node. */
+const SPEC_MINUTES_MAX = 30;
 
 /** Returns all specs of the suite, sorted by name. The suite needs seconds to list them, so the folder `cache` keeps the list. */
 export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[]> {

@@ -130,6 +130,13 @@ export function commandLine(pid: number): string {
 
 /** The kernel counts in /proc/PID/stat in hundredths of a second (USER_HZ). */
 const TICK_MS = 10;
+const PAGE_BYTES = 4096;
+
+/** Returns the CPU time that a process has used since its start, and its resident memory. */
+export const usageOf = ({ cpu_ticks, rss_pages }: ProcStat): { cpu_ns: number; memory_bytes: number } => ({
+  cpu_ns: cpu_ticks * TICK_MS * 1e6,
+  memory_bytes: rss_pages * PAGE_BYTES,
+});
 
 /** Returns the Unix time at which a process was started, good to 10 ms. @param now_ms the current Unix time */
 export function startTime_ms({ start_ticks }: ProcessId, now_ms: number): number {

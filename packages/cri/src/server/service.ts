@@ -1,4 +1,5 @@
 import type { Clock, Logger } from "@flotilla/base";
+import { readStat } from "@flotilla/process/proc.ts";
 import { bind, Code, type Handlers, type ServiceBinding, type UnaryCall } from "@flotilla/rpc";
 import { ImageServiceService, type RuntimeHandler, RuntimeServiceService } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { Backend } from "../backend.ts";
@@ -49,6 +50,12 @@ function need<T>(value: T | undefined | "", field: string): T {
   return value;
 }
 
+/** Names the runtime's own process, so that the kubelet can report which resources it uses. */
+function processInfo(): Record<string, string> {
+  const stat = readStat(process.pid);
+  return stat ? { process: JSON.stringify({ pid: stat.pid, start_ticks: stat.start_ticks }) } : {};
+}
+
 function runtimeService(runtime: Runtime, streaming: StreamingServer, log: Logger): Handlers<typeof RuntimeServiceService> {
   const on = <Req, Res>(name: string, handle: (request: Req) => Promise<Res>) => unary(name, log, handle);
   const starts = new JoinedCalls();
@@ -57,11 +64,11 @@ function runtimeService(runtime: Runtime, streaming: StreamingServer, log: Logge
       const { name, version } = await runtime.version();
       return { version: CRI_VERSION, runtimeName: name, runtimeVersion: version, runtimeApiVersion: API_VERSION };
     }),
-    status: on("Status", async () => ({
+    status: on("Status", async (r) => ({
       status: { conditions: await runtime.conditions() },
       features: runtime.features,
       runtimeHandlers: runtime.handlers,
-      info: {},
+      info: r.verbose ? processInfo() : {},
     })),
     updateRuntimeConfig: on("UpdateRuntimeConfig", async () => ({})),
 

@@ -1,12 +1,9 @@
 import { nanos, run, tool } from "@flotilla/cri";
-import { readStat } from "@flotilla/process/proc.ts";
+import { readStat, usageOf } from "@flotilla/process/proc.ts";
 import type { ContainerStats } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { Containers } from "./containers.ts";
 import type { ProcessContext } from "./context.ts";
 import type { ContainerRecord } from "./state.ts";
-
-const NS_PER_TICK = 1e9 / 100; // USER_HZ is 100 on every Linux that Node runs on
-const PAGE_BYTES = 4096;
 
 /** Returns the CPU time and memory of a container's cgroup. Without a cgroup, only its main process is counted. */
 export function containerStats(context: ProcessContext, containers: Containers, record: ContainerRecord): ContainerStats {
@@ -29,5 +26,5 @@ export async function layerSize(context: ProcessContext, record: ContainerRecord
 
 function mainUsage(record: ContainerRecord) {
   const stat = record.phase.kind === "running" ? readStat(record.phase.main.pid) : undefined;
-  return stat && { cpu_ns: stat.cpu_ticks * NS_PER_TICK, memory_bytes: stat.rss_pages * PAGE_BYTES };
+  return stat && usageOf(stat);
 }

@@ -1,4 +1,5 @@
 import type { Clock } from "@flotilla/base";
+import type { ProcessId } from "@flotilla/process/proc.ts";
 import { Channel, Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 
@@ -6,6 +7,8 @@ import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 export interface Runtime {
   version(): Promise<cri.VersionResponse>;
   status(): Promise<cri.StatusResponse>;
+  /** Returns the runtime's own process. Only Flotilla's runtimes report it. */
+  ownProcess(): Promise<ProcessId | undefined>;
   /**
    * This call and the next two that create or start something have no time limit. The runtime would go on with them, so they must not be
    * repeated before they have ended.
@@ -72,6 +75,10 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number)
   return {
     version: () => ask(runtime.version, { version: "v1" }, 5_000),
     status: () => ask(runtime.status, { verbose: false }, 5_000),
+    ownProcess: async () => {
+      const { info } = await ask(runtime.status, { verbose: true }, 5_000);
+      return info.process === undefined ? undefined : (JSON.parse(info.process) as ProcessId);
+    },
     runPodSandbox: async (config, runtimeHandler, signal) =>
       (await start(runtime.runPodSandbox, { config, runtimeHandler }, signal)).podSandboxId,
     stopPodSandbox: async (podSandboxId) => void (await ask(runtime.stopPodSandbox, { podSandboxId })),

@@ -10,6 +10,7 @@ import { after, before, test } from "node:test";
 import { Nodes, PersistentVolumeClaims, PersistentVolumes, Pods, type SubjectAccessReview, type TokenReview } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
+import { readStat } from "@flotilla/process/proc.ts";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
@@ -180,6 +181,20 @@ test("metrics have the names that dashboards expect", async () => {
   assert.match(own, /^kubelet_volume_stats_capacity_bytes\{namespace="default",persistentvolumeclaim="data"\} [1-9]\d+$/m);
   assert.match(own, /^kubelet_runtime_operations_total\{operation_type="create_container"\} 1$/m);
   assert.match(own, /^kubelet_http_requests_total\{long_running="false",method="GET",path="containerLogs",server_type="readwrite"\} \d+$/m);
+});
+
+test("the summary has the kubelet, the runtime and all pods as system containers", async () => {
+  type Shown = { name: string; cpu: { usageCoreNanoSeconds: number }; memory: { rssBytes: number } };
+  const shown = async (): Promise<Shown[]> => JSON.parse((await get("/stats/summary"))[1]).node.systemContainers;
+  const names = async () => (await shown()).map(({ name }) => name);
+  assert.deepEqual(await names(), ["kubelet", "pods"]);
+  h.runtime.process = readStat(process.ppid);
+  assert.deepEqual(await names(), ["kubelet", "runtime", "pods"]);
+  h.runtime.process = { pid: process.ppid, start_ticks: "1" };
+  assert.deepEqual(await names(), ["kubelet", "pods"], "the number belongs to another process");
+  const [kubelet] = await shown();
+  assert.ok(kubelet!.cpu.usageCoreNanoSeconds > 0);
+  assert.ok(Math.abs(kubelet!.memory.rssBytes / process.memoryUsage.rss() - 1) < 0.5);
 });
 
 test("exec, attach and port-forward are passed on to the runtime, also on the older paths", async () => {

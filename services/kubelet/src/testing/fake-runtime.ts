@@ -1,3 +1,4 @@
+import type { ProcessId } from "@flotilla/process/proc.ts";
 import { Code, RpcError } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { Runtime } from "../cri/runtime.ts";
@@ -215,6 +216,9 @@ export class FakeRuntime implements Runtime {
   attach = async () => this.streamUrl;
   portForward = async () => this.streamUrl;
   mainProcess = async () => undefined;
+  /** What the runtime reports as its own process. */
+  process: ProcessId | undefined;
+  ownProcess = async () => this.process;
   /** The working set and the writable layer of each container in bytes, by container name. */
   readonly memory = new Map<string, number>();
   readonly layers = new Map<string, number>();

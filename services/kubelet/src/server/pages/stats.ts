@@ -6,6 +6,7 @@ import type { Route } from "../routes.ts";
 import { cadvisorMetrics } from "../stats/cadvisor-metrics.ts";
 import { EXPOSITION, exposition } from "../stats/exposition.ts";
 import type { KubeletMetrics } from "../stats/kubelet-metrics.ts";
+import { ProcessMeter } from "../stats/processes.ts";
 import { resourceMetrics } from "../stats/resource-metrics.ts";
 import { UsageSource } from "../stats/source.ts";
 import { summaryOf } from "../stats/summary.ts";
@@ -18,6 +19,7 @@ export function statsPages(
   metrics: KubeletMetrics,
 ): Route[] {
   const usage = new UsageSource(kit);
+  const processes = new ProcessMeter(kit.clock, kit.runtime);
   const volumes = new VolumeMetrics(kit.clock);
   const { cpus, memory_bytes } = readResources("/");
   const machine = { ...readMachine(config.nodeName), cpus, memory_bytes };
@@ -27,8 +29,10 @@ export function statsPages(
     {
       methods: [...methods, "POST"],
       path: "/stats/summary",
-      page: async ({ query }, response) =>
-        answerJson(response, await summaryOf(await usage.read(), facts, ["true", "1"].includes(query.get("only_cpu_and_memory") ?? ""))),
+      page: async ({ query }, response) => {
+        const onlyCpuAndMemory = ["true", "1"].includes(query.get("only_cpu_and_memory") ?? "");
+        answerJson(response, await summaryOf(await usage.read(), await processes.read(), facts, onlyCpuAndMemory));
+      },
     },
     {
       methods,

@@ -2,6 +2,7 @@ import { statfs } from "node:fs/promises";
 import { rfc3339 } from "@flotilla/base";
 import type { PressureStall } from "../../cgroups/pressure.ts";
 import type { InterfaceCounters } from "./network.ts";
+import type { ProcessUsage } from "./processes.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 export interface SummaryFacts {
@@ -15,7 +16,12 @@ export interface SummaryFacts {
  * Returns the contents of /stats/summary (stats/v1alpha1).
  * @param onlyCpuAndMemory whether disks and networks are left out, which is faster
  */
-export async function summaryOf(usage: NodeUsage, facts: SummaryFacts, onlyCpuAndMemory: boolean): Promise<object> {
+export async function summaryOf(
+  usage: NodeUsage,
+  processes: readonly ProcessUsage[],
+  facts: SummaryFacts,
+  onlyCpuAndMemory: boolean,
+): Promise<object> {
   const time = rfc3339(usage.at_ms);
   const disk = onlyCpuAndMemory ? undefined : await diskOf(facts.rootDirectory, time);
   const cpu = (cpu_nanoCores: number, cpu_ns: number, psi?: PressureStall) => ({
@@ -49,8 +55,16 @@ export async function summaryOf(usage: NodeUsage, facts: SummaryFacts, onlyCpuAn
   };
   const available = Math.max(0, facts.memory_bytes - usage.workingSet_bytes);
   const memory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
+  const program = ({ name, startedAt_ms, cpu_nanoCores, cpu_ns, memory_bytes }: ProcessUsage) => ({
+    name,
+    startTime: rfc3339(startedAt_ms),
+    cpu: cpu(cpu_nanoCores, cpu_ns),
+    memory: { time, usageBytes: memory_bytes, workingSetBytes: memory_bytes, rssBytes: memory_bytes },
+  });
+  const allPods = { name: "pods", startTime: rfc3339(facts.startedAt_ms), cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns), memory };
   const node = {
     nodeName: facts.nodeName,
+    systemContainers: [...processes.map(program), allPods],
     startTime: rfc3339(facts.startedAt_ms),
     cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns, usage.pressures.cpu),
     memory: { ...memory, psi: usage.pressures.memory },

@@ -1,0 +1,47 @@
+import type { Clock } from "@flotilla/base";
+import { type ProcStat, readStat, startTime_ms, usageOf } from "@flotilla/process/proc.ts";
+import type { Runtime } from "../../cri/runtime.ts";
+
+/** The resources that one of the node's own programs uses. */
+export interface ProcessUsage {
+  name: "kubelet" | "runtime";
+  startedAt_ms: number;
+  cpu_ns: number;
+  /** The average CPU usage since the last sample, or else since the start of the process. */
+  cpu_nanoCores: number;
+  memory_bytes: number;
+}
+
+/**
+ * Measures the processes of the kubelet and the container runtime, which /stats/summary calls system containers. Upstream reads their
+ * cgroups, but here they have none of their own. A runtime that doesn't name its process, such as containerd, is left out.
+ */
+export class ProcessMeter {
+  private readonly clock: Clock;
+  private readonly runtime: Pick<Runtime, "ownProcess">;
+  private readonly last = new Map<ProcessUsage["name"], { start_ticks: string; at_ms: number; cpu_ns: number }>();
+
+  constructor(clock: Clock, runtime: Pick<Runtime, "ownProcess">) {
+    this.clock = clock;
+    this.runtime = runtime;
+  }
+
+  async read(): Promise<ProcessUsage[]> {
+    const named = await this.runtime.ownProcess().catch(() => undefined);
+    const [kubelet, runtime] = [readStat(process.pid), named && readStat(named.pid)];
+    // If the runtime is in another pid namespace, its number means another process here.
+    const isRuntime = runtime !== undefined && runtime.start_ticks === named?.start_ticks;
+    return [...(kubelet ? [this.sample("kubelet", kubelet)] : []), ...(isRuntime ? [this.sample("runtime", runtime)] : [])];
+  }
+
+  private sample(name: ProcessUsage["name"], stat: ProcStat): ProcessUsage {
+    const { cpu_ns, memory_bytes } = usageOf(stat);
+    const at_ms = this.clock.now();
+    const startedAt_ms = startTime_ms(stat, at_ms);
+    const known = this.last.get(name);
+    const before = known?.start_ticks === stat.start_ticks ? known : { at_ms: startedAt_ms, cpu_ns: 0 };
+    this.last.set(name, { start_ticks: stat.start_ticks, at_ms, cpu_ns });
+    const seconds = Math.max(0.001, (at_ms - before.at_ms) / 1000);
+    return { name, startedAt_ms, cpu_ns, cpu_nanoCores: Math.round((cpu_ns - before.cpu_ns) / seconds), memory_bytes };
+  }
+}
