@@ -39,7 +39,8 @@ export function parseStat(line: string): ProcStat | undefined {
   };
 }
 
-export function readStat(pid: number): ProcStat | undefined {
+/** Returns undefined if there is no such process. "self" also works in a pid namespace that has the /proc of another one. */
+export function readStat(pid: number | "self"): ProcStat | undefined {
   try {
     return parseStat(readFileSync(`/proc/${pid}/stat`, "utf8"));
   } catch {

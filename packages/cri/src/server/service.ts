@@ -52,7 +52,7 @@ function need<T>(value: T | undefined | "", field: string): T {
 
 /** Names the runtime's own process, so that the kubelet can report which resources it uses. */
 function processInfo(): Record<string, string> {
-  const stat = readStat(process.pid);
+  const stat = readStat("self");
   return stat ? { process: JSON.stringify({ pid: stat.pid, start_ticks: stat.start_ticks }) } : {};
 }
 

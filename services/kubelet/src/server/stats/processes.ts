@@ -28,8 +28,8 @@ export class ProcessMeter {
 
   async read(): Promise<ProcessUsage[]> {
     const named = await this.runtime.ownProcess().catch(() => undefined);
-    const [kubelet, runtime] = [readStat(process.pid), named && readStat(named.pid)];
-    // If the runtime is in another pid namespace, its number means another process here.
+    const [kubelet, runtime] = [readStat("self"), named && readStat(named.pid)];
+    // If the runtime sees another /proc than the kubelet, its number means another process here.
     const isRuntime = runtime !== undefined && runtime.start_ticks === named?.start_ticks;
     return [...(kubelet ? [this.sample("kubelet", kubelet)] : []), ...(isRuntime ? [this.sample("runtime", runtime)] : [])];
   }
