@@ -53,6 +53,14 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
     await eventually("the pod is measured", () => cluster.kubectl("top", "pod", "looked-into", "--containers"));
   });
 
+  test("a node's summary shows the memory of the kubelet's own process", async () => {
+    const node = await cluster.kubectl("get", "pod", "looked-into", "-o", "jsonpath={.spec.nodeName}");
+    const summary = JSON.parse(await cluster.kubectl("get", "--raw", `/api/v1/nodes/${node}/proxy/stats/summary`));
+    const [{ name, memory }] = summary.node.systemContainers;
+    assert.equal(name, "kubelet");
+    assert.ok(memory.rssBytes > 10e6, `${memory.rssBytes} bytes`);
+  });
+
   test("pods, services and nodes answer through the API server", async () => {
     assert.match(await cluster.kubectl("get", "--raw", `${NAMESPACE}/pods/looked-into:8080/proxy/hostname`), /looked-into/);
     await eventually("the service answers", async () =>
