@@ -16,6 +16,7 @@ export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultPorts): 
     mkdir: (path) => inner.mkdir(path),
     list: (path) => inner.list(path),
     read: (path) => inner.read(path),
+    readInBackground: inner.readInBackground,
     async open(path, keep_bytes) {
       if (keep_bytes === 0 && faults.takeSpace(1) === 0) throw full(faults, "open");
       return faultyFile(await inner.open(path, keep_bytes), faults, ports);

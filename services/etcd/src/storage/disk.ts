@@ -6,6 +6,8 @@ export interface Disk {
   /** Returns the sorted names in a folder, or an empty list if there is no such folder. */
   list(path: string): string[];
   read(path: string): Buffer;
+  /** Reads a file in another thread, so that several files can be read at the same time. Simulated disks don't have this method. */
+  readInBackground?: ((path: string) => Promise<Buffer>) | undefined;
   /** Opens a file for writing and creates it if necessary. It keeps the first `keep_bytes` bytes and removes the rest. */
   open(path: string, keep_bytes: number): Promise<DiskFile>;
   /** Renames a file atomically. The new name is durable when the promise resolves. */

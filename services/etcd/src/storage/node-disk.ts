@@ -13,6 +13,7 @@ import {
   rmSync,
   write,
 } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { platform } from "node:os";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
@@ -41,6 +42,7 @@ export function nodeDisk(): Disk {
       }
     },
     read: (path) => readFileSync(path),
+    readInBackground: (path) => readFile(path),
     async open(path, keep_bytes) {
       const fd = await openFile(path, keep_bytes === 0 ? "w" : "r+", 0o600);
       await truncate(fd, keep_bytes);

@@ -40,14 +40,16 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   const { disk, folder } = options;
   const all = disk.list(folder).filter((name) => name.endsWith(".wal"));
   if (all.length === 0) return undefined;
-  const readFrom = (first: number) => {
+  const read = (name: string) => disk.readInBackground?.(pathOf(folder, name)) ?? disk.read(pathOf(folder, name));
+  const readFrom = async (first: number) => {
+    const segments = await Promise.all(all.slice(first).map(read));
     const state: Found = { entries: [], last: after };
     let good_bytes = 0;
     for (const [i, name] of all.entries()) {
       if (i < first) continue;
       if (i > first && sequenceOf(name) !== sequenceOf(all[i - 1]!) + 1)
         throw new CorruptLogError(name, 0, "the segment before is missing");
-      good_bytes = readSegment(disk.read(pathOf(folder, name)), pathOf(folder, name), i === all.length - 1, after, state);
+      good_bytes = readSegment(segments[i - first]!, pathOf(folder, name), i === all.length - 1, after, state);
     }
     return { state, good_bytes };
   };
@@ -56,9 +58,9 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
     0,
     all.findLastIndex((name) => firstIndexOf(name) <= after + 1),
   );
-  let found = readFrom(first);
+  let found = await readFrom(first);
   // The last segment may have been cut off while it was created. The metadata and the hard state are in the one before it then.
-  if (found.good_bytes === 0 && first > 0 && first === all.length - 1) found = readFrom(first - 1);
+  if (found.good_bytes === 0 && first > 0 && first === all.length - 1) found = await readFrom(first - 1);
   const { state, good_bytes } = found;
   const lastName = all[all.length - 1]!;
   if (!state.meta) {
