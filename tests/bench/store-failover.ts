@@ -1,7 +1,7 @@
 // Measures how long the store is unavailable after its leader is killed, after a leadership transfer, and while a member with
 // much data restarts.
 import { StoreClient, waitForLeader } from "../../services/etcd/src/testing/client.ts";
-import type { StoreCluster } from "../../services/etcd/src/testing/processes.ts";
+import { type Kind, StoreCluster } from "../../services/etcd/src/testing/processes.ts";
 import { memberId, moveLeader, putMany } from "./store-requests.ts";
 
 const ATTEMPT_MS = 200;
@@ -77,6 +77,30 @@ export async function restart_s(cluster: StoreCluster, clients: StoreClient[]): 
     return (performance.now() - started) / 1000;
   } finally {
     client.close();
+  }
+}
+
+const EARLIER_WRITES = 50_000;
+const EARLIER_VALUE = "x".repeat(1024);
+
+/**
+ * Measures the same restart in a new cluster, after a fixed number of single writes. The other parts of the benchmark run for a fixed
+ * time, so the faster store has more data after them.
+ */
+export async function restartWithSameData_s(kind: Kind): Promise<number> {
+  const cluster = await StoreCluster.start(kind);
+  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  try {
+    const leader = clients[await waitForLeader(clients)]!;
+    let written = 0;
+    const write = async () => {
+      while (written < EARLIER_WRITES) await leader.put(`earlier/${written++}`, EARLIER_VALUE);
+    };
+    await Promise.all(Array.from({ length: 100 }, write));
+    return await restart_s(cluster, clients);
+  } finally {
+    for (const c of clients) c.close();
+    await cluster.destroy();
   }
 }
 

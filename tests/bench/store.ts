@@ -1,12 +1,12 @@
 // Compares the store with real etcd in the same run, each with three members and the same flags and clients. `--quick` leaves out
-// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from ten minutes to four.
+// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from eleven minutes to five.
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { StoreClient, waitForLeader } from "../../services/etcd/src/testing/client.ts";
 import { hasRealEtcd, type Kind, realEtcdVersion, StoreCluster } from "../../services/etcd/src/testing/processes.ts";
 import { median, medians, round } from "./measure.ts";
-import { killLeader_ms, restart_s, transfer_ms } from "./store-failover.ts";
+import { killLeader_ms, restart_s, restartWithSameData_s, transfer_ms } from "./store-failover.ts";
 import { clientLoad, type LoadFigures } from "./store-load.ts";
 import { checkPerf, type PerfFigures, type PerfLoad } from "./store-perf.ts";
 
@@ -22,6 +22,7 @@ interface Figures extends LoadFigures {
   killLeader_all_ms: number[];
   transfer_ms: number;
   restart200k_s: number;
+  restartSameData_s: number;
   checkPerf: Partial<Record<PerfLoad, PerfFigures>>;
 }
 
@@ -33,7 +34,8 @@ export default async function store(args: string[] = []): Promise<Record<string,
   // The two kinds alternate with each load, so that other work on the machine affects both equally.
   for (const load of quick ? [] : LOADS) for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
   const runs: Partial<Record<Kind, Omit<Figures, "checkPerf">[]>> = { bundle: [], etcd: [] };
-  for (let run = 0; run < RUNS; run++) for (const kind of kinds) runs[kind]!.push(await measure(kind));
+  for (let run = 0; run < RUNS; run++)
+    for (const kind of kinds) runs[kind]!.push({ ...(await measure(kind)), restartSameData_s: round(await restartWithSameData_s(kind)) });
   const ours: Figures = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
   if (kinds.length === 1) return { ...ours, reference: "etcd is not installed" };
   const etcd: Figures = { ...medians(runs.etcd!), checkPerf: perf.etcd! };
@@ -52,6 +54,7 @@ const GOALS = {
   killLeader_ms: "<= 300",
   transfer_ms: "<= 30",
   restart200k: "<= 1",
+  restartSameData: "<= 1",
   restart200k_s: "<= 3",
   elections: 0,
 };
@@ -83,10 +86,11 @@ function ratios(ours: Figures, etcd: Figures): Record<string, number | undefined
     killLeader: of((f) => f.killLeader_ms),
     transfer: of((f) => f.transfer_ms),
     restart200k: of((f) => f.restart200k_s),
+    restartSameData: of((f) => f.restartSameData_s),
   };
 }
 
-async function measure(kind: Kind): Promise<Omit<Figures, "checkPerf">> {
+async function measure(kind: Kind): Promise<Omit<Figures, "checkPerf" | "restartSameData_s">> {
   const started = performance.now();
   const cluster = await StoreCluster.start(kind);
   const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
