@@ -23,6 +23,10 @@ const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
   [/No such container: kind-control-plane/, "It only works in a cluster of kind."],
   [/RuntimeClass with scheduling with taints/, "It needs the runtime handler `test-handler` of upstream's own test clusters."],
   [/ no default IngressClass /, "Flotilla's clusters have a default IngressClass."],
+  [
+    / resource tracking for \d+ pods per node\n.*is not ready yet/,
+    "They get no samples, because the suite ends its own collector of them before the spec begins.",
+  ],
   // What is different in Flotilla.
   [
     /^\[sig-node\] Mount propagation /,
