@@ -198,7 +198,7 @@ export class Values {
 
   /**
    * Moves the oldest slab to the file without waiting for the event loop. A member that restarts appends all its values in a few
-   * turns, so `spill` alone would leave them all in memory. This is also faster, because the next slab reuses the memory.
+   * turns, so `spill` alone would leave them all in memory. The next slab reuses the memory of the one that was moved.
    */
   private spillNow(): void {
     const slab = this.file && this.full.find((s) => s.state === "movable");
