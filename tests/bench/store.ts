@@ -1,5 +1,5 @@
 // Compares the store with real etcd in the same run, each with three members and the same flags and clients. `--quick` leaves out
-// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from eleven minutes to five.
+// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from ten minutes to four.
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

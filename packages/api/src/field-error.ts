@@ -78,8 +78,8 @@ export class FieldErrors {
   }
 
   /**
-   * Checks the value of a field for which a feature that is off has further values. Stored objects that use the field already may have
-   * any of `all`.
+   * Checks a field of which some values need a feature that is off. Only the `supported` values are allowed, unless the stored object
+   * uses the field already. An update may then set any value in `all`.
    */
   oneOfIfUnused(field: string, value: string | undefined, supported: readonly string[], all: readonly string[]): void {
     if (value === undefined || supported.includes(value)) return;

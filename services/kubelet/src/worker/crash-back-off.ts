@@ -20,8 +20,8 @@ export function endedAt_ms(observed: ObservedPod, container: Container, startedO
 }
 
 /**
- * Returns the end from which a container's back-off is counted when it is started. If the container still ran when the sync began, this is
- * the end of the run before. So a container that the kubelet stops itself only waits if it ran for less than its delay.
+ * Returns the time from which a container's back-off is counted, which is when it last ended. A stop in the present sync doesn't count,
+ * so the end of the run before is used then. Such a container only waits if it ran for less than its delay.
  * @param observed the pod before this sync has stopped any container
  */
 export function backoffSince_ms(observed: ObservedPod, container: Container, startedOver_ms: number | undefined): number | undefined {

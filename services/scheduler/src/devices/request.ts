@@ -30,7 +30,7 @@ export function optionsOf(claim: ResourceClaim, request: Request, classOf: (name
   });
 }
 
-/** Returns an error whose message names the claim and the request. Of an alternative it only has the last part of the name. */
+/** Returns an error whose message names the claim and the request. For a subrequest it names only that, as upstream does. */
 export const requestError = ({ owner, fullName }: Option, what: string): Error =>
   new Error(`${owner}, request ${fullName.split("/").at(-1)}: ${what}`);
 

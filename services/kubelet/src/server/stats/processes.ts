@@ -19,6 +19,7 @@ export interface ProcessUsage {
 export class ProcessMeter {
   private readonly clock: Clock;
   private readonly runtime: Pick<Runtime, "ownProcess">;
+  /** The latest sample of each process. Its time is monotonic, so that a change of the wall clock can't distort the next rate. */
   private readonly last = new Map<ProcessUsage["name"], { start_ticks: string; at_ms: number; cpu_ns: number }>();
 
   constructor(clock: Clock, runtime: Pick<Runtime, "ownProcess">) {
@@ -36,10 +37,10 @@ export class ProcessMeter {
 
   private sample(name: ProcessUsage["name"], stat: ProcStat): ProcessUsage {
     const { cpu_ns, memory_bytes } = usageOf(stat);
-    const at_ms = this.clock.now();
-    const startedAt_ms = startTime_ms(stat, at_ms);
+    const [now_ms, at_ms] = [this.clock.now(), this.clock.monotonic()];
+    const startedAt_ms = startTime_ms(stat, now_ms);
     const known = this.last.get(name);
-    const before = known?.start_ticks === stat.start_ticks ? known : { at_ms: startedAt_ms, cpu_ns: 0 };
+    const before = known?.start_ticks === stat.start_ticks ? known : { at_ms: at_ms - (now_ms - startedAt_ms), cpu_ns: 0 };
     this.last.set(name, { start_ticks: stat.start_ticks, at_ms, cpu_ns });
     const seconds = Math.max(0.001, (at_ms - before.at_ms) / 1000);
     return { name, startedAt_ms, cpu_ns, cpu_nanoCores: Math.round((cpu_ns - before.cpu_ns) / seconds), memory_bytes };
