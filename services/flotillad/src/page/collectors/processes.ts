@@ -58,7 +58,6 @@ class ProcessTable {
 
   /** Looks whether known processes have ended or were paused. Returns the machines on which one is missing. */
   private check(cluster: Cluster): Set<string> {
-    const { clock, live } = this.sources;
     const missing = new Set<string>();
     for (const [key, process] of this.known) {
       const machine = key.split("/")[1]!;
@@ -66,15 +65,21 @@ class ProcessTable {
         this.forget(key);
         continue;
       }
-      const { id, entry } = process;
-      const state = stateOf(id);
-      if (state === "exited") missing.add(machine);
-      if (state === entry.state) continue;
-      if (state === "exited") live.report({ type: "process-exited", at: clock.now(), process: key, pid: entry.pid });
-      process.entry = { ...entry, state };
-      live.set(key, process.entry);
+      this.update(key, process);
+      if (process.entry.state === "exited") missing.add(machine);
     }
     return missing;
+  }
+
+  /** Reads the state of a known process, and reports if it has ended. */
+  private update(key: Key<"process">, process: Known): void {
+    const { clock, live } = this.sources;
+    const { id, entry } = process;
+    const state = stateOf(id);
+    if (state === entry.state) return;
+    if (state === "exited") live.report({ type: "process-exited", at: clock.now(), process: key, pid: entry.pid });
+    process.entry = { ...entry, state };
+    live.set(key, process.entry);
   }
 
   private async ask(machine: Machine): Promise<void> {
@@ -83,9 +88,12 @@ class ProcessTable {
     // Parts that run in ordinary pods, such as kube-proxy, are shown as pods.
     const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || machine.find(component) !== undefined;
     const found = (await machine.components()).filter(isProcess);
+    // A process may have ended during the call. This is reported first, because the answer replaces what is known about it.
+    const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${machine.name}/`));
+    for (const [key, process] of earlier) this.update(key, process);
     for (const status of found) this.note(status, isFirst);
     const present = new Set(found.map(({ component }) => `process/${machine.name}/${component}`));
-    for (const key of this.known.keys()) if (key.startsWith(`process/${machine.name}/`) && !present.has(key)) this.forget(key);
+    for (const [key] of earlier) if (!present.has(key)) this.forget(key);
   }
 
   private note(status: ComponentStatus, isFirst: boolean): void {

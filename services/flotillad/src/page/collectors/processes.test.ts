@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ClusterEvent } from "@flotilla/recording";
+import { processes } from "./processes.ts";
+
+test("the end of a process is reported, also if it comes while the machine is asked for its components", async (t) => {
+  const child = spawn("sleep", ["60"]);
+  t.after(() => child.kill());
+  const events: ClusterEvent[] = [];
+  let now_ms = 0;
+  const clock = { now: () => now_ms, monotonic: () => now_ms };
+  const live = { table: new Map(), get() {}, set() {}, report: (event: ClusterEvent) => events.push(event) };
+  const collector = processes({ clock, live, nodes: new Map(), isWatched: () => true, since_ms: 0 } as never);
+  let answer = () => {};
+  const status = { machine: "cp1", component: "etcd", pid: child.pid, restarts: 0, state: "running" };
+  const components = () => new Promise((resolve) => (answer = () => resolve([status])));
+  const machine = { name: "cp1", state: "running", facts: { machine: {} }, components };
+  const cluster = { all: () => [machine], machine: () => machine } as never;
+
+  collector.look(cluster);
+  answer();
+  await nextTurn();
+  now_ms += 10_000;
+  collector.look(cluster);
+  child.kill("SIGKILL");
+  await once(child, "exit");
+  answer();
+  await nextTurn();
+  collector.look(cluster);
+
+  const ends = events.filter(({ type }) => type === "process-exited");
+  assert.deepEqual(ends, [{ type: "process-exited", at: now_ms, process: "process/cp1/etcd", pid: child.pid }]);
+});
