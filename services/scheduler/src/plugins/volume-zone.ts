@@ -16,8 +16,14 @@ export const volumeZone: Plugin = {
   name: "VolumeZone",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
   begin({ pod, listers: { volumes: book } }) {
-    const wanted = claimNamesOf(pod).flatMap(({ name }) => {
-      const volume = book.volume(book.claim(pod.metadata.namespace!, name)?.spec?.volumeName ?? "");
+    const volumes = claimNamesOf(pod).flatMap(({ name, ephemeral }) => {
+      const volumeName = book.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
+      return volumeName ? [{ volumeName, ephemeral, volume: book.volume(volumeName) }] : [];
+    });
+    // As upstream, the missing volume of an ephemeral claim is reported by the plug-in VolumeBinding instead.
+    const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
+    if (missing) return { refusal: `persistentvolume "${missing.volumeName}" not found` };
+    const wanted = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};
       return LABELS.flatMap((label) => (labels[label] ? [{ label, zones: new Set(labels[label].split("__")) }] : []));
     });

@@ -275,3 +275,15 @@ test("two pods that share a claim reserve only one volume for it", async (t) => 
   const node = reserved[0]!.metadata.name === "v1" ? "w1" : "w2";
   assert.deepEqual(c.where(), { a: node, b: node });
 });
+
+test("a pod whose claim is bound to a missing volume is told the volume's name, and gets a node when the volume appears", async (t) => {
+  const c = await cluster(t);
+  await c.claim("data", "at-once");
+  await c.bind("data", "lost");
+  await c.pod("a", "data");
+  await c.clock.advanceAsync(100);
+  assert.match(c.events().at(-1)!, /^0\/2 nodes are available: persistentvolume "lost" not found\./);
+  c.api.seed(PersistentVolumes, { metadata: { name: "lost" }, spec: {} });
+  await c.clock.advanceAsync(2_000);
+  assert.notEqual(c.where()["a"], "");
+});
