@@ -52,6 +52,12 @@ export async function reportUnscheduled(
   await setPodScheduled(ports, pod, reason, message);
 }
 
+/** Records that a pod gets no node because it is being deleted. */
+export function reportSkipped({ recorder }: OutcomePorts, pod: Pod): void {
+  const message = `skip schedule deleting pod: ${pod.metadata.namespace}/${pod.metadata.name}`;
+  recorder.event(reference(pod), "Warning", "FailedScheduling", message, { action: "Scheduling" });
+}
+
 /** Marks and deletes the victims. If one can't be deleted, the rest would leave in vain, so it spares them and resolves to false. */
 export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
   const message = `${schedulerOf(preemptor)}: preempting to accommodate a higher priority pod`;

@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import { isPodTerminating, type Pod } from "@flotilla/api";
 import { Backoff, type Clock, type Random } from "@flotilla/base";
 import BTreeModule from "sorted-btree";
 import { podKey } from "./node-info.ts";
@@ -106,8 +106,10 @@ export class Queue {
     this.backoff.reset(key);
   }
 
-  has(pod: Pod): boolean {
-    return this.entries.has(podKey(pod));
+  /** Whether the pod has been neither bound nor deleted since it was taken. */
+  wantsNode(pod: Pod): boolean {
+    const entry = this.entries.get(podKey(pod));
+    return entry !== undefined && !isPodTerminating(entry.pod);
   }
 
   /** Whether the back-off after the pod's last failure is still running. For a taken pod this means that it was taken early. */

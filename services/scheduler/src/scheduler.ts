@@ -1,4 +1,4 @@
-import { findCondition, isNotFound, type Pod } from "@flotilla/api";
+import { findCondition, isNotFound, isPodTerminating, type Pod } from "@flotilla/api";
 import type { Timer } from "@flotilla/base";
 import type { Cache } from "./cache.ts";
 import { type Decision, decide, type Framework, type ReservedBy } from "./decide.ts";
@@ -9,7 +9,7 @@ import { fitError, NO_NODES, remedies } from "./fit-error.ts";
 import type { SchedulerMetrics } from "./metrics.ts";
 import { type NodeInfo, podKey } from "./node-info.ts";
 import type { Nominations } from "./nominations.ts";
-import { bind, evict, nominate, type OutcomePorts, reportPreemptedInMemory, reportUnscheduled } from "./outcome.ts";
+import { bind, evict, nominate, type OutcomePorts, reportPreemptedInMemory, reportSkipped, reportUnscheduled } from "./outcome.ts";
 import type { Cycle, Listers, Plugin } from "./plugin.ts";
 import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, preempt } from "./preempt.ts";
@@ -108,13 +108,19 @@ export class Scheduler {
     for (let i = 0; i < BURST && this.running && this.asking_ms === undefined && this.binds.size < BINDS_LIMIT; i++) {
       const pod = this.parts.queue.pop();
       if (!pod) break;
-      this.scheduleOne(pod);
+      if (isPodTerminating(pod)) this.skip(pod);
+      else this.scheduleOne(pod);
     }
     // poke() is called when a bind or an answer arrives
     if (!this.running || this.asking_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
     const next_ms = this.parts.queue.nextWake_ms();
     if (next_ms === 0) this.poke();
     else if (next_ms !== undefined && !this.wake) this.wake = this.ports.clock.setTimeout(() => this.run(), next_ms);
+  }
+
+  private skip(pod: Pod): void {
+    this.parts.queue.remove(pod);
+    reportSkipped(this.profileOf(pod).ports, pod);
   }
 
   /** @param advice the extenders' answers about this pod, if they have been asked */
@@ -163,7 +169,8 @@ export class Scheduler {
     try {
       const advice = await consult(extenders, cycle, feasible, this.ports.log);
       if (!this.running) queue.retry(pod);
-      else if (queue.has(pod)) this.scheduleOne(pod, advice);
+      else if (queue.wantsNode(pod)) this.scheduleOne(pod, advice);
+      else queue.retry(pod);
     } catch (error) {
       await this.failed(pod, (error as Error).message);
     } finally {
@@ -223,7 +230,7 @@ export class Scheduler {
     this.asking_ms = this.ports.clock.monotonic();
     void agreedPreemptions(concerned, pod, candidates, ports.log)
       .then((agreed) => {
-        if (agreed.length > 0 && this.running && this.parts.queue.has(pod)) this.preempt(pod, ports, cheapest(agreed));
+        if (agreed.length > 0 && this.running && this.parts.queue.wantsNode(pod)) this.preempt(pod, ports, cheapest(agreed));
       })
       .catch((error) => ports.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
       .finally(() => {

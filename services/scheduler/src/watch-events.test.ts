@@ -73,3 +73,18 @@ test("a pod is tried again when a device class offers its extended resource", as
   await s.pass(2_000);
   assert.match(s.events().at(-1)!, /1 cannot allocate all claims. still not schedulable, /);
 });
+
+test("a deleted pod that waits for a finalizer is told at its next turn why it gets no node", async (t) => {
+  const s = setUp(t);
+  s.node("w1", { cpu: "1" });
+  await s.pod("large", asks("2"));
+  await s.api.patch(Pods, "large", { type: "merge", body: { metadata: { finalizers: ["example.com/keep"] } } }, { namespace: "default" });
+  await s.start();
+  await s.api.delete(Pods, "large", { namespace: "default" });
+  await s.pass(2_000);
+  assert.equal(s.events().length, 1);
+  s.node("w2");
+  await s.pass(2_000);
+  assert.deepEqual(s.events().slice(1), ["Warning FailedScheduling skip schedule deleting pod: default/large"]);
+  assert.deepEqual(s.where(), { large: "" });
+});

@@ -47,8 +47,8 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
       return event && happened(event);
     }
     if (!ports.schedules(schedulerOf(pod))) return;
-    if (isPodTerminating(pod)) return gone(pod);
-    if ((pod.spec!.schedulingGates ?? []).length > 0) return ports.gated(pod);
+    if (isPodTerminating(pod)) return leaving(pod, old);
+    if (isGated(pod)) return ports.gated(pod);
     if (awaitsClaims(pod)) return;
     if (cache.isAssumed(pod)) return; // its bind has not ended yet
     if (pod.status?.nominatedNodeName) nominations.set(pod, pod.status.nominatedNodeName);
@@ -56,6 +56,14 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
     queue.set(pod, old !== undefined && podChanged(pod, old));
     // The room that was kept for the pod is free for others now.
     if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName) queue.moved("pod-removed");
+    ports.poke();
+  };
+  /** No room is kept for a deleted pod that waits for a finalizer. It stays in the queue, so that its next turn tells why it gets no node. */
+  const leaving = (pod: Pod, old?: Pod) => {
+    if (cache.isAssumed(pod) || isGated(pod) || awaitsClaims(pod)) return gone(pod);
+    nominations.remove(pod);
+    queue.set(pod, false);
+    if (old?.status?.nominatedNodeName) queue.moved("pod-removed");
     ports.poke();
   };
   const gone = (pod: Pod) => {
@@ -68,6 +76,8 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
   sources.pods.subscribe({ add: (pod) => seen(pod), update: seen, delete: gone });
   watchOthers(sources, happened);
 }
+
+const isGated = (pod: Pod): boolean => (pod.spec!.schedulingGates ?? []).length > 0;
 
 /** Watches the kinds other than nodes and pods, which plug-ins read through the listers. */
 function watchOthers(sources: SchedulerSources, happened: (event: ClusterEvent) => void): void {
