@@ -35,20 +35,20 @@ const MIN_PERCENT = 5;
  * search begins at the node with index `start`.
  */
 export function decide(cycle: Cycle, framework: Framework, start = 0): Decision {
-  const running = framework.plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(cycle) }));
+  const { running, nodes, verdictOn, postFilter } = examine(cycle, framework);
   const refused = refusalOf(running, cycle);
   if (refused) return refused;
   // Room was made for the pod on its nominated node, so it goes there even if another node has more points.
-  const nominated = cycle.nodes.find(({ name }) => name === cycle.pod.status?.nominatedNodeName);
-  if (nominated && !filterOne(running, nominated)) return chosen(running, nominated, [nominated], 0);
-  const wanted = enough(cycle.nodes.length, framework.nodesToScore_percent);
+  const nominated = nodes.find(({ name }) => name === cycle.pod.status?.nominatedNodeName);
+  if (nominated && !verdictOn(nominated)) return chosen(running, nominated, [nominated], 0);
+  const wanted = enough(nodes.length, framework.nodesToScore_percent);
   const feasible: NodeInfo[] = [];
   const rejections = new Map<string, Rejection>();
   const plugins = new Set<string>();
   let evaluated = 0;
-  for (; evaluated < cycle.nodes.length && feasible.length < wanted; evaluated++) {
-    const node = cycle.nodes[(start + evaluated) % cycle.nodes.length]!;
-    const verdict = filterOne(running, node);
+  for (; evaluated < nodes.length && feasible.length < wanted; evaluated++) {
+    const node = nodes[(start + evaluated) % nodes.length]!;
+    const verdict = verdictOn(node);
     if (verdict && "why" in verdict) return { kind: "failed", why: verdict.why };
     if (!verdict) feasible.push(node);
     else {
@@ -56,9 +56,33 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
       plugins.add(verdict.plugin);
     }
   }
-  const postFilter = () => running.flatMap(({ instance }) => instance.postFilter?.() ?? []);
   if (feasible.length === 0) return { kind: "none", rejections, plugins, postFilter };
   return chosen(running, best(running, feasible, framework.random), feasible, evaluated);
+}
+
+/** The plug-ins at work on one pod. `running` and `nodes` don't know of nominated pods, so these don't change any scores. */
+interface Examination {
+  running: Running[];
+  nodes: readonly NodeInfo[];
+  verdictOn(node: NodeInfo): Verdict;
+  postFilter(): Promise<string>[];
+}
+
+/** A nominated pod may arrive or not. So if there are any, a node must pass the filters twice: with these pods, and without them. */
+function examine(cycle: Cycle, { plugins }: Framework): Examination {
+  const begin = (view: Cycle) => plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(view) }));
+  const first = begin(cycle);
+  const postFilter = () => first.flatMap(({ instance }) => instance.postFilter?.() ?? []);
+  if (cycle.nodes.every(({ nominated }) => nominated.size === 0))
+    return { running: first, nodes: cycle.nodes, verdictOn: (node) => filterOne(first, node), postFilter };
+  const nodes = cycle.nodes.map((node) => (node.nominated.size > 0 ? node.without(node.nominated) : node));
+  const running = begin({ ...cycle, nodes });
+  const positions = new Map(nodes.map(({ name }, index) => [name, index]));
+  const verdictOn = ({ name }: NodeInfo) => {
+    const at = positions.get(name)!;
+    return filterOne(first, cycle.nodes[at]!) ?? filterOne(running, nodes[at]!);
+  };
+  return { running, nodes, verdictOn, postFilter };
 }
 
 function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[], evaluated: number): Decision {
@@ -79,8 +103,10 @@ function refusalOf(running: Running[], { nodes }: Cycle): Decision | undefined {
   return { kind: "none", rejections, plugins: new Set([found.plugin.name]), refusal };
 }
 
-/** Returns the first rejection of the node, or why a filter failed, or undefined if the pod fits there. */
-function filterOne(running: Running[], node: NodeInfo): { rejection: Rejection; plugin: string } | { why: string } | undefined {
+/** The first rejection of a node, or why a filter failed, or undefined if the pod fits there. */
+type Verdict = { rejection: Rejection; plugin: string } | { why: string } | undefined;
+
+function filterOne(running: Running[], node: NodeInfo): Verdict {
   const narrow = running.find(({ instance }) => instance.nodeNames?.has(node.name) === false)?.plugin.name;
   if (narrow) return { rejection: reject(`node(s) didn't satisfy plugin(s) [${narrow}]`, true), plugin: narrow };
   for (const { plugin, instance } of running) {
@@ -100,8 +126,7 @@ function filterOne(running: Running[], node: NodeInfo): { rejection: Rejection; 
  * their pods.
  */
 export function rejectionOn(cycle: Cycle, framework: Framework, node: NodeInfo): Rejection | undefined {
-  const running = framework.plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(cycle) }));
-  const verdict = filterOne(running, node);
+  const verdict = examine(cycle, framework).verdictOn(node);
   return verdict && "why" in verdict ? reject(verdict.why, true) : verdict?.rejection;
 }
 

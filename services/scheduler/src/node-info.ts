@@ -23,6 +23,8 @@ export class NodeInfo {
   readonly pods = new Map<string, PlacedPod>();
   readonly requested: Amounts = new Map();
   readonly estimated = { cpu: 0, memory: 0 };
+  /** The keys of those among `pods` that are only nominated for the node. */
+  readonly nominated = new Set<string>();
 
   constructor(node: Node) {
     this.node = node;
@@ -65,6 +67,7 @@ export class NodeInfo {
       if (gone.has(key)) continue;
       copy.pods.set(key, placed);
       copy.count(placed, 1);
+      if (this.nominated.has(key)) copy.nominated.add(key);
     }
     return copy;
   }

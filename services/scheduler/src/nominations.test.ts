@@ -111,3 +111,24 @@ test("no room is kept for a deleted pod that only waits for its finalizer", asyn
   await s.pass(2_000);
   assert.deepEqual(s.where(), { victim: "w1", boss: "", small: "w1" });
 });
+
+test("a pod that is only nominated doesn't change the scores", async (t) => {
+  const s = await preempting(t);
+  s.node("w2", { cpu: "1" });
+  const podAffinityTerm = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "boss" } } };
+  const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
+  await s.pod("friend", { affinity: { podAffinity } });
+  await s.pass();
+  assert.equal(s.where()["friend"], "w2");
+});
+
+test("a pod that is only nominated doesn't make up for an uneven spread", async (t) => {
+  const s = await preempting(t);
+  s.node("w2", { cpu: "1" });
+  await s.pod("first", { nodeName: "w2" }, { app: "boss" });
+  const labelSelector = { matchLabels: { app: "boss" } };
+  const spread = { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "DoNotSchedule", labelSelector };
+  await s.pod("second", { topologySpreadConstraints: [spread], ...asks("1") }, { app: "boss" });
+  await s.pass();
+  assert.equal(s.where()["second"], "");
+});

@@ -38,7 +38,10 @@ export class Nominations {
       const guests = counted.filter(([, n]) => n.nodeName === node.name);
       if (guests.length === 0) return node;
       const copy = node.without([]);
-      for (const [, guest] of guests) copy.add(guest.pod);
+      for (const [key, guest] of guests) {
+        copy.add(guest.pod);
+        copy.nominated.add(key);
+      }
       return copy;
     });
   }
