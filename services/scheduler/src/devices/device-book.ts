@@ -164,9 +164,8 @@ export class DeviceBook {
   /** Promises devices for a pod's extended resources. `commit` creates a claim for them, and tells the kubelet who gets which. */
   reserveExtended(pod: Pod, nodeName: string, { requests, mappings: requestMappings }: DeviceNeeds, allocation: Allocation): Reservation {
     const { client, clock } = this.ports;
-    const { name, namespace, uid } = pod.metadata;
     const promise: Promised = { allocation, version: Number.POSITIVE_INFINITY, unseenUntil_ms: Number.POSITIVE_INFINITY };
-    let key = `new ${uid}`;
+    let key = `new ${pod.metadata.uid}`;
     this.promised.set(key, promise);
     const release = () => void this.promised.delete(key);
     return {
@@ -179,8 +178,7 @@ export class DeviceBook {
           key = claim.metadata.uid!;
           this.promised.set(key, promise);
           const written = await this.write(pod, claim, allocation);
-          const status = { extendedResourceClaimStatus: { requestMappings, resourceClaimName: claim.metadata.name! } };
-          await client.patch(Pods, name!, { type: "strategic", body: { metadata: { uid }, status } }, { namespace, subresource: "status" });
+          await this.tellKubelet(pod, { requestMappings, resourceClaimName: claim.metadata.name! });
           await prepareDevices(this.ports, pod, nodeName, [written], signal);
           if (promise.unseenUntil_ms !== undefined) promise.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
         } catch (error) {
@@ -189,6 +187,32 @@ export class DeviceBook {
         }
       },
     };
+  }
+
+  /**
+   * For a pod that needs no claim for its extended resources on the chosen node. An earlier attempt may have created one for another
+   * node, whose devices the kubelet couldn't prepare. `commit` then deletes it. Returns undefined if there is nothing to do.
+   */
+  dropExtended(pod: Pod): Reservation | undefined {
+    const leftovers = this.extendedClaimsOf(pod);
+    if (leftovers.length === 0 && !pod.status?.extendedResourceClaimStatus) return undefined;
+    return {
+      release() {},
+      commit: async () => {
+        for (const claim of leftovers) await this.remove(claim);
+        await this.tellKubelet(pod, null);
+      },
+    };
+  }
+
+  private async tellKubelet({ metadata }: Pod, extendedResourceClaimStatus: object | null): Promise<void> {
+    const body = { metadata: { uid: metadata.uid }, status: { extendedResourceClaimStatus } };
+    await this.ports.client.patch(
+      Pods,
+      metadata.name!,
+      { type: "strategic", body },
+      { namespace: metadata.namespace, subresource: "status" },
+    );
   }
 
   async remove(claim: ResourceClaim): Promise<void> {

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { DeviceClasses, type PodSpec, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
+import { type TestContext, test } from "node:test";
+import { DeviceClasses, Nodes, type PodSpec, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
+import { readConfiguration } from "../configuration/read.ts";
+import { DEFAULT_PLUGINS } from "../plugins/index.ts";
 import { setUp } from "../testing/rig.ts";
 import { classOffering, deviceNeeds } from "./extended-resources.ts";
 
@@ -47,8 +49,8 @@ test("init containers use the devices of later containers, and share one request
       "main container-4-request-1",
       "one container-4-request-1",
       "three container-4-request-1",
-      "four container-4-request-1",
       "three container-3-request-1",
+      "four container-4-request-1",
       "four container-3-request-1",
     ],
   });
@@ -75,7 +77,8 @@ test("a pod that asks for an extended resource gets devices of the class that of
   assert.deepEqual(pod.status?.extendedResourceClaimStatus, { requestMappings: [mapping], resourceClaimName: claim!.metadata.name });
 });
 
-test("a claim that was left by a failed attempt is replaced", async (t) => {
+/** Creates a pod that has got a claim for the only device, but whose binds fail until `mend` is called. */
+async function failingToBind(t: TestContext) {
   const s = setUp(t);
   s.node("w1");
   s.api.seed(DeviceClasses, gpuClass("gpu"));
@@ -93,12 +96,61 @@ test("a claim that was left by a failed attempt is replaced", async (t) => {
   await s.start();
   await s.pod("a", { containers: [container("c", 1)] });
   await s.pass(500);
+  const mend = () => {
+    broken = false;
+  };
+  return { ...s, mend };
+}
+
+test("a claim that was left by a failed attempt is replaced", async (t) => {
+  const s = await failingToBind(t);
   const names = () => s.api.all(ResourceClaims).map(({ metadata }) => metadata.name);
   const [first, ...none] = names();
   assert.deepEqual([s.where()["a"], none], ["", []]);
-  broken = false;
+  s.mend();
   await s.pass(15_000);
   assert.equal(s.where()["a"], "w1");
   assert.equal(names().length, 1);
   assert.notEqual(names()[0], first);
+});
+
+test("a claim that was left by a failed attempt is deleted if the pod goes to a node that has the resource itself", async (t) => {
+  const s = await failingToBind(t);
+  await s.api.patch(Nodes, "w1", { type: "merge", body: { spec: { unschedulable: true } } });
+  s.api.seed(Nodes, { metadata: { name: "w2" }, spec: {}, status: { allocatable: { cpu: "4", pods: "10", [GPU]: "1" } } });
+  s.mend();
+  await s.pass(15_000);
+  assert.deepEqual([s.where(), s.api.all(ResourceClaims)], [{ a: "w2" }, []]);
+  assert.equal(s.api.all(Pods)[0]!.status?.extendedResourceClaimStatus, undefined);
+});
+
+test("a strategy for scores counts the devices that provide an extended resource", async (t) => {
+  const args = { scoringStrategy: { type: "MostAllocated", resources: [{ name: GPU }] } };
+  const profiles = [{ pluginConfig: [{ name: "NodeResourcesFit", args }] }];
+  const text = JSON.stringify({ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration", profiles });
+  const s = setUp(t, readConfiguration(text, DEFAULT_PLUGINS));
+  s.api.seed(DeviceClasses, gpuClass("gpu"));
+  // Without points for devices, the balance of cpu and memory would speak for w1.
+  for (const [name, cpu, count] of [
+    ["w1", "64", 4],
+    ["w2", "4", 3],
+    ["w3", "4", 5],
+  ] as const) {
+    s.node(name, { cpu });
+    const devices = Array.from({ length: count }, (_, index) => ({ name: `gpu-${index}` }));
+    const pool = { name, generation: 1, resourceSliceCount: 1 };
+    s.api.seed(ResourceSlices, { metadata: { name }, spec: { driver: "toy.example.com", nodeName: name, pool, devices } });
+  }
+  await s.start();
+  for (const [name, count] of [
+    ["a", 3],
+    ["b", 1],
+    ["c", 1],
+    ["d", 4],
+    ["e", 1],
+  ] as const) {
+    await s.pod(name, { containers: [container("c", count)] });
+    await s.pass(500);
+  }
+  assert.deepEqual(s.where(), { a: "w2", b: "w1", c: "w1", d: "w3", e: "w3" });
 });

@@ -3,12 +3,15 @@ import {
   DEVICE_CLASS_PREFIX,
   type DeviceClass,
   EXTENDED_RESOURCE_CLAIM,
+  type Node,
   type Pod,
   type PodSpec,
   quantityValue,
   type ResourceClaim,
 } from "@flotilla/api";
-import type { Request } from "./request.ts";
+import type { DeviceWorld } from "./allocate.ts";
+import { poolsOn } from "./pools.ts";
+import { isOfClass, type Request } from "./request.ts";
 
 export type Mapping = NonNullable<NonNullable<Pod["status"]>["extendedResourceClaimStatus"]>["requestMappings"][number];
 
@@ -25,6 +28,22 @@ export function classOffering(resource: string, classes: readonly DeviceClass[])
   return classes
     .filter(({ spec }) => spec.extendedResourceName === resource)
     .sort((a, b) => age(b)[0].localeCompare(age(a)[0]) || age(a)[1].localeCompare(age(b)[1]))[0];
+}
+
+/** How much of a resource a node has, and how much of that is in use. */
+export interface Stock {
+  capacity: number;
+  used: number;
+}
+
+/** Counts the devices of a class that a node can use. If a selector of the class fails, there are none. */
+export function stockOf(deviceClass: DeviceClass, node: Node, { pools, usage }: DeviceWorld): Stock {
+  try {
+    const devices = poolsOn(pools, node).flatMap((pool) => pool.devices.filter((device) => isOfClass(device, deviceClass)));
+    return { capacity: devices.length, used: devices.filter((device) => usage.isInUse(device)).length };
+  } catch {
+    return { capacity: 0, used: 0 };
+  }
 }
 
 /** Returns the claim for a pod's extended resources. It doesn't exist yet. */
@@ -75,20 +94,20 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
       needs.mappings.push({ containerName: container.name, resourceName: resource, requestName: name });
     const lasting = parts.filter(({ brief }) => !brief).map((part) => ({ part, request: requestOf(part, part.wanted) }));
     for (const { part, request } of lasting) map(part, request);
-    const short: Part[] = [];
+    const uses: [Part, Request | "shared"][] = [];
     let shared: Request | undefined;
     for (const part of parts.filter(({ brief }) => brief)) {
       let missing = part.wanted;
       for (const { request } of lasting.filter((one) => one.part.index > part.index)) {
         if (missing <= 0) break;
-        map(part, request);
+        uses.push([part, request]);
         missing -= request.exactly!.count!;
       }
       if (missing <= 0) continue;
-      short.push(part);
+      uses.push([part, "shared"]);
       if (!shared || shared.exactly!.count! < missing) shared = requestOf(part, missing);
     }
-    for (const part of short) map(part, shared!);
+    for (const [part, request] of uses) map(part, request === "shared" ? shared! : request);
     needs.requests.push(...(shared ? [shared] : []), ...lasting.map(({ request }) => request));
   }
   needs.requests.sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -42,11 +42,15 @@ export function toleratesDevice({ tolerations = [] }: Option, { device }: Pooled
 }
 
 /** Whether the selectors of the option and its class accept a device. @throws Error if a selector fails */
-export function selectsDevice({ deviceClass, selectors = [], owner }: Option, { driver, device }: PooledDevice): boolean {
-  const matches = (list: typeof selectors, of: string) =>
-    list.every(({ cel }, index) => evaluate(cel?.expression ?? "", driver, device, `${of}: selector #${index}`));
-  return matches(deviceClass.spec.selectors ?? [], `class ${deviceClass.metadata.name}`) && matches(selectors, owner);
-}
+export const selectsDevice = ({ deviceClass, selectors, owner }: Option, pooled: PooledDevice): boolean =>
+  isOfClass(pooled, deviceClass) && matches(selectors, pooled, owner);
+
+/** @throws Error if a selector fails */
+export const isOfClass = (pooled: PooledDevice, { metadata, spec }: DeviceClass): boolean =>
+  matches(spec.selectors, pooled, `class ${metadata.name}`);
+
+const matches = (selectors: Option["selectors"], { driver, device }: PooledDevice, owner: string): boolean =>
+  (selectors ?? []).every(({ cel }, index) => evaluate(cel?.expression ?? "", driver, device, `${owner}: selector #${index}`));
 
 /** Compiled selectors. There are usually few different ones, and each is used for every device at every attempt. */
 const programs = new Map<string, Compiled>();

@@ -50,6 +50,11 @@ export class DeviceUsage {
     return this.exclusive.has(id);
   }
 
+  /** Whether any claim has the device or a share of it. */
+  isInUse({ id }: PooledDevice): boolean {
+    return Boolean(this.users.get(id));
+  }
+
   /** Whether these amounts of the device's capacity are free. */
   hasCapacity({ id, device: { capacity = {} } }: PooledDevice, consumed: Amounts | undefined): boolean {
     return Object.entries(consumed ?? {}).every(([name, wanted]) => this.isLeft(`${id} ${name}`, capacity[name]?.value, wanted));
@@ -57,7 +62,7 @@ export class DeviceUsage {
 
   /** Whether the device has its shared counters already, or can get them. */
   hasCounters(pooled: PooledDevice): boolean {
-    if (this.users.get(pooled.id)) return true;
+    if (this.isInUse(pooled)) return true;
     return this.countersOf(pooled).every(([key, total, wanted]) => total !== undefined && this.isLeft(key, total, wanted));
   }
 

@@ -95,7 +95,7 @@ export const dynamicResources: Plugin = {
     const claims = claimsOf(pod, book);
     if (typeof claims === "string") return { refusal: claims };
     const offered = book.offered(amounts.requested);
-    if (claims.length === 0 && offered.size === 0) return {};
+    if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) return {};
     /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */
     const hindering = new Set<ResourceClaim>();
     const waiting = claims.filter((claim) => !book.allocationOf(claim));
@@ -133,8 +133,9 @@ export const dynamicResources: Plugin = {
         const choice = choose(node);
         if ("reasons" in choice) return undefined;
         const { allocations, extended } = choice;
+        const own = extended ? book.reserveExtended(pod, node.name, extended.needs, extended.allocation) : book.dropExtended(pod);
         const parts: Reservation[] = [
-          ...(extended ? [book.reserveExtended(pod, node.name, extended.needs, extended.allocation)] : []),
+          ...(own ? [own] : []),
           book.reserve(
             pod,
             node.name,

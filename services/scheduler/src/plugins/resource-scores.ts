@@ -1,4 +1,6 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import type { DeviceWorld } from "../devices/allocate.ts";
+import { type Stock, stockOf } from "../devices/extended-resources.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Cycle, MAX_SCORE } from "../plugin.ts";
 
@@ -67,7 +69,9 @@ export const FIT_SCHEMA: JsonSchema = {
 type Curve = (used_percent: number) => number;
 
 /** Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over the strategy's resources. */
-export function scoreOf(strategy: ScoringStrategy, { amounts }: Cycle): (node: NodeInfo) => number {
+export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {
+  const { amounts } = cycle;
+  const stockOn = stocks(cycle);
   const curve = curveOf(strategy);
   // With a shape, upstream leaves resources without points out of the mean, and rounds it.
   const isShaped = strategy.type === "RequestedToCapacityRatio";
@@ -78,16 +82,28 @@ export function scoreOf(strategy: ScoringStrategy, { amounts }: Cycle): (node: N
     let sum = 0;
     let weights = 0;
     for (const { name, weight } of counted) {
-      const capacity = node.allocatable.get(name) ?? 0;
+      const { capacity, used } = stockOn(node, name);
       if (capacity === 0) continue;
-      const used = asks(name) + (isEstimated(name) ? node.estimated[name] : (node.requested.get(name) ?? 0));
       // The assumed requests of containers without any can add up to more than the node has.
-      const score = Math.floor(curve(Math.min(100, (100 * used) / capacity)));
+      const score = Math.floor(curve(Math.min(100, (100 * (used + asks(name))) / capacity)));
       if (score === 0 && isShaped) continue;
       sum += weight * score;
       weights += weight;
     }
     return weights === 0 ? 0 : (isShaped ? Math.round : Math.floor)(sum / weights);
+  };
+}
+
+/** Returns a function that tells a node's stock of a resource. If the node has none itself, the devices of a class may provide it. */
+function stocks({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: string) => Stock {
+  let world: DeviceWorld | undefined;
+  return (node, name) => {
+    const capacity = node.allocatable.get(name) ?? 0;
+    if (isEstimated(name)) return { capacity, used: node.estimated[name] };
+    const deviceClass = capacity === 0 ? listers.devices.offered(amounts.requested).get(name) : undefined;
+    if (!deviceClass) return { capacity, used: node.requested.get(name) ?? 0 };
+    world ??= listers.devices.world(pod);
+    return stockOf(deviceClass, node.node, world);
   };
 }
 
