@@ -104,8 +104,8 @@ export class ClaimManager {
   async devicesOf(pod: Pod, container: Container): Promise<string[]> {
     if (claimNames(pod).size === 0) return [];
     const claims = await this.inTurn(() => this.prepareAll(pod));
-    const devices = usesOf(pod, container).flatMap(({ name, request }) =>
-      Object.values(claims.get(name)?.devices ?? {}).flatMap((list) => (list ?? []).filter((device) => belongsTo(device, request))),
+    const devices = usesOf(pod, container).flatMap(({ name, gets }) =>
+      Object.values(claims.get(name)?.devices ?? {}).flatMap((list) => (list ?? []).filter(gets)),
     );
     return [...new Set(devices.flatMap((device) => device.cdiDeviceIds))];
   }
@@ -113,11 +113,10 @@ export class ClaimManager {
   /** Returns the prepared devices of a container for each of its claims. */
   assigned(pod: Pod, container: Container): { claim: Claim; devices: (Device & { driver: string })[] }[] {
     const names = claimNames(pod);
-    return usesOf(pod, container).flatMap(({ name, request }) => {
+    return usesOf(pod, container).flatMap(({ name, gets }) => {
       const claim = this.known(pod, names.get(name));
       if (!claim) return [];
-      const own = ([driver, devices = []]: [string, Device[] | undefined]) =>
-        devices.filter((device) => belongsTo(device, request)).map((device) => ({ ...device, driver }));
+      const own = ([driver, devices = []]: [string, Device[] | undefined]) => devices.filter(gets).map((device) => ({ ...device, driver }));
       return { claim, devices: Object.entries(claim.devices).flatMap(own) };
     });
   }
@@ -220,11 +219,16 @@ function claimNames({ spec, status }: Pod): Map<string, string> {
   return new Map([...entries, extended].filter((entry): entry is [string, string] => entry[1] !== undefined));
 }
 
-/** Returns the names of a container's claims, and the request whose devices it gets. Without a request, it gets all devices. */
-function usesOf(pod: Pod, container: Container): { name: string; request?: string }[] {
+/** Returns the names of a container's claims, and which of their devices it gets. */
+function usesOf(pod: Pod, container: Container): { name: string; gets(device: Device): boolean }[] {
+  const use = (name: string, requests: (string | undefined)[]) => ({
+    name,
+    gets: (device: Device) => requests.some((request) => belongsTo(device, request)),
+  });
   const mappings = pod.status?.extendedResourceClaimStatus?.requestMappings ?? [];
-  const extended = mappings.filter(({ containerName }) => containerName === container.name);
-  return [...(container.resources?.claims ?? []), ...extended.map(({ requestName }) => ({ name: EXTENDED, request: requestName }))];
+  const extended = mappings.filter(({ containerName }) => containerName === container.name).map(({ requestName }) => requestName);
+  const named = (container.resources?.claims ?? []).map(({ name, request }) => use(name, [request]));
+  return extended.length > 0 ? [...named, use(EXTENDED, extended)] : named;
 }
 
 const idOf = ({ namespace, uid, name }: Claim): Claim => ({ namespace, uid, name });

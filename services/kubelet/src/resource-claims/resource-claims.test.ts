@@ -109,12 +109,17 @@ describe("claims of devices", { concurrency: true }, () => {
     const resources = { requests: { [GPU]: "1" }, limits: { [GPU]: "1" } };
     const containers = ["main", "side"].map((name) => ({ name, image: "app:v1", imagePullPolicy: "IfNotPresent" }));
     const pod = makePod("a", { containers: [{ ...containers[0], resources }, containers[1]] } as never);
-    const requestMappings = [{ containerName: "main", resourceName: GPU, requestName: "one" }];
+    const requestMappings = ["one", "two"].map((requestName) => ({ containerName: "main", resourceName: GPU, requestName }));
     w.api.seed(Pods, { ...pod, status: { ...pod.status, extendedResourceClaimStatus: { requestMappings, resourceClaimName: "gpu" } } });
     await eventually("the pod to run", () => w.api.all(Pods)[0]?.status?.phase === "Running");
     const devices = (name: string) => w.runtime.byName(name)!.config.CDIDevices;
     assert.deepEqual([devices("main"), devices("side")], [[{ name: `${DRIVER}/gpu=gpu-0` }], []]);
     assert.ok(w.api.all(Pods)[0]!.status?.extendedResourceClaimStatus, "the kubelet's own status leaves this field alone");
+    const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, { clock: systemClock });
+    const { podResources } = await socket.call(PodResourcesListerService.get, { podName: "a", podNamespace: "default" });
+    socket.close();
+    const listed = podResources?.containers.map(({ dynamicResources }) => dynamicResources.map(({ claimName }) => claimName));
+    assert.deepEqual(listed, [["gpu"], []], "the claim is listed once, however many of its requests the container uses");
   });
 
   test("a pod whose driver never registered can be deleted", async (t) => {
