@@ -6,6 +6,7 @@ import { DELETION_ORDER } from "./deletion-order.ts";
 import { DEPLOYMENTS } from "./deployments.ts";
 import { DEVICE_CHOICE } from "./device-choice.ts";
 import { DEVICES } from "./devices.ts";
+import { EXTENDED_RESOURCES } from "./extended-resources.ts";
 import { JOB_POLICIES } from "./job-policies.ts";
 import { JOBS } from "./jobs.ts";
 import { MISHAPS } from "./mishaps.ts";
@@ -35,6 +36,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...POLICIES,
   ...DEVICES,
   ...DEVICE_CHOICE,
+  ...EXTENDED_RESOURCES,
   ...DAEMON_SETS,
   ...QUANTITIES,
   ...SCHEDULING,

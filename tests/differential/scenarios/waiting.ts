@@ -1,6 +1,6 @@
 // Pods that wait, and the changes in the cluster after which the scheduler must look at them again.
 import type { Scenario, Stage } from "../scenario.ts";
-import { HOST, on, placed, podOf, refused } from "./pods.ts";
+import { asking, HOST, on, placed, podOf, refused } from "./pods.ts";
 
 const RACK = "example.com/rack";
 
@@ -52,6 +52,15 @@ export const WAITING: Scenario[] = [
         await stage.remove("pods", "toy");
         await stage.remove("deviceclasses", "toy");
       },
+      async "nothing, if the pod is deleted and waits for a finalizer"(stage) {
+        const pod = podOf({ nodeSelector: { [RACK]: "late" } });
+        await stage.create("pods", "leaving", { ...pod, metadata: { finalizers: ["example.com/keep"] } });
+        await refused(stage, "leaving");
+        await stage.remove("pods", "leaving");
+        await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: "late" } } });
+        await told(stage, "skip schedule deleting pod");
+        await stage.patch("pods", "leaving", { metadata: { finalizers: null } });
+      },
       async "the deletion of an empty rack's last node"(stage) {
         await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: "n1" } } });
         await spareNode(stage, "empty");
@@ -64,6 +73,25 @@ export const WAITING: Scenario[] = [
         await stage.remove("nodes", "empty");
         await placed(stage, "second");
         await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: null } } });
+      },
+      async "nothing, if the pod that would even out the racks is only nominated"(stage) {
+        const tolerations = [{ operator: "Exists" }];
+        for (const name of ["left", "right"]) await spareNode(stage, name);
+        const containers = [{ name: "c", image: "linger", resources: { requests: { cpu: "1" } } }];
+        await stage.create("priorityclasses", "boss", { value: 9 });
+        await stage.create("pods", "victim", podOf({ nodeName: "left", tolerations, containers }));
+        await stage.create("pods", "one", podOf({ nodeName: "right", tolerations }, { app: "b" }));
+        for (const name of ["victim", "one"]) await placed(stage, name);
+        await stage.create("pods", "boss", podOf(asking("1", { ...on("left"), tolerations, priorityClassName: "boss" }), { app: "b" }));
+        await stage.untilStatus("pods", "boss", { nominatedNodeName: "left" });
+        const spread = { maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "b" } } };
+        await stage.create("pods", "two", podOf(asking("1", { tolerations, topologySpreadConstraints: [spread] }), { app: "b" }));
+        await refused(stage, "two");
+      },
+      async "these pods are deleted"(stage) {
+        for (const name of ["two", "boss", "one", "victim"]) await stage.remove("pods", name, { gracePeriodSeconds: 0 });
+        for (const name of ["left", "right"]) await stage.remove("nodes", name);
+        await stage.remove("priorityclasses", "boss");
       },
       async "the deletion of a pod that waits for its volume"(stage) {
         await stage.create("storageclasses", "never", { provisioner: "example.com/never", volumeBindingMode: "WaitForFirstConsumer" });
