@@ -46,6 +46,9 @@ export const DAEMON_SETS: Scenario[] = [
         await settled(stage, DS, "d", all(1));
         // The status is complete as soon as the new pod is ready. The next step must also wait until the old ones are gone.
         await stage.untilCount("pods", 1);
+        // The status describes a node's oldest pod. Of two pods from the same second, the random names would decide which that is.
+        const [old] = await stage.list("pods");
+        await stage.until("the next second", async () => Date.now() >= Date.parse(old.metadata.creationTimestamp) + 1_000);
         await stage.patch(DS, "d", newImage("unready"));
         await stage.untilCount("pods", 2);
       },
