@@ -23,6 +23,7 @@ export interface ResourceOptions<T extends KubeObject> {
   scale?: ScaleView<T>;
   deprecation?: string;
   hiddenAnnotation?: string;
+  withoutHidden?(obj: T): T;
   table?: TableColumn<T>[];
   rowConditions?(obj: T): RowCondition[] | undefined;
   defaults?(obj: T): void;
@@ -54,6 +55,7 @@ export function defineResource<T extends KubeObject>(type: ResourceType<T>, opti
     subresources: options.subresources ?? [],
     ...(options.scale ? { scale: options.scale } : {}),
     ...(options.hiddenAnnotation ? { hiddenAnnotation: options.hiddenAnnotation } : {}),
+    ...(options.withoutHidden ? { withoutHidden: options.withoutHidden } : {}),
     ...(options.deprecation ? { deprecation: options.deprecation } : {}),
     columns: table.map(({ cell: _, ...column }) => column),
     row: (obj, now_ms) => table.map((column) => column.cell(obj, now_ms)),

@@ -235,6 +235,11 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   readonly scale?: ScaleView<T>;
   /** An annotation that upstream computes for the whole object, so that tables and other views with only metadata lack it. */
   readonly hiddenAnnotation?: string;
+  /**
+   * Returns the object without the fields that are stored, but that only its subresources show. If it has none, this is the argument
+   * itself, which is never changed.
+   */
+  withoutHidden?(obj: T): T;
   /** Says why clients should not use this kind any more. Every response has this text as a Warning header. */
   readonly deprecation?: string;
   readonly columns: readonly Column[];

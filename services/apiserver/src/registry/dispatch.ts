@@ -4,6 +4,7 @@ import { methodNotAllowed, noSuchPath, noSuchResource, notFound } from "../reque
 import { negotiate } from "../request/negotiate.ts";
 import type { Reply } from "../request/reply.ts";
 import { isLongRunning, isMutating } from "../request/request-info.ts";
+import { withoutHiddenFields } from "./hidden-fields.ts";
 import type { Kernel } from "./kernel.ts";
 import { get } from "./reads/get.ts";
 import { list } from "./reads/list.ts";
@@ -45,6 +46,7 @@ export async function dispatch(kernel: Kernel, special: SpecialOperations, call:
   const scoped: Call = info.namespace === namespace ? call : withNamespace(call, namespace);
   const operation = operationOf(special, scoped, def);
   if (def.deprecation) call.warnings.push(def.deprecation);
+  if (def.withoutHidden && info.subresource === "") return withoutHiddenFields(def, info.verb, await operation(kernel, scoped, def));
   return operation(kernel, scoped, def);
 }
 

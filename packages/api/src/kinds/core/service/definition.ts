@@ -65,13 +65,16 @@ export const services = defineResource(Services, {
       if (spec.type !== "LoadBalancer") service.status = { ...service.status, loadBalancer: {} };
       refuseWrongAddresses(service, old);
     },
-    finish({ spec }) {
-      if (spec?.type === "ExternalName") delete spec.internalTrafficPolicy;
-    },
     checksUpdateFirst: true,
     validate: validateService,
     validateUpdate: validateServiceUpdate,
     warnings: serviceWarnings,
+  },
+  // The policy means nothing for an ExternalName. It counts again if the Service gets another type by a patch.
+  withoutHidden(service) {
+    if (service.spec?.type !== "ExternalName" || service.spec.internalTrafficPolicy === undefined) return service;
+    const { internalTrafficPolicy: _, ...spec } = service.spec;
+    return { ...service, spec };
   },
   selectableFields: {
     "spec.clusterIP": (service) => service.spec?.clusterIP ?? "",

@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { KubeObject, Service } from "@flotilla/api";
+import { apiRig } from "./testing/api.ts";
+
+const SERVICES = "/api/v1/namespaces/ns/services";
+const policyOf = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
+
+test("only the status of an ExternalName Service shows its internalTrafficPolicy", async () => {
+  const { ask, watch } = apiRig();
+  const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
+  const spec = { type: "ExternalName", externalName: "example.com", internalTrafficPolicy: "Local" };
+  const created = await ask("POST", SERVICES, { apiVersion: "v1", kind: "Service", metadata: { name: "a" }, spec });
+  const shown = [created, await ask("GET", `${SERVICES}/a`), ...(await ask("GET", SERVICES)), await ask("GET", `${SERVICES}/a/status`)];
+  assert.deepEqual(shown.map(policyOf), [undefined, undefined, undefined, "Local"]);
+  assert.deepEqual(seen, ["ADDED undefined"]);
+  stop();
+});

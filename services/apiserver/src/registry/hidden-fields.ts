@@ -1,0 +1,46 @@
+/** Removes the fields from replies that a kind stores but doesn't show. Patches and subresources work on the whole object. */
+import { finishesDeletion, jsonText, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import type { Reply, StoredObject, WatchSink } from "../request/reply.ts";
+
+type Show = (object: KubeObject) => KubeObject;
+
+/** @param def a definition that has the function `withoutHidden` */
+export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply: Reply): Reply {
+  const shown = def.withoutHidden!;
+  switch (reply.type) {
+    case "object": {
+      const { code, definition } = reply;
+      const object = shown(reply.object as KubeObject);
+      return object === reply.object || showsAll(def, verb, object) ? reply : { type: "object", code, definition, object };
+    }
+    case "list":
+      return { ...reply, entries: reply.entries.map((entry) => shownEntry(entry, shown)) };
+    case "watch":
+      return { ...reply, source: { start: (sink) => reply.source.start(showingSink(sink, shown)) } };
+    default:
+      return reply;
+  }
+}
+
+/** Upstream hides nothing if finalizers hold up a DELETE, or if an update removes the object by taking away the last of them. */
+function showsAll(def: ResourceDefinition, verb: string, object: KubeObject): boolean {
+  if (object.metadata.deletionTimestamp === undefined) return false;
+  return finishesDeletion(def, object) ? verb === "update" || verb === "patch" : verb === "delete";
+}
+
+/** Few objects have hidden fields, so their encodings aren't shared between clients. */
+function shownEntry(entry: StoredObject, shown: Show): StoredObject {
+  const object = shown(entry.object);
+  return object === entry.object ? entry : { object, json: Buffer.from(jsonText(object)), variant: (_, make) => make() };
+}
+
+const showingSink = (sink: WatchSink, shown: Show): WatchSink => ({
+  event: (type, entry) => sink.event(type, shownEntry(entry, shown)),
+  bookmark: (revision, initial) => sink.bookmark(revision, initial),
+  error: (status) => sink.error(status),
+  flush: () => sink.flush(),
+  end: () => sink.end(),
+  get overflowing() {
+    return sink.overflowing;
+  },
+});
