@@ -167,7 +167,7 @@ export function withoutManagers(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-/** Calls `judge` with the managers of each version and the changes in that version. */
+/** Calls `judge` with the managers of each version and the changes in that version. Managers of unknown versions are left out. */
 function inEachVersion<T>(
   def: ResourceDefinition,
   judge: (entries: readonly ManagerEntry[], changes: Comparison) => T[],
@@ -175,9 +175,10 @@ function inEachVersion<T>(
   changes: Comparison,
   elsewhere: ChangesElsewhere | undefined,
 ): T[] {
-  if (elsewhere === undefined) return judge(entries, changes);
+  const own = groupVersion(def.group, def.version);
   const managersIn = (apiVersion: string) => entries.filter((entry) => entry.apiVersion === apiVersion);
-  const all = [[groupVersion(def.group, def.version), changes] as const, ...elsewhere];
+  if (elsewhere === undefined) return judge(def.versions ? entries : managersIn(own), changes);
+  const all = [[own, changes] as const, ...elsewhere];
   return all.flatMap(([apiVersion, changed]) => judge(managersIn(apiVersion), changed));
 }
 
