@@ -70,6 +70,12 @@ const TABLE: [string, Promise<string>, RegExp | ""][] = [
   ["a binding by who may bind that role", write([rbac("bind", "clusterroles", "spy")], BIND, binding("spy")), ""],
   ["a binding by who may bind another role", write([rbac("bind", "clusterroles", "own")], BIND, binding("spy")), MORE],
   ["a binding to a role that doesn't exist", write([GET_PODS], BIND, binding("gone")), /"gone" not found/],
+  ["a binding that names no role", write([GET_PODS], BIND, binding("")), /^Name parameter required\.$/],
+  [
+    "a binding for the whole cluster to a role of a namespace",
+    write([GET_PODS], BIND, { ...binding("spy"), roleRef: { apiGroup: GROUP, kind: "Role", name: "spy" } }),
+    /^Namespace parameter required\.$/,
+  ],
 ];
 
 for (const [name, answer, expected] of TABLE) {

@@ -1,4 +1,4 @@
-import { type ClusterRole, jsonEqual, type KubeObject, type RoleBinding } from "@flotilla/api";
+import { apiError, type ClusterRole, jsonEqual, type KubeObject, type RoleBinding } from "@flotilla/api";
 import { checkOf } from "../../authz/attributes.ts";
 import { ALL_RULES, type Authorizer, type PolicyRule } from "../../authz/authorizer.ts";
 import { NO_LIST } from "../../authz/node.ts";
@@ -60,11 +60,13 @@ async function checkBinding(
   attributes: AdmissionAttributes,
   binding: RoleBinding,
 ): Promise<void> {
-  const { kind, name } = binding.roleRef;
-  // Such a reference grants nothing, and validation refuses it with a clearer message.
-  if (!name || (kind !== "ClusterRole" && !(kind === "Role" && attributes.definition.namespaced))) return;
+  const { kind, name = "" } = binding.roleRef;
+  // Such a reference grants nothing, and validation refuses it. Upstream answers with an internal error.
+  if (kind !== "ClusterRole" && kind !== "Role") return;
   const resource = kind === "ClusterRole" ? "clusterroles" : "roles";
   if (may(authorizer, attributes, "bind", resource, name)) return;
+  if (kind === "Role" && !attributes.definition.namespaced) throw apiError("BadRequest", "Namespace parameter required.");
+  if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const find = () => cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);
   // The role may have been created a moment ago through another server.
   if (!find()) await store.fresh();
