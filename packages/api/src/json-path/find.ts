@@ -77,13 +77,13 @@ function filter({ left, operator, right }: Extract<Node, { type: "filter" }>, va
     if (operator === "exists" || lefts.length === 0) return lefts.length > 0;
     const rights = follow(right, [item], options);
     if (lefts.length > 1 || rights.length > 1) throw new Error("can only compare one element at a time");
-    return rights.length > 0 && compare(operator, lefts[0], rights[0]);
+    if (rights.length === 0) return false;
+    if (comparedAs(lefts[0], left) !== comparedAs(rights[0], right)) throw new Error("incompatible types for comparison");
+    return compare(operator, lefts[0], rights[0]);
   });
 }
 
 function compare(operator: string, left: any, right: any): boolean {
-  const same = typeof left === typeof right || (isNumber(left) && isNumber(right));
-  if (!same) throw new Error("incompatible types for comparison");
   switch (operator) {
     case "==":
       return jsonEqual(left, right);
@@ -102,4 +102,9 @@ function compare(operator: string, left: any, right: any): boolean {
   }
 }
 
-const isNumber = (value: unknown): boolean => typeof value === "number" || typeof value === "bigint";
+/** Names the type of a value that `path` has found. Go can't compare whole numbers with fractions, and `1.0` in a filter is a fraction. */
+function comparedAs(value: unknown, path: Path): string {
+  const last = path.at(-1);
+  const isDecimal = last?.type === "value" && last.decimal;
+  return typeof value === "bigint" || (Number.isInteger(value) && !isDecimal) ? "whole number" : typeof value;
+}

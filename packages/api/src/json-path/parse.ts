@@ -3,7 +3,8 @@ import { wholeNumber } from "@flotilla/base";
 
 export type Node =
   | { type: "text"; text: string }
-  | { type: "value"; value: number | bigint | boolean }
+  /** A `decimal` was written with a point, such as `1.0`. */
+  | { type: "value"; value: number | bigint | boolean; decimal?: true }
   | { type: "field"; name: string }
   | { type: "wildcard" }
   | { type: "recursive" }
@@ -119,6 +120,7 @@ class ActionReader {
     const [digits] = /^[-+]?[\d.]*/.exec(this.text.slice(this.at))!;
     this.at += digits.length;
     if (digits === "" || Number.isNaN(Number(digits))) throw new Error(`cannot parse number ${digits}`);
+    if (digits.includes(".")) return { type: "value", value: Number(digits), decimal: true };
     return { type: "value", value: /^-?\d{1,19}$/.test(digits) ? wholeNumber(BigInt(digits)) : Number(digits) };
   }
 
@@ -137,8 +139,8 @@ class ActionReader {
     const inside = this.text.slice(this.at + 1, end);
     this.at = end + 1;
     const parts = inside.split(",");
-    if (parts.length === 1) return [element(inside)];
-    return [{ type: "union", paths: parts.map((part) => [element(part.trim())]) }];
+    if (parts.length === 1) return element(inside);
+    return [{ type: "union", paths: parts.map((part) => element(part.trim())) }];
   }
 
   private filter(): Node {
@@ -160,14 +162,15 @@ class ActionReader {
 
 const parsePath = (text: string): Path => new ActionReader(`${text}}`, 0).read();
 
-function element(text: string): Node {
+function element(text: string): Node[] {
   const [, key] = KEY.exec(text) ?? [];
-  if (key !== undefined) return { type: "field", name: key.replaceAll("\\", "") };
+  // `['a.b']` is only another way to write `.a.b`, so a dot in a name needs a backslash here, too.
+  if (key !== undefined) return key.split(/(?<!\\)\./).map((name) => ({ type: "field", name: name.replaceAll("\\", "") }));
   const [whole, from = "", to, step] = SLICE.exec(text === "*" ? ":" : text) ?? [];
   if (whole === undefined) throw new Error(`invalid array index ${text}`);
   const number = (part: string | undefined) =>
     part === undefined || part === "" || part === ":" ? undefined : Number(part.replace(":", ""));
-  return { type: "slice", from: number(from), to: number(to), step: number(step), single: to === undefined };
+  return [{ type: "slice", from: number(from), to: number(to), step: number(step), single: to === undefined }];
 }
 
 const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", a: "\x07", b: "\b", f: "\f", v: "\v" };
