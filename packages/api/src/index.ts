@@ -4,6 +4,7 @@ export { applyServerSide, trackManagedFields } from "./apply/index.ts";
 export { managersProblem } from "./apply/managers.ts";
 export { scaleWithManagers, writeScale } from "./apply/scaled.ts";
 export * from "./custom/index.ts";
+export { goKind, parseJson } from "./decode/json.ts";
 export { decodeAs, decodeBody, type ExpectedKind, groupVersion } from "./decode.ts";
 export { DEFAULT_INGRESS_CLASS, newestDefault } from "./default-class.ts";
 export * from "./definition.ts";

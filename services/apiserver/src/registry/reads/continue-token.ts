@@ -1,5 +1,4 @@
-import { apiError } from "@flotilla/api";
-import { readJson } from "@flotilla/base";
+import { apiError, goKind, parseJson } from "@flotilla/api";
 
 export interface ContinueToken {
   /** All pages of a list show this revision. LATEST means that the remaining pages show the newest objects. */
@@ -32,14 +31,34 @@ export function decodeContinue(text: string): ContinueToken {
   return { revision: rv as number, after: start };
 }
 
+/** The members of a token, each with its type in JSON and in Go. */
+const MEMBERS = [
+  ["v", "string", "string"],
+  ["rv", "number", "int64"],
+  ["start", "string", "string"],
+] as const;
+
 function parse(text: string): Record<string, unknown> {
-  try {
-    const value: unknown = readJson(Buffer.from(text, "base64url").toString());
-    if (typeof value === "object" && value !== null) return value as Record<string, unknown>;
-  } catch {
-    // Text that isn't JSON gets the same error as JSON of another shape.
+  const token = decodeJson(text) ?? {};
+  if (goKind(token) !== "object") throw invalid(`json: cannot unmarshal ${goKind(token)} into Go value of type storage.continueToken`);
+  const members = token as Record<string, unknown>;
+  for (const [name, wanted, goType] of MEMBERS) {
+    const found = goKind(members[name] ?? undefined);
+    if (found !== wanted && found !== "undefined")
+      throw invalid(`json: cannot unmarshal ${found} into Go struct field continueToken.${name} of type ${goType}`);
   }
-  throw invalid("incorrect encoding");
+  return members;
+}
+
+function decodeJson(text: string): unknown {
+  const wrong = text.search(/[^\w-]/);
+  // A single character at the end is too short for a byte.
+  if (wrong >= 0 || text.length % 4 === 1) throw invalid(`illegal base64 data at input byte ${wrong >= 0 ? wrong : text.length - 1}`);
+  try {
+    return parseJson(Buffer.from(text, "base64url").toString());
+  } catch (error) {
+    throw invalid((error as Error).message);
+  }
 }
 
 const invalid = (why: string) => apiError("BadRequest", `invalid continue token: continue key is not valid: ${why}`);
