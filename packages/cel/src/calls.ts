@@ -54,21 +54,16 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   if (!first) return mismatch(compiler, node, name, args, member);
   checkLiterals(compiler, name, node.at, argNodes);
   const namespaced = !member && node.target !== undefined;
-  compiler.calls.set(node, { name, overloads: matching.map(({ overload }) => overload), namespaced });
+  const candidates = matching.map(({ overload }) => overload);
+  compiler.calls.set(node, { name, overloads: candidates, namespaced });
   const same = matching.every(({ result }) => typeText(result) === typeText(first.result));
   const certain = matching.length === 1 && args.every(({ type }, index) => isCertain(type, first.overload.parameters[index]!));
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };
-  return {
-    type,
-    run: certain
-      ? direct(first.overload, runs)
-      : dispatched(
-          matching.map(({ overload }) => overload),
-          runs,
-        ),
-  };
+  const run = certain ? direct(first.overload, runs) : dispatched(candidates, runs);
+  compiler.conversions.add(node, name, argNodes, run);
+  return { type, run };
 }
 
 /**

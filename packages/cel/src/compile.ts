@@ -37,6 +37,8 @@ export interface Program {
   readonly type: CelType;
   /** The variables that the expression uses. */
   readonly variables: ReadonlySet<string>;
+  /** Says why a conversion of a constant fails, such as `int('x')`. Kubernetes refuses such an expression. */
+  readonly constantProblem: string | undefined;
   /**
    * Evaluates the program. Bindings are plain JSON or Values, and have the declared types. A missing binding causes an error only
    * if it is used.
@@ -84,12 +86,13 @@ function programOf(
   type: CelType,
   run: Run,
   variables: ReadonlyMap<string, Variable>,
-  { slots: slotCount, spokenOf }: Compiler,
+  { slots: slotCount, spokenOf, conversions }: Compiler,
 ): Program {
   return {
     expression,
     type,
     variables: spokenOf,
+    constantProblem: conversions.problem(),
     evaluate(bindings, { cost_max = CALL_COST_MAX, budget } = {}) {
       const slots = new Array<Value | undefined>(slotCount);
       for (const [name, variable] of variables)

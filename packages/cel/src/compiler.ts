@@ -7,6 +7,7 @@ import type { Node } from "./ast.ts";
 import { compileBind, compileOptMap } from "./bindings.ts";
 import { type Call, compileCall } from "./calls.ts";
 import { compileComprehension } from "./comprehensions.ts";
+import { ConstantConversions } from "./constant-conversions.ts";
 import { typeOfConstant } from "./constants.ts";
 import { EvaluationError, type Issue } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
@@ -55,6 +56,7 @@ export class Compiler {
   readonly types = new Map<Node, CelType>();
   readonly calls = new Map<Node, Resolved>();
   readonly names = new Set<Node>();
+  readonly conversions = new ConstantConversions();
   /** The variables that the expression uses. */
   readonly spokenOf = new Set<string>();
   readonly functions: ReadonlyMap<string, readonly Overload[]>;

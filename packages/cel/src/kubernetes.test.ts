@@ -39,6 +39,18 @@ test("expressions have the types that they have in Kubernetes", () => {
   }
 });
 
+test("a conversion of a constant that fails is found without running the expression", () => {
+  for (const [expression, wanted] of [
+    ["true || int('x') == 1", "type conversion error from 'string' to 'int'"],
+    ["uint(int('-1'))", "unsigned integer overflow"],
+    ["duration(string('x'))", "type conversion error from 'string' to 'google.protobuf.Duration'"],
+    ["int('x' + 'y')", undefined],
+    ["int(object.name) + int('1')", undefined],
+  ] as const) {
+    assert.equal(program(expression).constantProblem, wanted, expression);
+  }
+});
+
 test("expressions that Kubernetes refuses don't compile", () => {
   for (const [expression, wanted] of [
     ["cel.bind(x, 1, x)", "1:1: undeclared reference to 'cel'"],

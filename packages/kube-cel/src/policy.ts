@@ -3,6 +3,7 @@
  * the types that they must return. When a policy is created, its objects may be of any kind. A type checker later uses the real
  * kinds.
  */
+import type { FieldErrors } from "@flotilla/api";
 import {
   type CelType,
   type CompileOptions,
@@ -20,8 +21,8 @@ import { NAMESPACE, REQUEST } from "./admission-types.ts";
 import { AUTHORIZER, AUTHORIZER_LIBRARY, RESOURCE_CHECK } from "./authorizer.ts";
 import { JSON_PATCH_LIBRARY, patchMessage } from "./patch-types.ts";
 
-/** A compiled expression, or the reason why it is invalid. */
-export type Compiled = { expression: string; program: Program } | { expression: string; error: string };
+/** A compiled expression, or the reason why it is invalid. Upstream reports some reasons as `internal` errors of the field. */
+export type Compiled = { expression: string; program: Program } | { expression: string; error: string; internal?: true };
 
 export interface AdmissionTypes {
   /** The type of object and oldObject. */
@@ -55,12 +56,25 @@ export function compileTo(
   try {
     const program = compile(expression, { variables, libraries: [AUTHORIZER_LIBRARY], ...options });
     const found = returnTypeOf(program);
-    if (wanted.length === 0 || wanted.includes(found)) return { expression, program };
+    if (wanted.length === 0 || wanted.includes(found)) return runnable(program);
     const types = wanted.length === 1 ? wanted[0] : `one of [${wanted.join(" ")}]`;
     return { expression, error: `must evaluate to ${types} but got ${found}` };
   } catch (error) {
     return { expression, error: `compilation failed: ${(error as Error).message}` };
   }
+}
+
+function runnable(program: Program): Compiled {
+  const { expression, constantProblem } = program;
+  if (constantProblem === undefined) return { expression, program };
+  return { expression, error: `program instantiation failed: ${constantProblem}`, internal: true };
+}
+
+/** Adds the reason why an expression is invalid to the errors of its field. */
+export function reportProblem(compiled: Compiled, field: string, errors: FieldErrors): void {
+  if (!("error" in compiled)) return;
+  if (compiled.internal) errors.internal(field, compiled.error);
+  else errors.invalid(field, compiled.expression, compiled.error);
 }
 
 export const compileWebhookCondition = (expression: string): Compiled => compileTo(expression, WEBHOOK_NAMES(DYN), ["bool"]);

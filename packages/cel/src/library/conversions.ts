@@ -24,15 +24,26 @@ function wholeInt(value: number): bigint {
   return int(whole(value));
 }
 
-function parsedInt(text: string, pattern: RegExp, type: string): bigint {
-  if (!pattern.test(text)) throw new EvaluationError(`type conversion error from 'string' to '${type}'`);
-  return BigInt(text.replace(/^\+/, ""));
+const notConvertible = (type: string) => new EvaluationError(`type conversion error from 'string' to '${type}'`);
+
+/** Runs `parse`. As in cel-go, the error doesn't say what is wrong with the text. */
+function parsed<T>(type: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    throw error instanceof EvaluationError ? notConvertible(type) : error;
+  }
+}
+
+function parsedInt<T>(text: string, pattern: RegExp, type: string, inRange: (value: bigint) => T): T {
+  if (!pattern.test(text)) throw notConvertible(type);
+  return parsed(type, () => inRange(BigInt(text.replace(/^\+/, ""))));
 }
 
 function doubleOf(text: string): number {
   if (/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(text)) return Number(text);
   const named = /^([+-]?)(inf|infinity|nan)$/i.exec(text);
-  if (!named) throw new EvaluationError("type conversion error from 'string' to 'double'");
+  if (!named) throw notConvertible("double");
   return /nan/i.test(named[2]!) ? Number.NaN : named[1] === "-" ? -Infinity : Infinity;
 }
 
@@ -61,20 +72,20 @@ export const CONVERSIONS: Library = [
   fn("int", "int -> int", ([value]) => value),
   fn("int", "uint -> int", ([value]) => int(value.value)),
   fn("int", "double -> int", ([value]) => wholeInt(value)),
-  fn("int", "string -> int", ([text]) => int(parsedInt(text, /^[+-]?\d+$/, "int"))),
+  fn("int", "string -> int", ([text]) => parsedInt(text, /^[+-]?\d+$/, "int", int)),
   fn("int", "timestamp -> int", ([time]) => (time.nanos - (((time.nanos % SECOND) + SECOND) % SECOND)) / SECOND),
   fn("int", "duration -> int", ([duration]) => duration.nanos),
   fn("uint", "uint -> uint", ([value]) => value),
   fn("uint", "int -> uint", ([value]) => uint(value)),
   fn("uint", "double -> uint", ([value]) => uint(value >= 2 ** 64 || value < 0 ? -1n : whole(value))),
-  fn("uint", "string -> uint", ([text]) => uint(parsedInt(text, /^\+?\d+$/, "uint"))),
+  fn("uint", "string -> uint", ([text]) => parsedInt(text, /^\d+$/, "uint", uint)),
   fn("double", "double -> double", ([value]) => value),
   fn("double", "int -> double", ([value]) => Number(value)),
   fn("double", "uint -> double", ([value]) => Number(value.value)),
   fn("double", "string -> double", ([text]) => doubleOf(text)),
   fn("bool", "bool -> bool", ([value]) => value),
   fn("bool", "string -> bool", ([text]) => {
-    if (!Object.hasOwn(BOOLS, text)) throw new EvaluationError("type conversion error from 'string' to 'bool'");
+    if (!Object.hasOwn(BOOLS, text)) throw notConvertible("bool");
     return BOOLS[text]!;
   }),
   fn("bytes", "bytes -> bytes", ([value]) => value),
@@ -88,10 +99,10 @@ export const CONVERSIONS: Library = [
   fn("string", "timestamp -> string", ([time]) => formatTimestamp(time)),
   fn("string", "duration -> string", ([duration]) => formatDuration(duration)),
   fn("timestamp", "timestamp -> timestamp", ([time]) => time),
-  fn("timestamp", "string -> timestamp", ([text]) => parseTimestamp(text)),
+  fn("timestamp", "string -> timestamp", ([text]) => parsed("google.protobuf.Timestamp", () => parseTimestamp(text))),
   fn("timestamp", "int -> timestamp", ([seconds]) => new Timestamp(seconds * SECOND)),
   fn("duration", "duration -> duration", ([duration]) => duration),
-  fn("duration", "string -> duration", ([text]) => parseDuration(text)),
+  fn("duration", "string -> duration", ([text]) => parsed("google.protobuf.Duration", () => parseDuration(text))),
   fn("duration", "int -> duration", ([nanos]) => new Duration(nanos)),
   fn("dyn", "A -> dyn", ([value]) => value),
   fn("type", "A -> type", ([value]) => new TypeValue(typeNameOf(value as Value))),

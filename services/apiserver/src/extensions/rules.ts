@@ -103,21 +103,27 @@ export interface Costed {
 
 /**
  * @param allowsDyn whether the rule's type may be known only at run time. New definitions can't have such rules, but stored ones may
- * @throws CompileError; Error if the rule doesn't return a bool
+ * @throws CompileError; Error if the rule doesn't return a bool, or has a constant that can't be converted
  */
 export function compileCheck(schema: Structural, rule: Rule, resource: boolean, allowsDyn = false): Costed {
   const found = compileWithCost(rule.rule, { variables: variablesOf(schema, rule, resource) }, "self");
   if (!yields(found.program, "bool") && !(allowsDyn && yields(found.program, "dyn")))
     throw new Error("cel expression must evaluate to a bool");
+  checkConstants(found.program, "program");
   return found;
 }
 
-/** @throws CompileError; Error if the expression doesn't return a string */
+/** @throws CompileError; Error if the expression doesn't return a string, or has a constant that can't be converted */
 export function compileMessage(schema: Structural, rule: Rule, resource: boolean): Costed | undefined {
   if (!rule.messageExpression) return undefined;
   const found = compileWithCost(rule.messageExpression, { variables: variablesOf(schema, rule, resource) }, "self");
   if (!yields(found.program, "string")) throw new Error("messageExpression must evaluate to a string");
+  checkConstants(found.program, "messageExpression");
   return found;
+}
+
+function checkConstants({ constantProblem }: Program, what: string): void {
+  if (constantProblem !== undefined) throw new Error(`${what} instantiation failed: ${constantProblem}`);
 }
 
 function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: boolean): Record<string, CelType> {

@@ -14,7 +14,7 @@ import {
   type ResourceDefinition,
   type UpdateStrategy,
 } from "@flotilla/api";
-import { compileDeviceSelector, deviceSelectorCost } from "@flotilla/kube-cel";
+import { compileDeviceSelector, deviceSelectorCost, reportProblem } from "@flotilla/kube-cel";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { checkStatusAccess } from "./claim-status-access.ts";
 
@@ -117,7 +117,7 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     if (errors.list.length >= ERRORS_MAX || errors.list.some((error) => refusesWhole(error, at))) return;
     const compiled = compileDeviceSelector(expression);
     const found = new FieldErrors();
-    if ("error" in compiled) found.invalid(at, expression, compiled.error);
+    if ("error" in compiled) reportProblem(compiled, at, found);
     else if (deviceSelectorCost(expression) > COST_MAX) found.forbidden(at, "too complex, exceeds cost limit");
     else return;
     errors.insert(found, (error) => isLater(error, at));

@@ -7,7 +7,7 @@ import {
   type ResourceDefinition,
   type ValidatingAdmissionPolicy,
 } from "@flotilla/api";
-import { type Compiled, compileWebhookCondition, type PatchType, type PolicyCompiler } from "@flotilla/kube-cel";
+import { type Compiled, compileWebhookCondition, type PatchType, type PolicyCompiler, reportProblem } from "@flotilla/kube-cel";
 import { sortByField } from "../../request/field-order.ts";
 import type { MatchCondition } from "../matching/match-conditions.ts";
 import type { Policy } from "./applications.ts";
@@ -119,6 +119,5 @@ function isAfterExpression({ type, field }: FieldError, i: number, j: number): b
 
 function report(expression: string | undefined, field: string, errors: FieldErrors, compile: () => Compiled): void {
   if (!expression?.trim()) return; // the kind's own validation reports a missing expression
-  const compiled = compile();
-  if ("error" in compiled) errors.invalid(field, expression, compiled.error);
+  reportProblem(compile(), field, errors);
 }
