@@ -4,6 +4,7 @@ import { createServer } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server } from "node:net";
 import { type TestContext, test } from "node:test";
 import type { Container } from "@flotilla/api";
+import { Code, RpcError } from "@flotilla/rpc";
 import type { Runtime } from "../cri/runtime.ts";
 import { runProbe } from "./handler.ts";
 import { reachBy } from "./reach.ts";
@@ -82,4 +83,24 @@ test("the command of a probe can use the container's variables", async () => {
     1_000,
   );
   assert.deepEqual(commands, [["check", "80", "$(OTHER)"]]);
+});
+
+test("a command that can't be run is tried three times, and one that fails or takes too long only once", async () => {
+  /** Returns the result and the number of attempts, if the runtime answers with these errors or exit codes. */
+  const run = async (...answers: (Error | number)[]) => {
+    let attempts = 0;
+    const execSync = async () => {
+      const exitCode = answers[attempts++] ?? 0;
+      if (exitCode instanceof Error) throw exitCode;
+      return { exitCode, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+    };
+    const target = { container: { name: "c" } as Container, containerId: "", podIP: "" };
+    const result = await runProbe(reachBy({ execSync }), { exec: { command: ["check"] } }, target, 1_000);
+    return [result?.unknown ? "unknown" : result?.success, attempts];
+  };
+  const broken = new RpcError(Code.UNKNOWN, "can't fork");
+  assert.deepEqual(await run(broken, new RpcError(Code.UNAVAILABLE, "no connection")), [true, 3]);
+  assert.deepEqual(await run(broken, broken, broken), ["unknown", 3]);
+  assert.deepEqual(await run(1), [false, 1]);
+  assert.deepEqual(await run(new RpcError(Code.DEADLINE_EXCEEDED, "too late")), [false, 1]);
 });

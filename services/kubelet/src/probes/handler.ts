@@ -91,11 +91,22 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
   },
 };
 
+/** How often a probe is tried if it can't be run at all. */
+const ATTEMPTS = 3;
+
+/** Runs a probe, and repeats it at once if it couldn't be run. A probe that has failed or whose time has run out isn't repeated. */
+export async function runProbe(reach: Reach, spec: ProbeSpec, target: ProbeTarget, timeout_ms: number): Promise<ProbeResult | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    const result = await runOnce(reach, spec, target, timeout_ms);
+    if ((result && !result.unknown) || attempt === ATTEMPTS) return result;
+  }
+}
+
 /**
  * Runs a probe once. It never rejects, since every error is a failure of the probe. The only exception is a runtime that doesn't answer.
  * This says nothing about the container, so the result is undefined.
  */
-export async function runProbe(reach: Reach, spec: ProbeSpec, target: ProbeTarget, timeout_ms: number): Promise<ProbeResult | undefined> {
+async function runOnce(reach: Reach, spec: ProbeSpec, target: ProbeTarget, timeout_ms: number): Promise<ProbeResult | undefined> {
   const type = (Object.keys(HANDLERS) as (keyof typeof HANDLERS)[]).find((each) => spec[each]);
   if (!type) return { ...failure("missing probe handler"), unknown: true };
   try {
