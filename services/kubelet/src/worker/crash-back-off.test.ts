@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Nodes, Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
+import { BACKOFF_INITIAL_MS } from "../actions/backoff.ts";
 import { makePod, NODE, startHarness } from "../testing/harness.ts";
 
 let h: Awaited<ReturnType<typeof startHarness>>;
@@ -35,4 +36,19 @@ test("a container whose new image is missing doesn't begin with a back-off", asy
     [],
   );
   assert.equal(statusOf("changed")!.state?.waiting?.reason, "ErrImageNeverPull");
+});
+
+test("a resize ends a container's back-off", async () => {
+  const containers = (memory: string) => [{ name: "hungry", image: "app:v1", resources: { limits: { memory }, requests: { memory } } }];
+  await h.api.create(Pods, makePod("hungry", { containers: containers("16Mi") }));
+  for (const restarts of [0, 1]) {
+    await eventually("the start", () => statusOf("hungry")?.state?.running && statusOf("hungry")!.restartCount === restarts);
+    h.runtime.exit(h.runtime.byName("hungry")!.id, 137);
+  }
+  await eventually("the back-off", () => h.events("BackOff").some(({ involvedObject }) => involvedObject.name === "hungry"));
+  const body = { spec: { containers: containers("64Mi") } };
+  await h.api.patch(Pods, "hungry", { type: "strategic", body }, { namespace: "default", subresource: "resize" });
+  const second = await eventually("the restart", () => statusOf("hungry")!.restartCount === 2 && statusOf("hungry"));
+  const waited_ms = Date.parse(second.state!.running!.startedAt!) - Date.parse(second.lastState!.terminated!.finishedAt!);
+  assert.ok(waited_ms < BACKOFF_INITIAL_MS - 1_000, `it has waited for ${waited_ms} ms`);
 });

@@ -7,7 +7,12 @@ import { StartError } from "../errors.ts";
 import type { EmitEvent } from "../images/manager.ts";
 import { describePod } from "../pods/pod.ts";
 
-export const backoffKey = (pod: Pod, container: Container): string => `${pod.metadata.uid}_${container.name}_${containerHash(container)}`;
+/** A container with another image or other resources gets a new key. So it doesn't wait, since the change may be what it needs to run. */
+export function backoffKey(pod: Pod, container: Container): string {
+  const { requests = {}, limits = {} } = container.resources ?? {};
+  const amounts = [requests, limits].map((list) => Object.entries(list).sort().join());
+  return [pod.metadata.uid, container.name, containerHash(container), ...amounts].join("_");
+}
 
 /**
  * Returns when a container has last ended. Returns undefined if it runs or has never run.
