@@ -8,7 +8,7 @@ import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { type Exec, systemExec } from "../exec.ts";
-import { canUseTmpfs, mountTmpfs } from "./in-memory.ts";
+import { canUseTmpfs, tmpfsMounter } from "./in-memory.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 import { isMountPoint } from "./mount-table.ts";
 
@@ -43,7 +43,7 @@ test("all files but those of ConfigMaps get a tmpfs, and are written to the disk
   const { kubelet } = machine(t);
   const asked: string[] = [];
   const refuse: Exec = async (_command, args) => {
-    asked.push(`${args[2]} ${args.at(-1)!.split("/").at(-1)}`);
+    if (!args.includes("-onoswap")) asked.push(`${args[2]} ${args.at(-1)!.split("/").at(-1)}`);
     throw new Error("permission denied");
   };
   const mounted = await kubelet(refuse).mount(pod, sources);
@@ -64,7 +64,7 @@ test("a Secret never reaches the disk, comes back after a reboot, and is unmount
   const { dir, kubelet } = machine(t);
   const trial = join(dir, "trial");
   mkdirSync(trial);
-  if (!(await mountTmpfs(systemExec, trial, 0))) return t.skip("this user can't mount");
+  if (!(await tmpfsMounter(systemExec)(trial, 0))) return t.skip("this user can't mount");
   spawnSync("umount", [trial]);
   const { path } = (await kubelet(systemExec).mount(pod, sources)).get("secret")!;
   await kubelet(systemExec).mount(pod, sources);
@@ -81,4 +81,19 @@ test("a pod with its own users only gets a tmpfs if the kernel can translate the
   const answers = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
   assert.deepEqual(answers, [false, false, true, true]);
   assert.equal(canUseTmpfs(pod, "5.15.0"), true);
+});
+
+test("a tmpfs isn't swapped out if the kernel can prevent it, and a kernel that can't is only asked once", async () => {
+  const commands = async (hasNoSwap: boolean) => {
+    const asked: string[] = [];
+    const mount = tmpfsMounter(async (_command, args) => {
+      asked.push(args.slice(2).join(" "));
+      if (!hasNoSwap && args.includes("-onoswap")) throw new Error("bad option");
+      return "";
+    });
+    assert.deepEqual([await mount("/a", 0), await mount("/b", 0)], [true, true]);
+    return asked;
+  };
+  assert.deepEqual(await commands(true), ["-onoswap tmpfs /a", "-onoswap tmpfs /b"]);
+  assert.deepEqual(await commands(false), ["-onoswap tmpfs /a", "tmpfs /a", "tmpfs /b"]);
 });

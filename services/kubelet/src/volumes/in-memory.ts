@@ -8,12 +8,25 @@ import { isMountPoint } from "./mount-table.ts";
  * Mounts a tmpfs, and returns whether this worked. A user namespace may not allow it, and the volume is an ordinary folder then.
  * @param size_bytes 0 means the kernel's default
  */
-export function mountTmpfs(exec: Exec, path: string, size_bytes: number): Promise<boolean> {
-  const size = size_bytes > 0 ? [`-osize=${size_bytes}`] : [];
-  return exec("mount", ["-t", "tmpfs", ...size, "tmpfs", path]).then(
-    () => true,
-    () => false,
-  );
+export type MountTmpfs = (path: string, size_bytes: number) => Promise<boolean>;
+
+/**
+ * The option `noswap` keeps the files of a tmpfs from being written to the swap space. Linux has it since 6.4, and refuses it in a user
+ * namespace. The first mount shows whether it works, so that the later ones needn't run the program twice.
+ */
+export function tmpfsMounter(exec: Exec): MountTmpfs {
+  let hasNoSwap: boolean | undefined;
+  return async (path, size_bytes) => {
+    const size = size_bytes > 0 ? [`-osize=${size_bytes}`] : [];
+    const mount = (...options: string[]) =>
+      exec("mount", ["-t", "tmpfs", ...size, ...options, "tmpfs", path]).then(
+        () => true,
+        () => false,
+      );
+    const isMounted = hasNoSwap !== false && (await mount("-onoswap"));
+    hasNoSwap ??= isMounted;
+    return isMounted || mount();
+  };
 }
 
 /**
@@ -21,10 +34,10 @@ export function mountTmpfs(exec: Exec, path: string, size_bytes: number): Promis
  * A volume that has files on the disk stays there. Running containers would go on seeing the covered files, and so their tokens
  * would expire.
  */
-export async function moveToMemory(exec: Exec, path: string, size_bytes: () => number): Promise<void> {
+export async function moveToMemory(mountTmpfs: MountTmpfs, path: string, size_bytes: () => number): Promise<void> {
   if (await hasFiles(path)) return;
   await mkdir(path, { recursive: true });
-  if (!(await isMountPoint(path))) await mountTmpfs(exec, path, size_bytes());
+  if (!(await isMountPoint(path))) await mountTmpfs(path, size_bytes());
 }
 
 /** Whether a pod can use a tmpfs. One with its own users needs a mount that translates their ids, which tmpfs has since Linux 6.3. */

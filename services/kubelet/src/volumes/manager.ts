@@ -13,7 +13,7 @@ import { writeAtomically } from "./atomic-writer.ts";
 import { type ClaimSource, groupOf, type ResolvedVolume, resolveVolume } from "./claims.ts";
 import { type FileSources, volumeFiles } from "./files.ts";
 import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
-import { mountTmpfs, moveToMemory } from "./in-memory.ts";
+import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
 import { mountLocal } from "./local.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
 import { isMountPoint, mountPoints } from "./mount-table.ts";
@@ -68,11 +68,13 @@ export class VolumeManager {
   /** The volumes that pods have got, by their uid. */
   private readonly mounted = new Map<string, Map<string, MountedVolume>>();
   private readonly ports: VolumePorts;
+  private readonly mountTmpfs: MountTmpfs;
   private readonly root: string;
   private readonly hostPathMounts: Record<string, string>;
 
   constructor(ports: VolumePorts, root: string, hostPathMounts: Record<string, string> = {}) {
     this.ports = ports;
+    this.mountTmpfs = tmpfsMounter(ports.exec);
     this.root = root;
     this.hostPathMounts = hostPathMounts;
   }
@@ -195,7 +197,7 @@ export class VolumeManager {
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
     const files = await volumeFiles(pod, volume, sources);
     if (!volume.configMap && this.ports.keepsSecretsInMemory?.(pod)) {
-      await moveToMemory(this.ports.exec, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
+      await moveToMemory(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
     }
     // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
     const mode = volume.configMap ? 0o777 : 0o1777;
@@ -219,7 +221,7 @@ export class VolumeManager {
     // After a reboot, only the folder is left on which the tmpfs was mounted.
     if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
     await mkdir(plan.path, { recursive: true });
-    if (plan.memory && !(await mountTmpfs(this.ports.exec, plan.path, size_bytes)) && exists) return;
+    if (plan.memory && !(await this.mountTmpfs(plan.path, size_bytes)) && exists) return;
     // A tmpfs begins with the sticky bit, as /tmp has it: users can't delete each other's files. Upstream leaves it there.
     await chmod(plan.path, 0o777 + (plan.memory ? 0o1000 : 0) + (fsGroup === undefined ? 0 : 0o2000));
     if (fsGroup !== undefined) await chown(plan.path, 0, fsGroup);

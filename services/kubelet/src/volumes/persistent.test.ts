@@ -181,7 +181,7 @@ test("an emptyDir in memory is mounted again after a reboot, but not at each syn
   for (const { mount, commands } of [mounting(undefined, {}), mounting(undefined, {})]) {
     const { path } = (await mount(pod))!;
     await mount(pod);
-    assert.deepEqual(commands, [`mount -t tmpfs tmpfs ${path}`]);
+    assert.deepEqual(commands, [`mount -t tmpfs -onoswap tmpfs ${path}`]);
     assert.equal(await isMountPoint(path), false);
   }
   assert.equal(await isMountPoint("/proc"), true);
