@@ -72,6 +72,7 @@ export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: Kit
         random,
         exec,
         csi: plugins?.volumes,
+        localExpansion: plugins?.localExpansion,
         keepsSecretsInMemory: (pod) => config.secretsInMemory && canUseTmpfs(pod, node.machine.kernelVersion),
         warn: (pod, reason, message) => events.emit(pod, "Warning", reason, message),
       },

@@ -1,8 +1,6 @@
 import { compareQuantity, type PersistentVolumeClaim, type Pod, parseQuantity, quantityValue } from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
-import type { NodeExpandVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
 import { messageOf } from "../errors.ts";
-import { type CsiDriver, isFinal } from "./driver.ts";
 import type { CsiUse } from "./requests.ts";
 
 export interface ExpansionPorts {
@@ -17,14 +15,24 @@ export interface ExpansionPorts {
   event(object: Pod | PersistentVolumeClaim, type: "Normal" | "Warning", reason: string, message: string): void;
 }
 
+/** What an expansion needs to know about a volume. `driver` and `handle` together tell it from all others. */
+type Use = Pick<CsiUse, "name" | "driver" | "handle" | "size" | "readOnly">;
+
+/** Enlarges the file system of one volume. */
+export interface Expander {
+  /** Whether the node has a part in the volume's expansions. */
+  expands(): Promise<boolean>;
+  expand(size_bytes: number): Promise<unknown>;
+  /** Whether this error of `expand` says for sure that the expansion has failed. */
+  isFinal(error: unknown): boolean;
+}
+
 export interface Expansion {
   pod: Pod;
-  use: CsiUse;
+  use: Use;
   claim: PersistentVolumeClaim | undefined;
   /** Whether a pod uses the volume already. A failure is only reported then, and doesn't stop the pod. */
   mounted: boolean;
-  request: Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
-  secrets(): Promise<Record<string, string>>;
 }
 
 /** With these codes, a driver says that another attempt with the same size is useless. The user may then ask for a smaller one. */
@@ -32,7 +40,7 @@ const INFEASIBLE: readonly unknown[] = [Code.INVALID_ARGUMENT, Code.OUT_OF_RANGE
 /** In these steps it is the node's turn. A controller that is older than KEP-1790 names no step. */
 const STEPS_OF_THE_NODE = [undefined, "NodeResizePending", "NodeResizeInProgress"];
 
-/** Does the node's part of an expansion: after a volume has grown, its driver enlarges the file system on it. */
+/** Does the node's part of an expansion: after a volume has grown, the file system on it is enlarged, and its claim shows this. */
 export class VolumeExpansion {
   private readonly ports: ExpansionPorts;
   /**
@@ -48,21 +56,23 @@ export class VolumeExpansion {
   }
 
   /** Whether the volume is larger than its claim says. Pods that mount it read-only don't expand it. */
-  isDue(use: CsiUse, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
+  isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const has = claim?.status?.capacity?.["storage"];
     if (has === undefined || use.readOnly || this.settled.get(keyOf(use)) === use.size) return false;
     return STEPS_OF_THE_NODE.includes(stepOf(claim!)) && isSmaller(has, use.size);
   }
 
   /** Expands the file system if necessary. @throws Error if this fails for a volume that isn't mounted yet */
-  async expand(driver: CsiDriver, { pod, use, claim, mounted, request, secrets }: Expansion): Promise<void> {
+  async expand(expander: Expander, { pod, use, claim, mounted }: Expansion): Promise<void> {
     if (!this.isDue(use, claim)) return;
     try {
       // Drivers without this capability finish expansions in their controller.
-      if (!(await driver.expands())) return;
-      const capacityRange = { requiredBytes: quantityValue(use.size), limitBytes: 0 };
+      if (!(await expander.expands())) return;
       if (stepOf(claim) === "NodeResizePending") await this.ports.progressed(claim, "NodeResizeInProgress");
-      await driver.expand({ ...request, capacityRange, secrets: await secrets() }).catch((error) => this.recordRefusal(use, claim, error));
+      await expander.expand(quantityValue(use.size)).catch(async (error) => {
+        if (stepOf(claim) !== undefined && expander.isFinal(error)) await this.recordRefusal(use, claim, error);
+        throw error;
+      });
       await this.ports.expanded(claim, use.size);
     } catch (error) {
       const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
@@ -79,16 +89,14 @@ export class VolumeExpansion {
     for (const object of [pod, claim]) this.ports.event(object, "Normal", "FileSystemResizeSuccessful", message);
   }
 
-  /** Tells the claim's controller and its user that the driver has refused an expansion. @throws the driver's error */
-  private async recordRefusal(use: CsiUse, claim: PersistentVolumeClaim, error: unknown): Promise<never> {
-    if (stepOf(claim) === undefined || !isFinal(error)) throw error;
+  /** Tells the claim's controller and its user that an expansion was refused. */
+  private async recordRefusal(use: Use, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
     // If the user has asked for another size since the last refusal, the controller must get its turn again.
     const wanted = claim.spec?.resources?.requests?.["storage"] ?? use.size;
     const isGivenUp = this.refused.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
     this.refused.add(keyOf(use));
     const step = isGivenUp || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
     await this.ports.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
-    throw error;
   }
 
   /**

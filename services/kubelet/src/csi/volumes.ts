@@ -95,9 +95,12 @@ export class CsiVolumes {
       const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.countsWriters());
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
-      const expand = async (volumePath: string) => {
-        const secrets = () => secretsOf(use.expandSecret, sources);
-        await this.expansion.expand(driver, { pod, use, claim, mounted, request: { ...at, volumePath }, secrets });
+      const expand = (volumePath: string) => {
+        const enlarge = async (requiredBytes: number) => {
+          const secrets = await secretsOf(use.expandSecret, sources);
+          await driver.expand({ ...at, volumePath, capacityRange: { requiredBytes, limitBytes: 0 }, secrets });
+        };
+        return this.expansion.expand({ expands: () => driver.expands(), expand: enlarge, isFinal }, { pod, use, claim, mounted });
       };
       if (mounted && !told?.spec?.requiresRepublish) {
         await expand(path);

@@ -7,6 +7,7 @@ import { claimStatusWriter } from "../csi/claim-status.ts";
 import { CsiNodeWriter } from "../csi/csi-node.ts";
 import type { CsiDriver } from "../csi/driver.ts";
 import { CsiDrivers } from "../csi/drivers.ts";
+import { VolumeExpansion } from "../csi/expansion.ts";
 import { keepVolumeLimits } from "../csi/volume-limits.ts";
 import { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
@@ -19,6 +20,8 @@ const UNSTAGE_MS = 5_000;
 
 export interface NodePlugins {
   volumes: CsiVolumes;
+  /** Expands the volumes of the type `local`, which have no driver. */
+  localExpansion: VolumeExpansion;
   claims: ClaimManager;
   /** Finds drivers and keeps CSINode up to date until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
@@ -49,12 +52,13 @@ export function createNodePlugins(
   const inUse = async (volumesInUse: readonly string[]) => {
     await client.patch(Nodes, nodeName, { type: "merge", body: { status: { volumesInUse } } }, { subresource: "status" });
   };
+  const expansion = { ...claimStatusWriter(client, clock), event: recorder.event };
   const volumes = new CsiVolumes(
     {
       driver: (name) => drivers.registered.get(name),
       inUse,
       updateLimit: joined,
-      expansion: { ...claimStatusWriter(client, clock), event: recorder.event },
+      expansion,
     },
     root,
     nodeName,
@@ -68,6 +72,7 @@ export function createNodePlugins(
   return {
     claims,
     volumes,
+    localExpansion: new VolumeExpansion({ ...expansion, nodeName }),
     async run(signal) {
       void unstage(signal);
       // CSINode needs the Node object as its owner, which may not exist yet.

@@ -13,6 +13,7 @@ export interface ResolvedVolume {
   readOnly: boolean;
   /** The PersistentVolume, if the volume is a claim. */
   persistent?: PersistentVolume;
+  claim?: PersistentVolumeClaim;
   /** Whether containers get a device file instead of a mounted file system (volumeMode Block). */
   block: boolean;
 }
@@ -41,7 +42,7 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
   checkMode(pod, name, persistent!);
   const block = persistent!.spec?.volumeMode === "Block";
   const behind = { name, ...sourceOf(persistent!) } as Volume;
-  return { volume: behind, persistent, block, readOnly: persistentVolumeClaim?.readOnly === true || isReadOnly(behind) };
+  return { volume: behind, persistent, claim, block, readOnly: persistentVolumeClaim?.readOnly === true || isReadOnly(behind) };
 }
 
 /** Returns the group that pods need to use a volume's files, if its annotation names one. A value that isn't a number is ignored. */

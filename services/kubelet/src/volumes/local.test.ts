@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Exec } from "../exec.ts";
-import { mountDisk, mountLocal } from "./local.ts";
+import { expandDisk, mountDisk, mountLocal } from "./local.ts";
 
 const volume = { path: "/dev/disk", fsType: undefined, readOnly: false, mountOptions: [] };
 
@@ -47,4 +47,11 @@ test("a folder is only mounted if the volume has mount options, and a file is re
   assert.equal(await mountLocal(exec, { ...volume, path, mountOptions: ["noexec"] }, target), target);
   assert.deepEqual(commands, [`mount -o bind,noexec ${path} ${target}`]);
   await assert.rejects(mountLocal(exec, { ...volume, path: "/dev/null" }, target), /only directory and block device/);
+});
+
+test("each file system is enlarged by its own program", async () => {
+  const { commands, exec } = disk("");
+  for (const fsType of [undefined, "ext3", "xfs", "btrfs"]) await expandDisk(exec, { ...volume, fsType }, "/a");
+  assert.deepEqual(commands, ["resize2fs /dev/disk", "resize2fs /dev/disk", "xfs_growfs -d /a", "btrfs filesystem resize max /a"]);
+  await assert.rejects(expandDisk(exec, { ...volume, fsType: "vfat" }, "/a"), /resize of format vfat is not supported/);
 });

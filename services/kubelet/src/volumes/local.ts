@@ -13,8 +13,16 @@ export interface LocalVolume {
   mountOptions: readonly string[];
 }
 
-/** Pods that share a disk may start at the same time. Only the first one may format it, so they take turns. */
-let lastFormat: Promise<unknown> = Promise.resolve();
+const DEFAULT_FS_TYPE = "ext4";
+
+let lastTurn: Promise<unknown> = Promise.resolve();
+
+/** Pods that share a disk may start at the same time. Only one of them may format or enlarge it at a time, so they take turns. */
+function inTurn<T>(work: () => Promise<T>): Promise<T> {
+  const turn = lastTurn.then(work);
+  lastTurn = turn.catch(() => {});
+  return turn;
+}
 
 /**
  * Makes the volume's files available, and returns their folder. A missing folder isn't created, because an empty one would hide that a
@@ -38,20 +46,42 @@ export async function mountLocal(exec: Exec, volume: LocalVolume, target: string
 
 /** Mounts a disk, and formats it before if it is empty. A disk that has any file system or partition table is never formatted. */
 export async function mountDisk(exec: Exec, { path, fsType, readOnly, mountOptions }: LocalVolume, target: string): Promise<void> {
-  const type = fsType || "ext4";
+  const type = fsType || DEFAULT_FS_TYPE;
   const format = async () => {
     // Unlike blkid, wipefs tells an empty disk from a failure to read it. Without further flags, it only lists what it finds.
     if ((await exec("wipefs", ["--no-act", "--noheadings", path])).trim() !== "") return;
     if (readOnly) throw new Error(`cannot mount unformatted disk ${path} as we are manipulating it in read-only mode`);
     await exec(`mkfs.${type}`, [...(type.startsWith("ext") ? ["-F", "-m0"] : []), path]);
   };
-  const formatted = lastFormat.then(format);
-  lastFormat = formatted.catch(() => {});
   try {
-    await formatted;
+    await inTurn(format);
     // The mount can be written to even for a pod that only reads, since other pods may use the same file system.
     await exec("mount", ["-t", type, "-o", [...mountOptions, "defaults"].join(","), path, target]);
   } catch (error) {
     throw new Error(`local: failed to mount device ${path} at ${target} (fstype: ${type}), error ${messageOf(error)}`);
   }
+}
+
+/**
+ * Lets the file system of a mounted volume fill its disk, which somebody has enlarged. A folder needs nothing.
+ * @throws Error
+ */
+export async function expandLocal(exec: Exec, volume: Pick<LocalVolume, "path" | "fsType">, target: string): Promise<void> {
+  if ((await stat(volume.path)).isBlockDevice()) await expandDisk(exec, volume, target);
+}
+
+export async function expandDisk(exec: Exec, { path, fsType }: Pick<LocalVolume, "path" | "fsType">, target: string): Promise<void> {
+  const type = fsType || DEFAULT_FS_TYPE;
+  const [command, ...args] = expansionCommand(type, path, target);
+  if (!command) throw new Error(`ResizeFS.Resize - resize of format ${type} is not supported for device ${path} mounted at ${target}`);
+  await inTurn(() => exec(command, args)).catch((error) => {
+    throw new Error(`resize of device ${path} failed: ${messageOf(error)}`);
+  });
+}
+
+/** Returns the program that enlarges a mounted file system and its arguments, or an empty list if there is none for this type. */
+function expansionCommand(type: string, device: string, target: string): string[] {
+  if (type === "ext3" || type === "ext4") return ["resize2fs", device];
+  if (type === "xfs") return ["xfs_growfs", "-d", target];
+  return type === "btrfs" ? ["btrfs", "filesystem", "resize", "max", target] : [];
 }

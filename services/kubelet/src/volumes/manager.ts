@@ -1,9 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { chmod, chown, lstat, mkdir, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Pod, PROVISIONED_BY } from "@flotilla/api";
+import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt } from "@flotilla/base";
 import type { ImageSpec } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { VolumeExpansion } from "../csi/expansion.ts";
 import { useOf } from "../csi/requests.ts";
 import type { CsiSource, CsiVolumes } from "../csi/volumes.ts";
 import { messageOf, PodRejection, SyncError } from "../errors.ts";
@@ -14,7 +15,7 @@ import { type ClaimSource, groupOf, type ResolvedVolume, resolveVolume } from ".
 import { type FileSources, volumeFiles } from "./files.ts";
 import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
 import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
-import { mountLocal } from "./local.ts";
+import { expandLocal, mountLocal } from "./local.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
 import { isMountPoint, mountPoints } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
@@ -53,6 +54,7 @@ interface VolumePorts {
   random: Random;
   exec: Exec;
   csi?: CsiVolumes;
+  localExpansion?: VolumeExpansion;
   /** Whether the pod's secret, downwardAPI and projected volumes get a tmpfs. */
   keepsSecretsInMemory?(pod: Pod): boolean;
   /** Records an event about a failure that doesn't stop the pod. */
@@ -143,12 +145,8 @@ export class VolumeManager {
     return results.map((r) => (r as PromiseFulfilledResult<ResolvedVolume>).value);
   }
 
-  private async setUp(
-    pod: Pod,
-    plan: VolumePlan,
-    { volume, persistent, readOnly, block }: ResolvedVolume,
-    sources: VolumeSources,
-  ): Promise<string> {
+  private async setUp(pod: Pod, plan: VolumePlan, resolved: ResolvedVolume, sources: VolumeSources): Promise<string> {
+    const { volume, persistent, readOnly, block } = resolved;
     const fsGroup = pod.spec?.securityContext?.fsGroup;
     const mountOptions = persistent?.spec?.mountOptions ?? [];
     switch (plan.kind) {
@@ -165,14 +163,8 @@ export class VolumeManager {
         await prepareHostPath(path, plan.type, persistent?.metadata.annotations?.[PROVISIONED_BY] !== undefined);
         return path;
       }
-      case "local": {
-        const source = onHost(this.hostPathMounts, plan.source);
-        if (block) return blockDevice(source);
-        const path = await mountLocal(this.ports.exec, { path: source, fsType: plan.fsType, readOnly, mountOptions }, plan.path);
-        // A pod that only reads mustn't take the files away from the group that writes them.
-        if (!readOnly) await this.own(pod, volume.name, path);
-        return path;
-      }
+      case "local":
+        return this.local(pod, plan, resolved);
       case "nfs": {
         if (block) throw new Error("a share has no block device: volumeMode Block cannot be had");
         await mountNfs(this.ports.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
@@ -192,6 +184,24 @@ export class VolumeManager {
       case "unsupported":
         throw new Error(`no volume plugin matched: this node cannot mount volumes of the type ${plan.plugin}`);
     }
+  }
+
+  private async local(pod: Pod, plan: Extract<VolumePlan, { kind: "local" }>, resolved: ResolvedVolume): Promise<string> {
+    const { exec, localExpansion } = this.ports;
+    const { volume, claim, readOnly, block } = resolved;
+    const persistent = resolved.persistent!;
+    const mountOptions = persistent.spec?.mountOptions ?? [];
+    const local = { path: onHost(this.hostPathMounts, plan.source), fsType: plan.fsType, readOnly, mountOptions };
+    const path = await (block ? blockDevice(local.path) : mountLocal(exec, local, plan.path));
+    // A pod that only reads mustn't take the files away from the group that writes them.
+    if (!block && !readOnly) await this.own(pod, volume.name, path);
+    const { name = "", uid = "" } = persistent.metadata;
+    const use = { name, driver: "local", handle: uid, size: storageCapacity(persistent), readOnly };
+    const mounted = this.mounted.get(pod.metadata.uid!)?.has(volume.name) ?? false;
+    // If the pod gets the device itself, its content is the pod's business. Only the claim's status is changed then.
+    const expand = async () => block || expandLocal(exec, local, path);
+    await localExpansion?.expand({ expands: async () => true, expand, isFinal: () => true }, { pod, use, claim, mounted });
+    return path;
   }
 
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
