@@ -14,7 +14,7 @@ export interface Cgroups {
   /** Says why CPU and memory limits can't be enforced. Undefined if they can. */
   problem: string | undefined;
   /**
-   * Creates the cgroups of a container, or of a pod that has limits as a whole, and returns their folders. Returns an empty list
+   * Creates the cgroups of a container, or of a pod whose sandbox has resources, and returns their folders. Returns an empty list
    * if cgroups aren't writable.
    * @param pod the folders of the pod's own cgroups, if it has any
    */

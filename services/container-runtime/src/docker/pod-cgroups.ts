@@ -12,7 +12,7 @@ interface Owner {
 }
 
 /**
- * Manages the cgroups of pods that have limits as a whole. Docker has no such limits, so the cgroup is created here, and Docker
+ * Manages the cgroups of pods that have resources as a whole. Docker has no such limits, so the cgroup is created here, and Docker
  * puts the pod's containers into it.
  * @param parent Docker's name of the cgroup of all pods, or undefined if the daemon chooses one
  */
@@ -23,9 +23,9 @@ export function createPodCgroups(parent: string | undefined) {
       if (resources) cgroups?.create(podCgroupName(uid, id), resources);
     },
 
-    /** Returns the parent of a new container's cgroup. */
+    /** Returns the parent of a new container's cgroup. If cgroups aren't writable, the pod has none, since nobody could set its weight. */
     parentOf: ({ id, uid }: Owner, resources: LinuxContainerResources | undefined): string | undefined =>
-      parent !== undefined && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
+      cgroups && !cgroups.problem && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
 
     update({ id, uid }: Owner, resources: LinuxContainerResources): void {
       if (!cgroups || cgroups.problem) throw criErrors.unsupported("the daemon's cgroups leave no room for limits of a pod as a whole");

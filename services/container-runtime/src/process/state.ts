@@ -22,7 +22,7 @@ export interface SandboxState {
   networked: boolean;
   /** Set while the sandbox is being made. If the adapter is killed meanwhile, the next one removes what exists of it. */
   unfinished?: boolean;
-  /** The cgroup folders of a pod that has limits as a whole. Its containers' cgroups are inside of them. */
+  /** The cgroup folders of a pod whose sandbox was made with resources. Its containers' cgroups are inside of them. */
   cgroups?: string[];
 }
 

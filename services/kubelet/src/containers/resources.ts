@@ -1,6 +1,15 @@
-import { type Container, containerResources, hasPodLevelResources, type Pod, podLimits, podQosClass, podRequests } from "@flotilla/api";
+import {
+  type Container,
+  containerResources,
+  hasPodLevelResources,
+  type Pod,
+  type PodSpec,
+  podLimits,
+  podQosClass,
+  podRequests,
+} from "@flotilla/api";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
-import { isSidecar } from "../pods/pod.ts";
+import { isSidecar, isStaticPod } from "../pods/pod.ts";
 import { bytes, milliCpu } from "../pods/quantity.ts";
 
 const SHARES_MIN = 2;
@@ -26,9 +35,22 @@ export function linuxResources(
   return { ...cgroupSettings(requests, { ...inherited, ...limits }), oomScoreAdj: oom };
 }
 
-/** Returns the resource settings of the pod as a whole, or undefined if it has none (KEP-2837). */
-export function podResources({ spec }: Pod): cri.LinuxContainerResources | undefined {
-  return hasPodLevelResources(spec!) ? cgroupSettings(podRequests(spec!), podLimits(spec!)) : undefined;
+/**
+ * Returns the resource settings of the pod as a whole (KEP-2837), for which our runtimes make a cgroup around its containers. Running
+ * containers can't be moved there later. So a pod that a resize may give such resources has settings from its start, which only contain
+ * its weight. Static and BestEffort pods can't get any, and the result for them is undefined.
+ */
+export function podResources(pod: Pod): cri.LinuxContainerResources | undefined {
+  const spec = pod.spec!;
+  if (hasPodLevelResources(spec)) return cgroupSettings(podRequests(spec), enforcedLimits(spec));
+  return isStaticPod(pod) || podQosClass(spec) === "BestEffort" ? undefined : cgroupSettings(podRequests(spec), {});
+}
+
+/** Returns the limits of a pod's cgroup. The sum of the containers' limits only counts if each of them has one. */
+function enforcedLimits(spec: PodSpec): Amounts {
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+  const isLimited = (name: string) => spec.resources?.limits?.[name] || containers.every(({ resources }) => resources?.limits?.[name]);
+  return Object.fromEntries(Object.entries(podLimits(spec)).filter(([name]) => isLimited(name)));
 }
 
 /** Converts requests and limits to cgroup settings (upstream's MilliCPUToShares and MilliCPUToQuota). */

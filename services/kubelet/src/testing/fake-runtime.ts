@@ -155,6 +155,10 @@ export class FakeRuntime implements Runtime {
   }
 
   async updatePodSandboxResources(id: string, resources: cri.LinuxContainerResources): Promise<void> {
+    const linux = this.sandboxes.get(id)?.config.linux;
+    // Our runtimes only make a cgroup for a pod that begins with resources.
+    if (!linux?.resources) throw new RpcError(Code.UNIMPLEMENTED, "the pod has no cgroup");
+    linux.resources = resources;
     this.calls.push(`update sandbox ${id} ${resources.cpuQuota} ${resources.memoryLimitInBytes}`);
   }
 

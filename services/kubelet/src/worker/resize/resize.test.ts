@@ -87,6 +87,7 @@ test("if the limits of the whole pod change, containers without their own limits
   await eventually("Running", () => status("whole")?.phase === "Running");
   assert.equal(h.runtime.byName("whole")!.config.linux!.resources!.memoryLimitInBytes, 256 * 2 ** 20);
   assert.equal(status("whole")!.qosClass, "Guaranteed");
+  h.runtime.calls.length = 0;
   await resizePod("whole", podOf("200m"));
   await eventually(
     "the status",
@@ -107,4 +108,43 @@ test("a container that has its limit from its pod restarts for a new one, if its
     "the restart",
     () => status("heir")!.containerStatuses![0]!.restartCount === 1 && !condition("heir", "PodResizeInProgress"),
   );
+});
+
+const sandboxResources = (name: string) => h.runtime.sandboxes.get(h.runtime.byName(name)!.sandboxId)!.config.linux!.resources;
+const isResized = (name: string) => status(name)?.observedGeneration === 2 && !condition(name, "PodResizeInProgress");
+
+test("a pod that was started without resources as a whole can get some, even below what its container has had", async () => {
+  await run("late", both("50m"));
+  const calls = h.runtime.calls.length;
+  await resizePod("late", { resources: both("30m"), containers: [container("late", both("20m"))] });
+  await eventually("the resize", () => isResized("late"));
+  const updates = h.runtime.calls.slice(calls).map((call) => call.replace(/ s\d+| 67108864/g, ""));
+  assert.deepEqual(updates, ["update sandbox 5000", "update late 2000", "update sandbox 3000"]);
+});
+
+test("a pod without resources as a whole has no limits, and weighs as much as its containers request", async () => {
+  await run("weighed", both("10m"));
+  const settings = () => [sandboxResources("weighed")?.cpuShares, sandboxResources("weighed")?.memoryLimitInBytes];
+  assert.deepEqual(settings(), [10, 0]);
+  await resize("weighed", both("20m"));
+  await eventually("the resize", () => isResized("weighed"));
+  assert.deepEqual(settings(), [20, 0]);
+  await run("effortless", {});
+  assert.equal(sandboxResources("effortless"), undefined, "no resize can give a BestEffort pod resources");
+});
+
+test("the memory limit of one container isn't that of the whole pod, if another container has none", async () => {
+  const containers = [container("bounded", { limits: { memory: "16Mi" } }), container("boundless", {})];
+  await h.api.create(Pods, makePod("mixed", { resources: { limits: { cpu: "10m" } }, containers } as never));
+  await eventually("Running", () => status("mixed")?.phase === "Running");
+  assert.deepEqual([sandboxResources("bounded")!.cpuQuota, sandboxResources("bounded")!.memoryLimitInBytes], [1_000, 0]);
+});
+
+test("a first memory limit isn't set while more than that is in use", async () => {
+  const requests = { memory: "1Ki" };
+  await run("filled", { requests });
+  h.runtime.memory.set("filled", 2_000);
+  await resize("filled", { requests, limits: requests });
+  const refused = await eventually("the error", () => condition("filled", "PodResizeInProgress")?.message);
+  assert.match(refused, /memory limit \(1024\) below current usage/);
 });

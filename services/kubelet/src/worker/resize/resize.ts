@@ -1,4 +1,13 @@
-import { type Container, type Int64, jsonEqual, maxResourceLists, type Pod, quantityValue, type ResourceList } from "@flotilla/api";
+import {
+  type Container,
+  hasPodLevelResources,
+  type Int64,
+  jsonEqual,
+  maxResourceLists,
+  type Pod,
+  quantityValue,
+  type ResourceList,
+} from "@flotilla/api";
 import { linuxResources, podResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
 import { messageOf } from "../../errors.ts";
@@ -70,7 +79,7 @@ export class PodResources {
 
   /**
    * Changes the limits of the sandbox and of running containers to what the pod was given. Returns true if something was changed,
-   * or if a container has to be restarted.
+   * if a container has to be restarted, or if the status has to show that this has failed.
    */
   async apply(kit: StopKit, desired: Pod, observed: ObservedPod): Promise<boolean> {
     const pod = this.pod(desired);
@@ -96,11 +105,13 @@ export class PodResources {
       changed ||= settle !== undefined;
     } catch (error) {
       const message = messageOf(error);
+      const isFirst = this.progress?.error === undefined;
       if (this.progress?.error !== message) tell(kit, pod, "Warning", "error", message);
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };
-      return changed;
+      return changed || isFirst;
     }
     if (this.progress && !changed) {
+      await updateWeight(kit, pod, observed);
       this.progress = undefined;
       tell(kit, pod, "Normal", "completed");
       return true;
@@ -130,7 +141,10 @@ export class PodResources {
       kit.runtime.updatePodSandboxResources(sandbox.id, podResources({ ...pod, spec: { ...pod.spec!, resources } })!);
     await set({
       requests: maxResourceLists(before?.requests ?? {}, wanted.requests ?? {}),
-      limits: maxResourceLists(before?.limits ?? {}, wanted.limits ?? {}),
+      limits: [before?.limits ?? {}, ...ids.map((id) => cpuLimitWithin(wanted, this.applied.get(id)))].reduce(
+        (larger, limits) => maxResourceLists(larger, limits),
+        wanted.limits ?? {},
+      ),
     });
     return async () => {
       await set(wanted);
@@ -150,6 +164,20 @@ export class PodResources {
     }
     this.applied.set(current.id, wanted);
   }
+}
+
+/** Returns a container's CPU limit if its pod is to have one, too. A pod's first limit may be below what the container has had so far. */
+function cpuLimitWithin(pod: Requirements, container: Requirements | undefined): ResourceList {
+  const cpu = container?.limits?.["cpu"];
+  return cpu && pod.limits?.["cpu"] ? { cpu } : {};
+}
+
+/** A pod without resources as a whole weighs as much as its containers request, which a resize may have changed. */
+async function updateWeight(kit: Pick<Kit, "runtime">, pod: Pod, { sandboxes }: ObservedPod): Promise<void> {
+  const sandbox = sandboxes.find((s) => s.ready);
+  const resources = hasPodLevelResources(pod.spec!) ? undefined : podResources(pod);
+  // A runtime that has made no cgroup for the pod refuses this. The containers' own weights are all that counts then.
+  if (sandbox && resources) await kit.runtime.updatePodSandboxResources(sandbox.id, resources).catch(() => {});
 }
 
 /** Returns a container's resources together with the limits that it has from its pod, because it has none of its own. */
@@ -174,7 +202,8 @@ async function refuseBelowUsage(
   wanted: Requirements,
 ): Promise<void> {
   const limit = quantityValue((wanted.limits as ResourceList | undefined)?.["memory"]);
-  if (limit === 0 || limit >= quantityValue((before?.limits as ResourceList | undefined)?.["memory"])) return;
+  const limitBefore = quantityValue((before?.limits as ResourceList | undefined)?.["memory"]) || Number.POSITIVE_INFINITY;
+  if (limit === 0 || limit >= limitBefore) return;
   const stats = (await kit.runtime.listContainerStats()).filter((s) => ids.includes(s.attributes?.id ?? ""));
   const used = stats.reduce((sum, { memory }) => sum + Number(memory?.workingSetBytes?.value ?? 0), 0);
   if (used > limit) throw new Error(`attempting to set container memory limit (${limit}) below current usage (${used})`);
