@@ -40,8 +40,6 @@ const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
     / LoadBalancer Service without NodePort /,
     "Flotilla's load balancer forwards to node ports, so it refuses a Service without them, and an event says so.",
   ],
-  [/cannot get any/, "A pod that was started without limits as a whole can't get any, and its condition PodResizeInProgress says so."],
-  [/ loopback local block volume should support online expansion/, "Flotilla's kubelet only expands the volumes of CSI drivers."],
   [
     / AttachRequired changes from true to false /,
     "The test's driver only mounts attached volumes, and Flotilla detaches this one sooner than upstream.",
