@@ -4,11 +4,12 @@ import { dirname, join } from "node:path";
 import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
 import { csiVolumeName, isApiError } from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
+import type { NodeExpandVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
 import { Checkpoint } from "../checkpoint.ts";
 import type { ObjectSource } from "../env/resolve.ts";
 import { PodRejection } from "../errors.ts";
 import { type CsiDriver, isFinal } from "./driver.ts";
-import { type ExpansionPorts, VolumeExpansion } from "./expansion.ts";
+import { type Expander, type ExpansionPorts, VolumeExpansion } from "./expansion.ts";
 import { attachmentName, type CsiUse, capabilityOf, type NamespacedName, podInfo, stagingFolder, takesGroup } from "./requests.ts";
 
 /** Reads the API objects that describe drivers, attached volumes and claims. */
@@ -95,13 +96,8 @@ export class CsiVolumes {
       const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.countsWriters());
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
-      const expand = (volumePath: string) => {
-        const enlarge = async (requiredBytes: number) => {
-          const secrets = await secretsOf(use.expandSecret, sources);
-          await driver.expand({ ...at, volumePath, capacityRange: { requiredBytes, limitBytes: 0 }, secrets });
-        };
-        return this.expansion.expand({ expands: () => driver.expands(), expand: enlarge, isFinal }, { pod, use, claim, mounted });
-      };
+      const expand = (volumePath: string) =>
+        this.expansion.expand(expanderOf(driver, { ...at, volumePath }, use, sources), { pod, use, claim, mounted });
       if (mounted && !told?.spec?.requiresRepublish) {
         await expand(path);
         return result;
@@ -310,6 +306,15 @@ function checkMode({ inline, driver }: CsiUse, told: CSIDriver | undefined): voi
   if (modes.includes(mode)) return;
   throw new Error(`volume mode "${mode}" not supported by driver ${driver} (only supports ${JSON.stringify(modes)})`);
 }
+
+type Place = Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
+
+const expanderOf = (driver: CsiDriver, place: Place, use: CsiUse, sources: CsiSources): Expander => ({
+  expands: () => driver.expands(),
+  expand: async (requiredBytes) =>
+    driver.expand({ ...place, capacityRange: { requiredBytes, limitBytes: 0 }, secrets: await secretsOf(use.expandSecret, sources) }),
+  isFinal,
+});
 
 async function secretsOf(ref: NamespacedName | undefined, { objects }: CsiSources): Promise<Record<string, string>> {
   if (!ref?.name) return {};
