@@ -17,7 +17,9 @@ const SCALARS: Partial<Record<Scalar, ScalarShape>> = {
 };
 /** Any JSON value, as in ControllerRevision.data. It has one owner. */
 const RAW: Shape = { kind: "any", atomic: true };
-const isRaw = (scalar: Scalar) => scalar === "raw" || scalar === "json" || scalar === "fields" || scalar.startsWith("schemaOr");
+const isRaw = (scalar: Scalar) => scalar === "raw" || scalar === "json" || scalar.startsWith("schemaOr");
+/** The field set of a manager, which a template's metadata can have, too. It must be an object. */
+const FIELD_SET: Shape = { kind: "map", item: RAW, atomic: true };
 
 /** Fields never change, so each gets its shape once. */
 const shapes = new WeakMap<Field, Shape>();
@@ -50,6 +52,7 @@ const keyDefault = (field: Field | undefined): unknown => field && (field.defaul
 
 function elementShape({ scalar }: Field, type: StructType | undefined): Shape {
   if (type) return { kind: "struct", type, atomic: type.atomic };
+  if (scalar === "fields") return FIELD_SET;
   return scalar === undefined || isRaw(scalar) ? RAW : { kind: "scalar", type: SCALARS[scalar] ?? "untyped" };
 }
 
