@@ -98,7 +98,7 @@ export function createSandboxes(context: ProcessContext) {
 
     updateResources(id: string, resources: LinuxContainerResources): void {
       const sandbox = needSandbox(context, id);
-      if (!sandbox.cgroups) throw criErrors.unsupported("a pod that was made without limits as a whole cannot get any");
+      if (!sandbox.cgroups) throw criErrors.unsupported("a sandbox that was made without resources cannot get any");
       context.cgroups.update(sandbox.cgroups, resources);
       sandbox.config.linux!.resources = resources;
       context.sandboxFolder.save(sandbox);

@@ -7,6 +7,7 @@ import {
   podLimits,
   podQosClass,
   podRequests,
+  quantityValue,
 } from "@flotilla/api";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { isSidecar, isStaticPod } from "../pods/pod.ts";
@@ -36,25 +37,29 @@ export function linuxResources(
 }
 
 /**
- * Returns the resource settings of the pod as a whole (KEP-2837), for which our runtimes make a cgroup around its containers. Running
- * containers can't be moved there later. So a pod that a resize may give such resources has settings from its start, which only contain
- * its weight. Static and BestEffort pods can't get any, and the result for them is undefined.
+ * Returns the resource settings of the pod as a whole, for which our runtimes make a cgroup around its containers. Static pods only
+ * get one if they name such resources (KEP-2837), since nobody can resize them. The result is undefined otherwise.
  */
 export function podResources(pod: Pod): cri.LinuxContainerResources | undefined {
-  const spec = pod.spec!;
-  if (hasPodLevelResources(spec)) return cgroupSettings(podRequests(spec), enforcedLimits(spec));
-  return isStaticPod(pod) || podQosClass(spec) === "BestEffort" ? undefined : cgroupSettings(podRequests(spec), {});
+  if (isStaticPod(pod) && !hasPodLevelResources(pod.spec!)) return undefined;
+  const { requests, limits } = podAmounts(pod.spec!);
+  return cgroupSettings(requests, limits);
 }
 
-/** Returns the limits of a pod's cgroup. The sum of the containers' limits only counts if each of them has one. */
-function enforcedLimits(spec: PodSpec): Amounts {
+export type CgroupAmounts = { requests: Amounts; limits: Amounts };
+
+/** Returns the requests and limits of a pod's cgroup. The sum of the containers' limits only counts if each of them has one. */
+export function podAmounts(spec: PodSpec): CgroupAmounts {
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
-  const isLimited = (name: string) => spec.resources?.limits?.[name] || containers.every(({ resources }) => resources?.limits?.[name]);
-  return Object.fromEntries(Object.entries(podLimits(spec)).filter(([name]) => isLimited(name)));
+  const isLimited = (name: string) => hasLimit(spec, name) || containers.every((container) => hasLimit(container, name));
+  return { requests: podRequests(spec), limits: Object.fromEntries(Object.entries(podLimits(spec)).filter(([name]) => isLimited(name))) };
 }
+
+/** A limit of zero is none. */
+const hasLimit = ({ resources }: Pick<Container, "resources">, name: string): boolean => quantityValue(resources?.limits?.[name]) > 0;
 
 /** Converts requests and limits to cgroup settings (upstream's MilliCPUToShares and MilliCPUToQuota). */
-function cgroupSettings(requests: Amounts, limits: Amounts): cri.LinuxContainerResources {
+export function cgroupSettings(requests: Amounts, limits: Amounts): cri.LinuxContainerResources {
   const shareMilli = "cpu" in requests ? milliCpu(requests["cpu"]) : milliCpu(limits["cpu"]);
   const limitMilli = milliCpu(limits["cpu"]);
   return cri.LinuxContainerResources.create({

@@ -35,6 +35,7 @@ export function withGiven(pod: Pod, given: Given | undefined): Pod {
   const spec = { ...pod.spec!, containers: mainContainers(pod).map(apply) };
   if (pod.spec?.initContainers) spec.initContainers = initContainers(pod).map(apply);
   if (given.has(WHOLE_POD)) spec.resources = given.get(WHOLE_POD)!;
+  else delete spec.resources;
   return { ...pod, spec };
 }
 

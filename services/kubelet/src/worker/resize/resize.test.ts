@@ -113,24 +113,45 @@ test("a container that has its limit from its pod restarts for a new one, if its
 const sandboxResources = (name: string) => h.runtime.sandboxes.get(h.runtime.byName(name)!.sandboxId)!.config.linux!.resources;
 const isResized = (name: string) => status(name)?.observedGeneration === 2 && !condition(name, "PodResizeInProgress");
 
+/** Resizes a pod, and returns the CPU quotas that its sandbox and its container have got, in their order. */
+async function quotasOfResize(name: string, spec: object): Promise<string[]> {
+  const calls = h.runtime.calls.length;
+  await resizePod(name, spec);
+  await eventually("the resize", () => isResized(name));
+  return h.runtime.calls.slice(calls).map((call) => call.replace(/^update | s\d+| \d+$/g, ""));
+}
+
 test("a pod that was started without resources as a whole can get some, even below what its container has had", async () => {
   await run("late", both("50m"));
-  const calls = h.runtime.calls.length;
-  await resizePod("late", { resources: both("30m"), containers: [container("late", both("20m"))] });
-  await eventually("the resize", () => isResized("late"));
-  const updates = h.runtime.calls.slice(calls).map((call) => call.replace(/ s\d+| 67108864/g, ""));
-  assert.deepEqual(updates, ["update sandbox 5000", "update late 2000", "update sandbox 3000"]);
+  const quotas = await quotasOfResize("late", { resources: both("30m"), containers: [container("late", both("20m"))] });
+  assert.deepEqual(quotas, ["late 2000", "sandbox 3000"]);
 });
 
-test("a pod without resources as a whole has no limits, and weighs as much as its containers request", async () => {
-  await run("weighed", both("10m"));
-  const settings = () => [sandboxResources("weighed")?.cpuShares, sandboxResources("weighed")?.memoryLimitInBytes];
-  assert.deepEqual(settings(), [10, 0]);
-  await resize("weighed", both("20m"));
-  await eventually("the resize", () => isResized("weighed"));
-  assert.deepEqual(settings(), [20, 0]);
+test("a pod's cgroup has the sum of its containers' resources, and grows before them", async () => {
+  await run("summed", both("10m"));
+  const settings = () => [sandboxResources("summed")?.cpuShares, sandboxResources("summed")?.memoryLimitInBytes];
+  assert.deepEqual(settings(), [10, 64 * 2 ** 20]);
+  const quotas = await quotasOfResize("summed", { containers: [container("summed", both("20m", "70Mi"))] });
+  assert.deepEqual(quotas, ["sandbox 2000", "summed 2000", "sandbox 2000"]);
+  assert.deepEqual(settings(), [20, 70 * 2 ** 20]);
   await run("effortless", {});
-  assert.equal(sandboxResources("effortless"), undefined, "no resize can give a BestEffort pod resources");
+  assert.deepEqual([sandboxResources("effortless")?.cpuShares, sandboxResources("effortless")?.memoryLimitInBytes], [2, 0]);
+});
+
+test("a pod that only names requests as a whole doesn't keep its container at the old limit", async () => {
+  const podOf = (cpu: string) => ({
+    resources: { requests: { cpu: "10m" } },
+    containers: [container("capped", { requests: { cpu: "10m" }, limits: { cpu } })],
+  });
+  await h.api.create(Pods, makePod("capped", podOf("20m") as never));
+  await eventually("Running", () => status("capped")?.phase === "Running");
+  assert.deepEqual(await quotasOfResize("capped", podOf("40m")), ["sandbox 4000", "capped 4000", "sandbox 4000"]);
+});
+
+test("containers are resized even if the runtime has no cgroup for their pod", async () => {
+  await run("bare", both("10m"));
+  h.runtime.sandboxes.get(h.runtime.byName("bare")!.sandboxId)!.config.linux!.resources = undefined;
+  assert.deepEqual(await quotasOfResize("bare", { containers: [container("bare", both("20m"))] }), ["bare 2000"]);
 });
 
 test("the memory limit of one container isn't that of the whole pod, if another container has none", async () => {

@@ -1,14 +1,5 @@
-import {
-  type Container,
-  hasPodLevelResources,
-  type Int64,
-  jsonEqual,
-  maxResourceLists,
-  type Pod,
-  quantityValue,
-  type ResourceList,
-} from "@flotilla/api";
-import { linuxResources, podResources } from "../../containers/resources.ts";
+import { type Container, type Int64, jsonEqual, type Pod, quantityValue, type ResourceList } from "@flotilla/api";
+import { linuxResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
 import { messageOf } from "../../errors.ts";
 import { allContainers, initContainers, mainContainers } from "../../pods/pod.ts";
@@ -17,6 +8,7 @@ import type { Kit, StopKit } from "../kit.ts";
 import { refuseResize } from "./decide.ts";
 import { asked, firstGiven, type Given, type Requirements, type ResizeRefusal, WHOLE_POD, withGiven } from "./given.ts";
 import type { Waiting } from "./order.ts";
+import { PodCgroup } from "./pod-cgroup.ts";
 
 /**
  * Manages the resources of a pod while it runs. Invariants:
@@ -33,6 +25,7 @@ export class PodResources {
   private since_ms = 0;
   /** The resources that are in force, by container id. Those of the whole pod have the key `WHOLE_POD`. */
   private readonly applied = new Map<string, Requirements>();
+  private readonly cgroup = new PodCgroup();
 
   pod(desired: Pod): Pod {
     return withGiven(desired, this.given);
@@ -71,6 +64,7 @@ export class PodResources {
       return false;
     }
     this.pending = undefined;
+    this.cgroup.begin(this.pod(desired));
     this.given = wanted;
     this.progress = { generation: desired.metadata.generation };
     tell(kit, desired, "Normal", "started");
@@ -88,7 +82,11 @@ export class PodResources {
     for (const id of this.applied.keys()) if (!known.has(id)) this.applied.delete(id);
     let changed = false;
     try {
-      const settle = await this.changeSandbox(kit, pod, observed);
+      const sandboxId = observed.sandboxes.find((s) => s.ready)?.id;
+      const whole = this.newForWholePod(sandboxId);
+      const ids = running.map((c) => c.id);
+      if (whole) await refuseBelowUsage(kit, ids, this.applied.get(WHOLE_POD), whole);
+      await this.cgroup.widen(kit.runtime, pod, sandboxId);
       for (const current of running) {
         const container = allContainers(pod).find((c) => c.name === current.name);
         const wanted = this.given?.get(current.name);
@@ -96,13 +94,14 @@ export class PodResources {
         // After a restart of the kubelet the container has the resources that its status shows.
         if (!this.applied.has(current.id) && !this.progress) this.applied.set(current.id, wanted);
         // A container without its own limit has that of the pod, which has changed.
-        const inherits = settle !== undefined && !(wanted.limits?.["cpu"] && wanted.limits["memory"]);
+        const inherits = whole !== undefined && !(wanted.limits?.["cpu"] && wanted.limits["memory"]);
         if (jsonEqual(this.applied.get(current.id), wanted) && !inherits) continue;
         await this.change(kit, pod, container, current, wanted);
         changed = true;
       }
-      await settle?.();
-      changed ||= settle !== undefined;
+      await this.cgroup.settle(kit.runtime, pod, sandboxId);
+      if (whole) this.applied.set(WHOLE_POD, whole);
+      changed ||= whole !== undefined;
     } catch (error) {
       const message = messageOf(error);
       const isFirst = this.progress?.error === undefined;
@@ -111,7 +110,6 @@ export class PodResources {
       return changed || isFirst;
     }
     if (this.progress && !changed) {
-      await updateWeight(kit, pod, observed);
       this.progress = undefined;
       tell(kit, pod, "Normal", "completed");
       return true;
@@ -119,37 +117,13 @@ export class PodResources {
     return changed;
   }
 
-  /**
-   * Changes the limits of the pod as a whole. This takes two steps, because no cgroup can have more than the one around it.
-   * Example for a change from 200m to 100m CPU:
-   *
-   *   1. pod 200m, the larger of both
-   *   2. containers get their new limits
-   *   3. pod 100m
-   * @returns a function for the last step, or undefined if the limits stay the same
-   */
-  private async changeSandbox(kit: Pick<Kit, "runtime">, pod: Pod, observed: ObservedPod): Promise<(() => Promise<void>) | undefined> {
+  /** Returns the resources that the pod names for itself as a whole, if they aren't in force yet. */
+  private newForWholePod(sandboxId: string | undefined): Requirements | undefined {
     const wanted = this.given?.get(WHOLE_POD);
-    const sandbox = observed.sandboxes.find((s) => s.ready);
-    const before = this.applied.get(WHOLE_POD);
+    if (!wanted) return undefined;
     // A new sandbox has the resources that the pod was given. After a restart of the kubelet they come from the status.
-    if (wanted && (!sandbox || (!before && !this.progress))) this.applied.set(WHOLE_POD, wanted);
-    if (!wanted || !sandbox || jsonEqual(this.applied.get(WHOLE_POD), wanted)) return undefined;
-    const ids = observed.containers.filter((c) => c.state === "running").map((c) => c.id);
-    await refuseBelowUsage(kit, ids, before, wanted);
-    const set = (resources: Requirements) =>
-      kit.runtime.updatePodSandboxResources(sandbox.id, podResources({ ...pod, spec: { ...pod.spec!, resources } })!);
-    await set({
-      requests: maxResourceLists(before?.requests ?? {}, wanted.requests ?? {}),
-      limits: [before?.limits ?? {}, ...ids.map((id) => cpuLimitWithin(wanted, this.applied.get(id)))].reduce(
-        (larger, limits) => maxResourceLists(larger, limits),
-        wanted.limits ?? {},
-      ),
-    });
-    return async () => {
-      await set(wanted);
-      this.applied.set(WHOLE_POD, wanted);
-    };
+    if (sandboxId === undefined || (!this.applied.has(WHOLE_POD) && !this.progress)) this.applied.set(WHOLE_POD, wanted);
+    return jsonEqual(this.applied.get(WHOLE_POD), wanted) ? undefined : wanted;
   }
 
   private async change(kit: StopKit, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
@@ -164,20 +138,6 @@ export class PodResources {
     }
     this.applied.set(current.id, wanted);
   }
-}
-
-/** Returns a container's CPU limit if its pod is to have one, too. A pod's first limit may be below what the container has had so far. */
-function cpuLimitWithin(pod: Requirements, container: Requirements | undefined): ResourceList {
-  const cpu = container?.limits?.["cpu"];
-  return cpu && pod.limits?.["cpu"] ? { cpu } : {};
-}
-
-/** A pod without resources as a whole weighs as much as its containers request, which a resize may have changed. */
-async function updateWeight(kit: Pick<Kit, "runtime">, pod: Pod, { sandboxes }: ObservedPod): Promise<void> {
-  const sandbox = sandboxes.find((s) => s.ready);
-  const resources = hasPodLevelResources(pod.spec!) ? undefined : podResources(pod);
-  // A runtime that has made no cgroup for the pod refuses this. The containers' own weights are all that counts then.
-  if (sandbox && resources) await kit.runtime.updatePodSandboxResources(sandbox.id, resources).catch(() => {});
 }
 
 /** Returns a container's resources together with the limits that it has from its pod, because it has none of its own. */
