@@ -41,7 +41,7 @@ function parsedInt<T>(text: string, pattern: RegExp, type: string, inRange: (val
 }
 
 function doubleOf(text: string): number {
-  if (/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(text)) return Number(text);
+  if (/^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?$/.test(text)) return Number(text);
   const named = /^([+-]?)(inf|infinity|nan)$/i.exec(text);
   if (!named) throw notConvertible("double");
   return /nan/i.test(named[2]!) ? Number.NaN : named[1] === "-" ? -Infinity : Infinity;

@@ -12,7 +12,7 @@ interface Owner {
 }
 
 /**
- * Manages the cgroups of pods that have resources as a whole. Docker has no such limits, so the cgroup is created here, and Docker
+ * Manages the cgroups around the containers of pods. Docker has no limits for a whole pod, so the cgroup is created here, and Docker
  * puts the pod's containers into it.
  * @param parent Docker's name of the cgroup of all pods, or undefined if the daemon chooses one
  */
@@ -23,7 +23,7 @@ export function createPodCgroups(parent: string | undefined) {
       if (resources) cgroups?.create(podCgroupName(uid, id), resources);
     },
 
-    /** Returns the parent of a new container's cgroup. If cgroups aren't writable, the pod has none, since nobody could set its weight. */
+    /** Returns the parent of a new container's cgroup. If cgroups aren't writable, the pod has no cgroup of its own. */
     parentOf: ({ id, uid }: Owner, resources: LinuxContainerResources | undefined): string | undefined =>
       cgroups && !cgroups.problem && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
 

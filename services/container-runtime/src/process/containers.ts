@@ -7,7 +7,7 @@ import { ContainerLogs } from "./container-logs.ts";
 import { findContainer, needContainer, needSandbox, newId, type ProcessContext } from "./context.ts";
 import { ContainerEnds } from "./ends.ts";
 import { useImages } from "./image-volumes.ts";
-import { isReady } from "./sandboxes.ts";
+import { ensureCgroups, isReady } from "./sandboxes.ts";
 import { type Started, startProcesses } from "./start.ts";
 import type { ContainerRecord } from "./state.ts";
 
@@ -64,6 +64,7 @@ export class Containers {
       throw error;
     });
     const logDir = sandboxConfig.logDirectory || sandbox.config.logDirectory;
+    ensureCgroups(context, sandbox);
     const record: ContainerRecord = {
       id,
       sandboxId: sandbox.id,

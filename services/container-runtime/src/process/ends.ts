@@ -1,6 +1,7 @@
 import { sleep } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import { isAlive, signal } from "@flotilla/process/proc.ts";
+import { LinuxContainerResources } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { ContainerLogs } from "./container-logs.ts";
 import type { ProcessContext } from "./context.ts";
 import { exitReason, readExit } from "./exit-file.ts";
@@ -70,6 +71,7 @@ export class ContainerEnds {
   /** Records that a container's command could not be started, and removes what is left of the attempt. */
   notStarted(record: ContainerRecord, started_ms: number, message: string): void {
     this.killLeftOvers(record);
+    this.liftCpuLimit(record);
     closeStdin(record.id);
     this.logs.close(record.id);
     const finished_ms = this.context.clock.now();
@@ -94,6 +96,7 @@ export class ContainerEnds {
     this.logs.follow(record, true);
     closeStdin(record.id);
     this.killLeftOvers(record);
+    this.liftCpuLimit(record);
     // This process waits if no adapter ran when the container ended, so that its last output isn't lost.
     if (record.phase.kind === "running") signal(record.phase.wrapper, "SIGCONT");
     const exit_code = exit?.code ?? KILLED;
@@ -102,6 +105,15 @@ export class ContainerEnds {
     record.phase = { kind: "exited", started_ms, finished_ms, exit_code, reason, message: "" };
     this.save(record);
     this.context.events.emit("stopped", record.id, record.sandboxId);
+  }
+
+  /** An ended container keeps its cgroup until it is removed. With cgroup v1, its pod's CPU limit couldn't be lowered below its own. */
+  private liftCpuLimit(record: ContainerRecord): void {
+    try {
+      this.context.cgroups.update(record.cgroups, LinuxContainerResources.create({ cpuQuota: -1 }));
+    } catch (error) {
+      this.context.log.warn("could not lift the CPU limit of an ended container", { container: record.id, error });
+    }
   }
 
   /** Kills all processes that are left in the container's cgroup. */

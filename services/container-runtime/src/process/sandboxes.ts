@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { type Attachment, criErrors, isConnected, podAttachment, podCgroupName, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
@@ -57,8 +57,7 @@ export function createSandboxes(context: ProcessContext) {
           Object.assign(sandbox, await context.network.add(attachment(sandbox)));
           sandbox.networked = true;
         }
-        if (config.linux?.resources)
-          sandbox.cgroups = context.cgroups.create(podCgroupName(config.metadata.uid, id), config.linux.resources);
+        ensureCgroups(context, sandbox);
         context.sandboxFolder.save(sandbox);
         const resolv = resolvConf(config.dnsConfig);
         if (resolv !== undefined) writeFileSync(context.sandboxFolder.path(id, "resolv.conf"), resolv);
@@ -123,6 +122,13 @@ async function undo(context: ProcessContext, sandbox: SandboxState): Promise<voi
   signal(sandbox.pause, "SIGKILL");
   context.cgroups.remove(sandbox.cgroups ?? []);
   context.sandboxFolder.remove(sandbox.id);
+}
+
+/** Makes the cgroups of a sandbox with resources. One in the host's network outlasts a reboot, but its cgroups must be made again. */
+export function ensureCgroups(context: ProcessContext, sandbox: SandboxState): void {
+  const { metadata, linux } = sandbox.config;
+  if (!linux?.resources || sandbox.cgroups?.every(existsSync)) return;
+  sandbox.cgroups = context.cgroups.create(podCgroupName(metadata!.uid, sandbox.id), linux.resources);
 }
 
 export function isReady(context: ProcessContext, sandbox: SandboxState): boolean {

@@ -1,9 +1,16 @@
-import { hasPodLevelResources, jsonEqual, maxResourceLists, type Pod } from "@flotilla/api";
+import { jsonEqual, maxResourceLists, type Pod } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type CgroupAmounts, cgroupSettings, podAmounts } from "../../containers/resources.ts";
 import type { Kit } from "../kit.ts";
 
-type Runtime = Kit["runtime"];
+/** The sandbox whose cgroup is changed. */
+interface Target {
+  runtime: Kit["runtime"];
+  /** Undefined if the pod has no sandbox. The next one is made with the resources that the pod was given. */
+  sandboxId: string | undefined;
+  /** Whether the resize can't be done without this cgroup, because the resources of the pod as a whole have changed. */
+  isNeeded: boolean;
+}
 
 /**
  * Resizes the cgroup around a pod's containers. This takes two steps, because no cgroup can have more than the one around it.
@@ -16,28 +23,25 @@ type Runtime = Kit["runtime"];
 export class PodCgroup {
   /** What the cgroup has during a resize. At other times this is undefined, and the cgroup has what the pod was given. */
   private has: CgroupAmounts | undefined;
+  /** A kubelet that has just started can't tell whether a container that doesn't exist yet was resized while it was down. */
+  private isKnown = false;
 
   /** Begins a resize. `before` is the pod with the resources that it has had so far. */
   begin(before: Pod): void {
     this.has ??= podAmounts(before.spec!);
   }
 
-  /** @param sandboxId undefined if the pod has no sandbox. The next one is made with the new resources */
-  async widen(runtime: Runtime, pod: Pod, sandboxId: string | undefined): Promise<void> {
+  async widen(target: Target, pod: Pod): Promise<void> {
     if (!this.has) return;
-    const wanted = podAmounts(pod.spec!);
-    if (sandboxId === undefined || jsonEqual(this.has, wanted)) {
-      this.has = undefined;
-      return;
-    }
-    const larger = largerOf(this.has, wanted);
-    if (!jsonEqual(larger, this.has)) await update(runtime, pod, sandboxId, larger);
+    const larger = largerOf(this.has, podAmounts(pod.spec!));
+    if (!jsonEqual(larger, this.has)) await update(target, larger);
     this.has = larger;
   }
 
-  async settle(runtime: Runtime, pod: Pod, sandboxId: string | undefined): Promise<void> {
-    if (this.has && sandboxId !== undefined) await update(runtime, pod, sandboxId, podAmounts(pod.spec!));
+  async settle(target: Target, pod: Pod): Promise<void> {
+    if (this.has || !this.isKnown) await update(target, podAmounts(pod.spec!));
     this.has = undefined;
+    this.isKnown = true;
   }
 }
 
@@ -47,12 +51,13 @@ function largerOf(has: CgroupAmounts, wanted: CgroupAmounts): CgroupAmounts {
   return { requests: maxResourceLists(has.requests, wanted.requests), limits: Object.fromEntries(limits) };
 }
 
-async function update(runtime: Runtime, pod: Pod, sandboxId: string, { requests, limits }: CgroupAmounts): Promise<void> {
+async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limits }: CgroupAmounts): Promise<void> {
+  if (sandboxId === undefined) return;
   try {
     await runtime.updatePodSandboxResources(sandboxId, cgroupSettings(requests, limits));
   } catch (error) {
-    // Some runtimes make no cgroups for pods. This only matters if the pod names resources for itself as a whole.
+    // Some runtimes make no cgroups for pods. The containers' own limits are all that counts then.
     const hasNoCgroup = error instanceof RpcError && error.code === Code.UNIMPLEMENTED;
-    if (!hasNoCgroup || hasPodLevelResources(pod.spec!)) throw error;
+    if (isNeeded || !hasNoCgroup) throw error;
   }
 }

@@ -149,9 +149,14 @@ test("a pod that only names requests as a whole doesn't keep its container at th
 });
 
 test("containers are resized even if the runtime has no cgroup for their pod", async () => {
-  await run("bare", both("10m"));
+  const podOf = (cpu: string) => ({
+    resources: { requests: { cpu: "10m" } },
+    containers: [container("bare", { requests: { cpu: "10m" }, limits: { cpu } })],
+  });
+  await h.api.create(Pods, makePod("bare", podOf("10m") as never));
+  await eventually("Running", () => status("bare")?.phase === "Running");
   h.runtime.sandboxes.get(h.runtime.byName("bare")!.sandboxId)!.config.linux!.resources = undefined;
-  assert.deepEqual(await quotasOfResize("bare", { containers: [container("bare", both("20m"))] }), ["bare 2000"]);
+  assert.deepEqual(await quotasOfResize("bare", podOf("20m")), ["bare 2000"]);
 });
 
 test("the memory limit of one container isn't that of the whole pod, if another container has none", async () => {

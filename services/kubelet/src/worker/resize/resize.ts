@@ -86,7 +86,8 @@ export class PodResources {
       const whole = this.newForWholePod(sandboxId);
       const ids = running.map((c) => c.id);
       if (whole) await refuseBelowUsage(kit, ids, this.applied.get(WHOLE_POD), whole);
-      await this.cgroup.widen(kit.runtime, pod, sandboxId);
+      const target = { runtime: kit.runtime, sandboxId, isNeeded: whole !== undefined };
+      await this.cgroup.widen(target, pod);
       for (const current of running) {
         const container = allContainers(pod).find((c) => c.name === current.name);
         const wanted = this.given?.get(current.name);
@@ -99,7 +100,7 @@ export class PodResources {
         await this.change(kit, pod, container, current, wanted);
         changed = true;
       }
-      await this.cgroup.settle(kit.runtime, pod, sandboxId);
+      await this.cgroup.settle(target, pod);
       if (whole) this.applied.set(WHOLE_POD, whole);
       changed ||= whole !== undefined;
     } catch (error) {
