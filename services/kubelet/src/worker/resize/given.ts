@@ -26,6 +26,13 @@ export function firstGiven(pod: Pod, told: PodStatus): Given {
   return new Map([...asked(pod)].map(([name, wanted]) => [name, before(name) ?? wanted]));
 }
 
+/**
+ * Whether a container may have been resized while the kubelet was down, without a trace in the status. The status has no resources
+ * for a container that wasn't created yet.
+ */
+export const mayHideResize = (pod: Pod, told: PodStatus): boolean =>
+  Number(pod.metadata.generation ?? 0) > 1 && [...asked(pod).keys()].some((name) => name !== WHOLE_POD && !statusOf(told, name)?.resources);
+
 const statusOf = (told: PodStatus, name: string): ContainerStatus | undefined => allStatuses(told).find((s) => s.name === name);
 
 /** Returns the pod with the resources that it was given instead of those in its spec. */

@@ -1,18 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { LinuxContainerResources } from "@flotilla/rpc/gen/cri/v1/api.ts";
-import { makePod } from "../../testing/harness.ts";
-import { PodCgroup } from "./pod-cgroup.ts";
+import { Nodes, Pods } from "@flotilla/api";
+import { eventually } from "@flotilla/testing";
+import { makePod, NODE, startHarness } from "../../testing/harness.ts";
 
-test("a kubelet sets the cgroup of a sandbox once if it finds it at its start, and not at all if it has made it", async () => {
-  const pod = makePod("a", { containers: [{ name: "c", image: "app:v1", resources: { limits: { cpu: "20m" } } }] } as never);
-  const quotasAfter = async (...sandboxIds: (string | undefined)[]) => {
-    const quotas: number[] = [];
-    const updatePodSandboxResources = async (_: string, { cpuQuota }: LinuxContainerResources) => void quotas.push(cpuQuota);
-    const cgroup = new PodCgroup();
-    for (const sandboxId of sandboxIds)
-      await cgroup.settle({ runtime: { updatePodSandboxResources } as never, sandboxId, isNeeded: false }, pod);
-    return quotas;
-  };
-  assert.deepEqual([await quotasAfter("s1", "s1"), await quotasAfter(undefined, "s1")], [[2_000], []]);
+test("a pod's cgroup follows a container that was resized while the kubelet was down and before it was created", async (t) => {
+  let h = await startHarness();
+  t.after(() => h.stop());
+  await eventually("the node", () => h.node());
+  await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
+  const specOf = (cpu: string) => ({
+    containers: [{ name: "c", image: "absent:v1", imagePullPolicy: "Never", resources: { requests: { cpu: "10m" }, limits: { cpu } } }],
+  });
+  const quota = () => [...h.runtime.sandboxes.values()][0]?.config.linux?.resources?.cpuQuota;
+  await h.api.create(Pods, makePod("a", specOf("20m") as never));
+  await eventually("the container waits", () => h.pod("a")?.status?.containerStatuses?.[0]?.state?.waiting?.reason === "ErrImageNeverPull");
+  assert.equal(quota(), 2_000);
+
+  await h.stop(true);
+  await h.api.patch(Pods, "a", { type: "merge", body: { spec: specOf("40m") } }, { namespace: "default", subresource: "resize" });
+  h = await startHarness({ root: h.root, runtime: h.runtime, api: h.api });
+  await eventually("the new quota", () => quota() === 4_000);
 });

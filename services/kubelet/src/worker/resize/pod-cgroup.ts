@@ -23,8 +23,12 @@ interface Target {
 export class PodCgroup {
   /** What the cgroup has during a resize. At other times this is undefined, and the cgroup has what the pod was given. */
   private has: CgroupAmounts | undefined;
-  /** A kubelet that has just started can't tell whether a container that doesn't exist yet was resized while it was down. */
-  private isKnown = false;
+  private isKnown = true;
+
+  /** Records that the cgroup may have other resources than the pod was given, so that `settle` sets them once. */
+  markUnknown(): void {
+    this.isKnown = false;
+  }
 
   /** Begins a resize. `before` is the pod with the resources that it has had so far. */
   begin(before: Pod): void {

@@ -6,7 +6,7 @@ import { allContainers, initContainers, mainContainers } from "../../pods/pod.ts
 import { killContainer } from "../kill.ts";
 import type { Kit, StopKit } from "../kit.ts";
 import { refuseResize } from "./decide.ts";
-import { asked, firstGiven, type Given, type Requirements, type ResizeRefusal, WHOLE_POD, withGiven } from "./given.ts";
+import { asked, firstGiven, type Given, mayHideResize, type Requirements, type ResizeRefusal, WHOLE_POD, withGiven } from "./given.ts";
 import type { Waiting } from "./order.ts";
 import { PodCgroup } from "./pod-cgroup.ts";
 
@@ -50,7 +50,11 @@ export class PodResources {
    * @param others returns the other pods on the node
    */
   decide(kit: Pick<Kit, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
-    this.given ??= firstGiven(desired, kit.status.current(desired));
+    if (!this.given) {
+      const told = kit.status.current(desired);
+      this.given = firstGiven(desired, told);
+      if (mayHideResize(desired, told)) this.cgroup.markUnknown();
+    }
     const wanted = asked(desired);
     if (jsonEqual([...wanted], [...this.given])) {
       this.pending = undefined;
