@@ -34,10 +34,11 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
         podControl.forget(key);
         return undefined;
       }
+      const isCurrent = podControl.isCurrent(key);
       const owned = await claim(context, DaemonSets, set, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
       const { hash, alike } = await history.keep(set, owned);
       const plan = planDaemonSet({ set, hash, alike, nodes: nodes.lister.list(), pods: owned, now_ms: clock.now() });
-      const { error, wait_ms } = podControl.isCurrent(key) ? await carryOut(key, set, hash, plan) : {};
+      const { error, wait_ms } = isCurrent ? await carryOut(key, set, hash, plan) : {};
       if (!semanticEqual(plan.status, set.status)) await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;
       const available_ms = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());

@@ -43,7 +43,10 @@ export class PodControl {
     observePods(pods, type, this.expectations);
   }
 
-  /** Whether the cache shows all pods that were created and deleted. If it doesn't, these steps must not be repeated. */
+  /**
+   * Whether the cache shows all pods that were created and deleted. If it doesn't, these steps must not be repeated. Ask this before
+   * reading the pods, because a later answer may count a pod that was missing among them.
+   */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);
   }

@@ -45,13 +45,14 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
         return undefined;
       }
       const past = await ownRevisions(client, revisions, StatefulSets, set);
+      const isCurrent = podControl.isCurrent(key);
       const candidates = ownedOrOrphaned(pods.lister, set.metadata).filter((pod) => isMember(set, pod));
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
       const { current, update, collisionCount } = await findRevisions(client, set, past);
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
       const plan = planStatefulSet({ set, pods: owned, claim: claimOf, current, update, now_ms: clock.now() });
       // If the cache does not show our last step yet, we must not repeat it.
-      const error = podControl.isCurrent(key) ? await podControl.carryOut(key, set, plan.phases) : undefined;
+      const error = isCurrent ? await podControl.carryOut(key, set, plan.phases) : undefined;
       const status = { ...plan.status, collisionCount };
       if (!semanticEqual(status, set.status)) await client.updateStatus(StatefulSets, { ...set, status });
       if (error) throw error;

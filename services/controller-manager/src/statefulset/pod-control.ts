@@ -35,7 +35,7 @@ export class StatefulPodControl {
     observePods(pods, StatefulSets, this.expectations);
   }
 
-  /** Whether the cache shows all earlier steps. If it doesn't, they must not be repeated. */
+  /** Whether the cache shows all earlier steps. If it doesn't, they must not be repeated. Ask this before reading the pods. */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);
   }
