@@ -44,6 +44,8 @@ export const CLUSTER: Scenario[] = [
         for (const unhealthyPodEvictionPolicy of ["AlwaysAllow", "IfHealthyBudget"]) {
           const name = unhealthyPodEvictionPolicy.toLowerCase();
           await stage.create(D, name, replicated(name, 1, "unready"));
+          // A budget that the controller sees before the pod would get the event NoPods.
+          await stage.untilStatus(D, name, { replicas: 1 });
           await stage.create(PDB, name, {
             spec: { minAvailable: 1, unhealthyPodEvictionPolicy, selector: { matchLabels: { app: name } } },
           });

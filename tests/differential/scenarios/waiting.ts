@@ -57,6 +57,10 @@ export const WAITING: Scenario[] = [
         await stage.create("pods", "leaving", { ...pod, metadata: { finalizers: ["example.com/keep"] } });
         await refused(stage, "leaving");
         await stage.remove("pods", "leaving");
+        // The scheduler sees pods in the order of their changes. Without this one, it might see the node's label before the deletion.
+        await stage.create("pods", "later", podOf({ nodeSelector: { [RACK]: "none" } }));
+        await refused(stage, "later");
+        await stage.remove("pods", "later");
         await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: "late" } } });
         await told(stage, "skip schedule deleting pod");
         await stage.patch("pods", "leaving", { metadata: { finalizers: null } });
