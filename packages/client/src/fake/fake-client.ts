@@ -89,6 +89,11 @@ export class FakeApiClient implements ApiClient {
     for (const { hub } of this.collections.values()) hub.disconnect();
   }
 
+  /** Keeps the later events of one kind from its watches, so that caches fall behind. @returns a function that delivers them */
+  holdEvents<T>(type: ResourceType<T>): () => void {
+    return this.collection(type).hub.hold();
+  }
+
   compact(): void {
     for (const { hub } of this.collections.values()) hub.compact(this.version);
   }

@@ -12,6 +12,8 @@ export class WatchHub {
   private compacted = 0;
   private readonly wake = new Set<() => void>();
   private epoch = 0;
+  /** How many events of the history may be delivered. */
+  private limit = Number.POSITIVE_INFINITY;
 
   publish(version: number, event: WatchEvent<any>): void {
     this.history.push({ version, event });
@@ -29,13 +31,22 @@ export class WatchHub {
     this.notify();
   }
 
+  /** Keeps back all later events. @returns a function that delivers them */
+  hold(): () => void {
+    this.limit = this.history.length;
+    return () => {
+      this.limit = Number.POSITIVE_INFINITY;
+      this.notify();
+    };
+  }
+
   async *follow(from: number, signal?: AbortSignal): AsyncGenerator<WatchEvent<any>> {
     if (from < this.compacted) throw apiError("Expired", `too old resource version: ${from} (${this.compacted})`);
     const epoch = this.epoch;
     let position = this.history.findIndex((e) => e.version > from);
     if (position < 0) position = this.history.length;
     while (!signal?.aborted && epoch === this.epoch) {
-      const next = this.history[position];
+      const next = position < this.limit ? this.history[position] : undefined;
       if (next) {
         position++;
         yield structuredClone(next.event);

@@ -168,3 +168,50 @@ test("the claim of an ephemeral volume is only attached if it belongs to the pod
   assert.deepEqual(w.where(), ["v on w1"]);
   w.stop.abort();
 });
+
+test("a volume for one node is attached only once if pods on two nodes get it at the same time", async () => {
+  const w = await world();
+  const phase = (phase: string) =>
+    w.api.updateStatus(PersistentVolumeClaims, { ...w.api.all(PersistentVolumeClaims)[0]!, status: { phase } });
+  await phase("Pending");
+  await w.pod("a", "w1");
+  await w.pod("b", "w2");
+  await phase("Bound");
+  await w.run();
+  assert.deepEqual(w.where(), ["v on w1"]);
+  w.stop.abort();
+});
+
+test("a volume for one node is attached only once while the cache lacks its attachment", async () => {
+  const w = await world();
+  const deliver = w.api.holdEvents(VolumeAttachments);
+  await w.pod("a", "w1");
+  await w.pod("b", "w2");
+  deliver();
+  await w.run();
+  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.events(), ['b: FailedAttachVolume Multi-Attach error for volume "v" Volume is already used by pod(s) a']);
+  w.stop.abort();
+});
+
+test("a pod on a node without the driver doesn't keep the volume from another node", async () => {
+  const w = await world();
+  await w.api.delete(CSINodes, "w1");
+  await w.pod("a", "w1");
+  await w.pod("b", "w2");
+  assert.deepEqual(w.where(), ["v on w2"]);
+  w.stop.abort();
+});
+
+test("a volume isn't detached if the cache doesn't show yet that its node has mounted it", async () => {
+  const w = await world();
+  await w.pod("a", "w1");
+  const deliver = w.api.holdEvents(Nodes);
+  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.remove("a");
+  assert.deepEqual(w.where(), ["v on w1"]);
+  deliver();
+  await w.uses("w1", []);
+  assert.deepEqual(w.where(), []);
+  w.stop.abort();
+});

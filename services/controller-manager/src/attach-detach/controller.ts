@@ -1,9 +1,11 @@
-import { isAlreadyExists, Nodes, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
+import { isAlreadyExists, Nodes, undefinedIfGone, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
+import type { ApiClient } from "@flotilla/client";
+import { Expectations } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 import { OverdueAttachments } from "./overdue.ts";
-import { type AttachAction, planAttachments, planNodeStatuses, type Wanted, wantedAttachments } from "./plan.ts";
+import { type AttachAction, isHeld, planAttachments, planNodeStatuses, type Wanted, wantedAttachments } from "./plan.ts";
 import { AttachmentSources } from "./sources.ts";
 
 const ALL = "all";
@@ -19,6 +21,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const recorder = context.recorder("attachdetach-controller");
   const sources = new AttachmentSources(context);
   const overdue = new OverdueAttachments(context.clock);
+  const expectations = new Expectations(context.clock);
   const tell = ({ pods }: Wanted, note: Note) => {
     for (const pod of pods) record(recorder, pod, [note]);
   };
@@ -26,6 +29,8 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const controller = startReconciler(context, sources.informers, {
     name: "attach_detach",
     reconcile: async () => {
+      // While the cache lacks a new attachment, its volume could be attached to a second node.
+      if (!expectations.satisfied(ALL)) return LOOK_AGAIN;
       const view = sources.view();
       if (!sources.isUsed(view)) return;
       const needed = wantedAttachments(view);
@@ -45,24 +50,35 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   });
 
   async function carryOut(action: AttachAction): Promise<void> {
-    if (action.kind === "detach") return tolerateGone(client.delete(VolumeAttachments, action.attachment.metadata.name!));
+    if (action.kind === "detach") return detach(client, sources, action.attachment);
     const { wanted } = action;
     const { driver, node, volume } = wanted;
     if (action.kind === "multi-attach") return tell(wanted, warning("FailedAttachVolume", action.message));
-    if (!sources.hasDriver(node, driver)) return tell(wanted, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
+    if (action.kind === "no-driver") return tell(wanted, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
+    expectations.expectCreations(ALL, 1);
     await client.create(VolumeAttachments, action.attachment).catch((error) => {
+      expectations.creationObserved(ALL);
       if (!isAlreadyExists(error)) throw error;
     });
   }
 
   for (const source of sources.informers) controller.watch(source, () => ALL);
   sources.attachments.subscribe({
+    add: () => expectations.creationObserved(ALL),
     update(attachment, old) {
       const note = changeOf(attachment, old);
       const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name!);
       if (wanted) tell(wanted, note(wanted.volume));
     },
   });
+}
+
+/** The node is read from the server, because the cache may not show yet that it has mounted the volume. */
+async function detach(client: ApiClient, sources: AttachmentSources, attachment: VolumeAttachment): Promise<void> {
+  const name = attachment.metadata.name!;
+  const node = await client.get(Nodes, attachment.spec!.nodeName).catch(undefinedIfGone);
+  if (node && isHeld(attachment, { ...sources.view(), nodes: [node] }, sources.unneededFor_ms(name))) return;
+  await tolerateGone(client.delete(VolumeAttachments, name));
 }
 
 const failed = (volume: string, why: string): Note =>

@@ -25,6 +25,7 @@ export interface ClusterView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
   driver(name: string): CSIDriver | undefined;
+  hasDriver(node: string, driver: string): boolean;
 }
 
 export interface Wanted {
@@ -40,6 +41,7 @@ export type AttachAction =
   | { kind: "attach"; wanted: Wanted; attachment: VolumeAttachment }
   /** The volume is attached to another node, and its access mode allows only one. */
   | { kind: "multi-attach"; wanted: Wanted; message: string }
+  | { kind: "no-driver"; wanted: Wanted }
   | { kind: "detach"; attachment: VolumeAttachment };
 
 /** Returns the name under which kubelets look for a VolumeAttachment. */
@@ -93,9 +95,13 @@ export function planAttachments(
   const present = new Map(view.attachments.map((attachment) => [attachment.metadata.name!, attachment]));
   for (const one of wanted.values()) {
     if (present.has(one.name)) continue;
-    const conflict = conflictOf(one, view);
+    const conflict = conflictOf(one, [...present.values()], view);
     if (conflict !== undefined) {
       actions.push({ kind: "multi-attach", wanted: one, message: conflict });
+      continue;
+    }
+    if (!view.hasDriver(one.node, one.driver)) {
+      actions.push({ kind: "no-driver", wanted: one });
       continue;
     }
     const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = one;
@@ -132,7 +138,7 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
  * promises that the machine is off, so nothing can write to the volume any more (KEP-2268). A node that is ready gets all
  * the time it needs, because it may still be writing.
  */
-function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
+export function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
   if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
@@ -140,10 +146,11 @@ function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: numb
   return isConditionTrue(node.status.conditions, "Ready") || unneeded_ms < UNMOUNT_PATIENCE_MS;
 }
 
-function conflictOf({ volume, node, pods }: Wanted, view: ClusterView): string | undefined {
+/** @param attachments those that exist, and those that are about to be created */
+function conflictOf({ volume, node, pods }: Wanted, attachments: VolumeAttachment[], view: ClusterView): string | undefined {
   const modes = view.volume(volume)?.spec?.accessModes ?? [];
   if (modes.some((mode) => mode === "ReadWriteMany" || mode === "ReadOnlyMany")) return undefined;
-  const elsewhere = view.attachments.find(
+  const elsewhere = attachments.find(
     ({ metadata, spec }) => spec?.source?.persistentVolumeName === volume && spec.nodeName !== node && metadata.name!.startsWith("csi-"),
   );
   if (!elsewhere) return undefined;

@@ -56,6 +56,7 @@ export class AttachmentSources {
       claim: (namespace, name) => this.claims.lister.get(name, namespace),
       volume: (name) => this.volumes.lister.get(name),
       driver: (name) => this.drivers.lister.get(name),
+      hasDriver: (node, driver) => this.csiNodes.lister.get(node)?.spec?.drivers?.some(({ name }) => name === driver) === true,
     };
   }
 
@@ -63,10 +64,6 @@ export class AttachmentSources {
   isUsed({ attachments, nodes }: ClusterView): boolean {
     const isTold = nodes.some(({ status }) => status?.volumesAttached?.length);
     return attachments.length > 0 || isTold || this.volumes.lister.list().some(({ spec }) => spec?.csi);
-  }
-
-  hasDriver(node: string, driver: string): boolean {
-    return this.csiNodes.lister.get(node)?.spec?.drivers?.some(({ name }) => name === driver) === true;
   }
 
   /** Remembers which attachments no pod needs. */
