@@ -224,3 +224,18 @@ test("a job whose pods are refused still ends at its deadline", async () => {
   assert.equal(w.conditions().at(-1), "Failed=True DeadlineExceeded");
   w.stop.abort();
 });
+
+test("a job doesn't complete while the cache shows a success, but not the pod that was created a moment later", async () => {
+  const w = await world({ parallelism: 1 });
+  let deliver = () => {};
+  w.api.react("create", "pods", () => {
+    void endPod(w, w.alive()[0]!, 0);
+    deliver = w.api.holdEvents(Pods);
+  });
+  await w.edit({ parallelism: 2 });
+  assert.deepEqual([w.alive().length, w.conditions()], [1, []]);
+  deliver();
+  await w.end(0);
+  assert.deepEqual([w.job().status?.succeeded, w.conditions().at(-1)], [2, "Complete=True CompletionsReached"]);
+  w.stop.abort();
+});

@@ -35,7 +35,7 @@ export async function changePods(work: PodWork, key: string, view: JobView, curr
   if (!current || job.metadata.deletionTimestamp) {
     // New pods appear in the cache one after the other. The status keeps its old count until all of them have arrived.
     const active = current ? counts.active : (status.active ?? counts.active);
-    return { ...counts, active, status, outcome: isDone(view, counts.active) };
+    return { ...counts, active, status, outcome: current ? isDone(view, counts.active) : undefined };
   }
   const plan = planPods(view);
   const { deleted, error: kept } = await work.remove(key, job, plan.remove, "forgotten");
