@@ -2,7 +2,7 @@ import { isNotFound, type KubeObject, type OwnerReference, type Pod, Pods, type 
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { Expectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
-import { observePods } from "./pod-expectations.ts";
+import { observePods, showsDeletion } from "./pod-expectations.ts";
 
 /** Creates a pod from its template, with a reference to its controller. */
 export function podFromTemplate(template: PodTemplateSpec, owner: KubeObject["metadata"], ref: OwnerReference): Pod {
@@ -29,6 +29,7 @@ type Owner = { metadata: object };
 export class PodControl {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
+  private readonly pods: Informer<Pod>;
   private readonly expectations: Expectations;
 
   /** @param type the kind of the owners */
@@ -39,6 +40,7 @@ export class PodControl {
   ) {
     this.client = client;
     this.recorder = recorder;
+    this.pods = pods;
     this.expectations = new Expectations(clock);
     observePods(pods, type, this.expectations);
   }
@@ -90,6 +92,7 @@ export class PodControl {
       try {
         await prepare(pod);
         await this.removeOne(owner, pod);
+        if (showsDeletion(this.pods, pod)) this.expectations.deletionObserved(key, pod.metadata.uid!);
       } catch (error) {
         this.expectations.deletionObserved(key, pod.metadata.uid!);
         throw error;

@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, type Pod, type ResourceType } from "@flotilla/api";
+import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
 import type { Expectations } from "@flotilla/controller";
 
@@ -23,4 +23,10 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
     },
     delete: gone,
   });
+}
+
+/** Whether the cache shows that a pod was deleted. If another client deleted it first, this may be so before an event is expected. */
+export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Pod): boolean {
+  const cached = pods.lister.get(name!, namespace);
+  return !cached || cached.metadata.uid !== uid || isPodTerminating(cached);
 }

@@ -2,7 +2,6 @@ import {
   isAlreadyExists,
   isApiError,
   isNotFound,
-  isPodTerminating,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
   type Pod,
@@ -13,7 +12,7 @@ import {
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { Expectations, slowStart } from "@flotilla/controller";
-import { observePods } from "../shared/pod-expectations.ts";
+import { observePods, showsDeletion } from "../shared/pod-expectations.ts";
 import { hasForeignController } from "./claims.ts";
 import type { Step } from "./plan.ts";
 
@@ -54,7 +53,7 @@ export class StatefulPodControl {
   }
 
   private async expectAndRun(key: string, set: StatefulSet, step: Step): Promise<void> {
-    const { name, namespace, uid } = step.pod.metadata;
+    const { uid } = step.pod.metadata;
     if (step.kind === "create") this.expectations.expectCreations(key, 1);
     if (step.kind === "delete") this.expectations.expectDeletions(key, [uid!]);
     try {
@@ -64,10 +63,7 @@ export class StatefulPodControl {
       if (step.kind === "delete") this.expectations.deletionObserved(key, uid!);
       throw error;
     }
-    if (step.kind !== "delete") return;
-    // Another client may have deleted the pod before us, and its event may have arrived before we expected one.
-    const seen = this.pods.lister.get(name!, namespace);
-    if (!seen || seen.metadata.uid !== uid || isPodTerminating(seen)) this.expectations.deletionObserved(key, uid!);
+    if (step.kind === "delete" && showsDeletion(this.pods, step.pod)) this.expectations.deletionObserved(key, uid!);
   }
 
   private async run(set: StatefulSet, step: Step): Promise<void> {
