@@ -7,6 +7,7 @@ import {
   SELECTED_NODE,
   StorageClasses,
   storageClassOf,
+  undefinedIfGone,
 } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { ownKey, Reconciler } from "@flotilla/controller";
@@ -69,7 +70,10 @@ export function startDiskRemover(context: CloudContext): Reconciler {
     name: "cloud_disk_remove",
     reads: [volumes],
     reconcile: async (name) => {
-      const volume = volumes.lister.get(name);
+      const cached = volumes.lister.get(name);
+      if (!cached || planRemoval(cached) === "none") return;
+      // This deletes data for good, and the cache may not show yet that somebody wants to keep the volume.
+      const volume = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
       const removal = volume ? planRemoval(volume) : "none";
       if (removal === "none") return;
       if (removal === "let-go") return letGo(volume!);

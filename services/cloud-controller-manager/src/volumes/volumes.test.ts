@@ -88,3 +88,15 @@ test("a disk is attached for a VolumeAttachment, and the attachment stays until 
   assert.equal(attachment(), undefined);
   c.stop.abort();
 });
+
+test("a disk isn't deleted if the cache doesn't show yet that somebody wants to keep its volume", async () => {
+  const c = setUp();
+  c.api.seed(PersistentVolumeClaims, claim());
+  await c.run();
+  const released = await c.api.updateStatus(PersistentVolumes, { ...c.volume()!, status: { phase: "Released" } } as PersistentVolume);
+  c.api.holdEvents(PersistentVolumes);
+  await c.api.update(PersistentVolumes, { ...released, spec: { ...released.spec, persistentVolumeReclaimPolicy: "Retain" } });
+  await c.run();
+  assert.equal(c.cloud.objects.volumes.length, 1);
+  c.stop.abort();
+});
