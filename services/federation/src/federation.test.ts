@@ -160,3 +160,21 @@ test("an exported Service can be reached from every cluster, and has the endpoin
   assert.deepEqual([berlin.all(ServiceImports), berlin.all(Services), berlin.all(EndpointSlices)], [[], [], []]);
   await f.end();
 });
+
+test("a namespace that is deleted and made again while a cluster is down exists there afterwards", async () => {
+  const f = startFederation({ madrid: 8 });
+  const madrid = f.members.get("madrid")!;
+  await f.api.create(Namespaces, { metadata: { name: "shop" } });
+  await f.run(5);
+  madrid.power(false);
+  await f.api.delete(Namespaces, "shop");
+  const [leaving] = f.api.all(Namespaces).filter(({ metadata }) => metadata.name === "shop");
+  if (leaving) await f.api.update(Namespaces, { ...leaving, spec: { finalizers: [] } }, { subresource: "finalize" });
+  await f.run(5);
+  await f.api.create(Namespaces, { metadata: { name: "shop", labels: { round: "2" } } });
+  await f.run(5);
+  madrid.power(true);
+  await f.run(120);
+  assert.equal(madrid.client.all(Namespaces).find(({ metadata }) => metadata.name === "shop")?.metadata.labels?.["round"], "2");
+  await f.end();
+});

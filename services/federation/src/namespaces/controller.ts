@@ -38,11 +38,17 @@ export function startNamespaceController(context: FederationContext): Reconciler
     },
   });
   controller.watch(namespaces, ({ metadata }) => metadata.name!, { on: ["add", "delete"] });
+  // A namespace that was made again gets its new Work when the old one is gone.
+  controller.watch(works, namespaceIn, { on: ["add", "delete"] });
   controller.watch(clusters, () => namespaces.lister.list().map(({ metadata }) => metadata.name!), {
     changed: (cluster, old) => cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
   });
   return controller;
 }
+
+/** Returns the name of the namespace that a Work creates, or undefined if it is about another object. One written by hand may lack parts. */
+const namespaceIn = ({ spec }: Work): string | undefined =>
+  spec?.workload?.manifests?.find(({ kind }) => kind === "Namespace")?.metadata?.name;
 
 const labelsOf = ({ metadata }: { metadata: KubeObject["metadata"] }): Record<string, string> => {
   const { "kubernetes.io/metadata.name": _, ...labels } = metadata.labels ?? {};
