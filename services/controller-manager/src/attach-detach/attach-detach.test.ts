@@ -215,3 +215,19 @@ test("a volume isn't detached if the cache doesn't show yet that its node has mo
   assert.deepEqual(w.where(), []);
   w.stop.abort();
 });
+
+test("other volumes are attached while the cache lacks the attachment of one", async () => {
+  const w = await world();
+  w.api.holdEvents(VolumeAttachments);
+  await w.pod("a", "w1");
+  w.api.seed(PersistentVolumes, { metadata: { name: "v2" }, spec: { csi: { driver: DRIVER, volumeHandle: "h2" } } });
+  w.api.seed(PersistentVolumeClaims, {
+    metadata: { name: "data", namespace: "o" },
+    spec: { volumeName: "v2" },
+    status: { phase: "Bound" },
+  });
+  w.api.seed(Pods, { metadata: { name: "b", namespace: "o" }, spec: w.api.all(Pods)[0]!.spec });
+  await w.run();
+  assert.deepEqual(w.where().sort(), ["v on w1", "v2 on w1"]);
+  w.stop.abort();
+});

@@ -1,6 +1,5 @@
 import { isAlreadyExists, Nodes, undefinedIfGone, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { Expectations } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
@@ -21,7 +20,6 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const recorder = context.recorder("attachdetach-controller");
   const sources = new AttachmentSources(context);
   const overdue = new OverdueAttachments(context.clock);
-  const expectations = new Expectations(context.clock);
   const tell = ({ pods }: Wanted, note: Note) => {
     for (const pod of pods) record(recorder, pod, [note]);
   };
@@ -29,8 +27,6 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const controller = startReconciler(context, sources.informers, {
     name: "attach_detach",
     reconcile: async () => {
-      // While the cache lacks a new attachment, its volume could be attached to a second node.
-      if (!expectations.satisfied(ALL)) return LOOK_AGAIN;
       const view = sources.view();
       if (!sources.isUsed(view)) return;
       const needed = wantedAttachments(view);
@@ -51,20 +47,20 @@ export function startAttachDetachController(context: Needs<"client" | "informers
 
   async function carryOut(action: AttachAction): Promise<void> {
     if (action.kind === "detach") return detach(client, sources, action.attachment);
+    if (action.kind === "wait") return;
     const { wanted } = action;
     const { driver, node, volume } = wanted;
     if (action.kind === "multi-attach") return tell(wanted, warning("FailedAttachVolume", action.message));
     if (action.kind === "no-driver") return tell(wanted, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
-    expectations.expectCreations(ALL, 1);
+    sources.expectations.expectCreations(volume, 1);
     await client.create(VolumeAttachments, action.attachment).catch((error) => {
-      expectations.creationObserved(ALL);
+      sources.expectations.creationObserved(volume);
       if (!isAlreadyExists(error)) throw error;
     });
   }
 
   for (const source of sources.informers) controller.watch(source, () => ALL);
   sources.attachments.subscribe({
-    add: () => expectations.creationObserved(ALL),
     update(attachment, old) {
       const note = changeOf(attachment, old);
       const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name!);

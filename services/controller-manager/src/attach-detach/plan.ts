@@ -26,6 +26,8 @@ export interface ClusterView {
   volume(name: string): PersistentVolume | undefined;
   driver(name: string): CSIDriver | undefined;
   hasDriver(node: string, driver: string): boolean;
+  /** Whether `attachments` has all that were created for this volume. */
+  isCurrent(volume: string): boolean;
 }
 
 export interface Wanted {
@@ -42,6 +44,8 @@ export type AttachAction =
   /** The volume is attached to another node, and its access mode allows only one. */
   | { kind: "multi-attach"; wanted: Wanted; message: string }
   | { kind: "no-driver"; wanted: Wanted }
+  /** The cache lacks a new attachment of a volume, so it can't tell whether another one is allowed. */
+  | { kind: "wait" }
   | { kind: "detach"; attachment: VolumeAttachment };
 
 /** Returns the name under which kubelets look for a VolumeAttachment. */
@@ -95,6 +99,10 @@ export function planAttachments(
   const present = new Map(view.attachments.map((attachment) => [attachment.metadata.name!, attachment]));
   for (const one of wanted.values()) {
     if (present.has(one.name)) continue;
+    if (!view.isCurrent(one.volume)) {
+      actions.push({ kind: "wait" });
+      continue;
+    }
     const conflict = conflictOf(one, [...present.values()], view);
     if (conflict !== undefined) {
       actions.push({ kind: "multi-attach", wanted: one, message: conflict });

@@ -16,12 +16,15 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
+import { Expectations } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
 import type { ClusterView, Wanted } from "./plan.ts";
 
 /** What the controller reads: everything that decides which volumes are needed on which nodes. */
 export class AttachmentSources {
   readonly attachments: Informer<VolumeAttachment>;
+  /** The attachments that were created and aren't in the cache yet. The key is the name of their volume. */
+  readonly expectations: Expectations;
   private readonly pods: Informer<Pod>;
   private readonly nodes: Informer<Node>;
   private readonly claims: Informer<PersistentVolumeClaim>;
@@ -41,7 +44,11 @@ export class AttachmentSources {
     this.volumes = informers.informer(PersistentVolumes);
     this.drivers = informers.informer(CSIDrivers);
     this.csiNodes = informers.informer(CSINodes);
-    this.attachments.subscribe({ delete: ({ metadata }) => this.unneeded.delete(metadata.name!) });
+    this.expectations = new Expectations(clock);
+    this.attachments.subscribe({
+      add: ({ spec }) => this.expectations.creationObserved(spec?.source?.persistentVolumeName ?? ""),
+      delete: ({ metadata }) => this.unneeded.delete(metadata.name!),
+    });
   }
 
   get informers(): Informer<any>[] {
@@ -56,6 +63,7 @@ export class AttachmentSources {
       claim: (namespace, name) => this.claims.lister.get(name, namespace),
       volume: (name) => this.volumes.lister.get(name),
       driver: (name) => this.drivers.lister.get(name),
+      isCurrent: (volume) => this.expectations.satisfied(volume),
       hasDriver: (node, driver) => this.csiNodes.lister.get(node)?.spec?.drivers?.some(({ name }) => name === driver) === true,
     };
   }
