@@ -18,6 +18,9 @@ export class FakeCloud implements Cloud {
   find = async (resource: ResourceName, id: string): Promise<any> => this.answer(() => this.objects[resource].find((one) => one.id === id));
   create = async (resource: ResourceName, spec: any): Promise<any> =>
     this.answer(() => {
+      // As in the real cloud, a request for a volume can be repeated.
+      const same = resource === "volumes" && this.objects.volumes.find(({ name }) => name === spec.name);
+      if (same) return same;
       const made = { id: `${resource}-${JSON.stringify(spec)}`, ...spec };
       this.objects[resource].push(made);
       return made;

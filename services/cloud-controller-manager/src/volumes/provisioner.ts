@@ -9,7 +9,7 @@ import {
   storageClassOf,
   undefinedIfGone,
 } from "@flotilla/api";
-import { splitKey } from "@flotilla/client";
+import { objectKey, splitKey } from "@flotilla/client";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateGone } from "../tolerate-gone.ts";
@@ -52,6 +52,10 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
     },
   });
   controller.watch(claims, ownKey);
+  // A claim may reach the cache before its class or its node.
+  const unbound = () => claims.lister.list().flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
+  controller.watch(classes, unbound, { on: ["add"] });
+  controller.watch(nodes, unbound, { on: ["add"] });
   return controller;
 }
 

@@ -5,6 +5,7 @@ import {
   type PersistentVolume,
   PersistentVolumeClaims,
   PersistentVolumes,
+  type ResourceType,
   StorageClasses,
   type VolumeAttachment,
   VolumeAttachments,
@@ -100,3 +101,20 @@ test("a disk isn't deleted if the cache doesn't show yet that somebody wants to 
   assert.equal(c.cloud.objects.volumes.length, 1);
   c.stop.abort();
 });
+
+for (const late of [StorageClasses, Nodes] as ResourceType<unknown>[]) {
+  test(`a claim gets its disk if its ${late.kind} reaches the cache after it`, async () => {
+    const c = startControllers([startDiskProvisioner]);
+    await c.run();
+    const deliver = c.api.holdEvents(late);
+    c.api.seed(StorageClasses, { metadata: { name: "cloud-disk" }, provisioner: DISK_DRIVER });
+    c.api.seed(Nodes, { metadata: { name: "a" } });
+    await c.run();
+    c.api.seed(PersistentVolumeClaims, claim());
+    await c.run();
+    deliver();
+    await c.run();
+    assert.equal(c.cloud.objects.volumes.length, 1);
+    c.stop.abort();
+  });
+}

@@ -150,3 +150,12 @@ test("a claim that requests more storage gets it at once", async () => {
   assert.equal(w.api.all(PersistentVolumeClaims)[0]!.status!.capacity?.["storage"], "3Gi");
   w.stop.abort();
 });
+
+test("a claim gets its folder if its node reaches the cache after it", async () => {
+  const w = await world();
+  await w.claim("data", {}, "w2");
+  w.api.seed(Nodes, { metadata: { name: "w2", labels: { "kubernetes.io/hostname": "w2" } } });
+  await w.run();
+  assert.equal(w.api.all(PersistentVolumes).length, 1);
+  w.stop.abort();
+});

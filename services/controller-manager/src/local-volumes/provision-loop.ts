@@ -9,7 +9,7 @@ import {
   StorageClasses,
   storageClassOf,
 } from "@flotilla/api";
-import { type EventRecorder, type Informer, splitKey } from "@flotilla/client";
+import { type EventRecorder, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { planExpansion } from "./expansion.ts";
@@ -60,4 +60,8 @@ export function startProvisioning(context: Needs<"client" | "informers">, { reco
   }
 
   loop.watch(claims, ownKey);
+  // A claim may reach the cache before its class or its node.
+  const unbound = () => claims.lister.list().flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
+  loop.watch(classes, unbound, { on: ["add"] });
+  loop.watch(nodes, unbound, { on: ["add"] });
 }
