@@ -67,6 +67,8 @@ class Balancers {
       if (!isOnlyHosts) this.recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
       // The finalizer must be there first. Otherwise a load balancer could stay behind if the Service is deleted now.
       if (!finalizers.includes(FINALIZER)) await this.setFinalizers(service, [...finalizers, FINALIZER]);
+      // After a failure from here on, it isn't known what the cloud has.
+      this.forget(key);
       const { addresses } = await this.ports.cloud.put("load-balancers", balancerIdOf(service), spec);
       // Connections end at the load balancer, which makes new ones to the node ports. That is the mode Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));

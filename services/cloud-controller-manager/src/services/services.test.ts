@@ -93,3 +93,18 @@ test("a Service that is no LoadBalancer any more loses its load balancer, and on
   assert.equal(c.balancer(), undefined);
   c.stop.abort();
 });
+
+test("a load balancer is set again if the answer to a change was lost and the change is taken back", async () => {
+  const c = await setUp();
+  c.api.seed(Services, service());
+  await c.run();
+  const { put } = c.cloud;
+  c.cloud.put = (...request) => put(...request).then(() => Promise.reject(new Error("socket hang up")));
+  c.api.seed(Nodes, node("c"));
+  await c.run();
+  c.cloud.put = put;
+  await c.api.delete(Nodes, "c");
+  await c.run(10_000);
+  assert.deepEqual(c.balancer().instances, ["i-a", "i-b"]);
+  c.stop.abort();
+});
