@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  apiError,
   ConfigMaps,
   type Deployment,
   Deployments,
@@ -176,5 +177,18 @@ test("a namespace that is deleted and made again while a cluster is down exists 
   madrid.power(true);
   await f.run(120);
   assert.equal(madrid.client.all(Namespaces).find(({ metadata }) => metadata.name === "shop")?.metadata.labels?.["round"], "2");
+  await f.end();
+});
+
+test("a cluster whose pods can't be listed is still watched, so that its failure is noticed", async () => {
+  const f = startFederation({ madrid: 8 });
+  const madrid = f.members.get("madrid")!;
+  madrid.client.react("*", "pods", () => {
+    throw apiError("Forbidden", "pods is forbidden");
+  });
+  await f.run(20);
+  madrid.power(false);
+  await f.run(90);
+  assert.deepEqual(conditions(f.cluster("madrid")?.status?.conditions), ["Ready=False"]);
   await f.end();
 });

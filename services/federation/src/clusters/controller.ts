@@ -104,8 +104,9 @@ async function check(members: FederationContext["members"], cluster: Cluster): P
   }
 }
 
-async function look({ access, kinds, informers }: Member): Promise<ReturnType<typeof inventory>> {
+async function look(member: Member): Promise<ReturnType<typeof inventory>> {
+  const { access, kinds, informers } = member;
   const [nodes, pods] = [informers.informer(Nodes), informers.informer(Pods)];
-  const [version, served] = await Promise.all([access.version(), kinds.refresh(), nodes.synced(), pods.synced()]);
+  const [version, served] = await Promise.all([access.version(), kinds.refresh(), member.filled([nodes, pods])]);
   return inventory(version, served, nodes.lister.list(), pods.lister.list());
 }

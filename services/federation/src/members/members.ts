@@ -1,10 +1,13 @@
-import { type KubeObject, type ResourceType, Secrets } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { apiError, type KubeObject, type ResourceType, Secrets } from "@flotilla/api";
+import { type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import { type ApiClient, type ClientConfig, createInformerFactory, type Informer, type InformerFactory } from "@flotilla/client";
 import type { Cluster } from "@flotilla/federation-api";
 import { MANAGED } from "../names.ts";
 import type { ApiAccess } from "./access.ts";
 import { Kinds } from "./kinds.ts";
+
+/** How long a controller waits for the first lists from a cluster. They go on afterwards, and it asks again later. */
+const FIRST_LISTS_MS = 5_000;
 
 export interface MemberPorts {
   clock: Clock;
@@ -23,12 +26,14 @@ export class Member {
   /** Changes with the address and the credentials. */
   readonly identity: string;
   readonly informers: InformerFactory;
+  private readonly clock: Clock;
   private readonly stop = new AbortController();
 
   constructor(ports: MemberPorts, name: string, access: ApiAccess, identity: string) {
     this.name = name;
     this.access = access;
     this.identity = identity;
+    this.clock = ports.clock;
     this.kinds = new Kinds(ports.clock, access);
     this.informers = createInformerFactory({ ...ports, client: access.client });
     this.informers.start(this.stop.signal);
@@ -37,6 +42,18 @@ export class Member {
   /** Returns the cache with those objects of a kind that the federation has made. */
   managed(type: ResourceType<KubeObject>): Informer<KubeObject> {
     return this.informers.informer(type, { labelSelector: `${MANAGED.label}=${MANAGED.value}` });
+  }
+
+  /** Waits until these caches are filled. @throws ApiError if this takes too long, such as when the cluster has just failed */
+  async filled(caches: readonly Informer<any>[]): Promise<void> {
+    const ended = new AbortController();
+    await Promise.race([
+      Promise.all(caches.map((cache) => cache.synced())),
+      sleep(this.clock, FIRST_LISTS_MS, ended.signal, this.stop.signal),
+    ]);
+    ended.abort();
+    const empty = caches.find((cache) => !cache.hasSynced());
+    if (empty) throw apiError("ServiceUnavailable", `cluster ${this.name} has not listed its ${empty.type.resource} yet`);
   }
 
   close(): void {

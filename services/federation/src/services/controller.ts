@@ -13,7 +13,7 @@ import {
 } from "@flotilla/api";
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type KeysOf, ownKey, Reconciler, type Result } from "@flotilla/controller";
-import { Clusters, type ServiceExport, ServiceExports, ServiceImports } from "@flotilla/federation-api";
+import { Clusters, type ServiceExport, ServiceExports, type ServiceImport, ServiceImports } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
 import type { Member } from "../members/members.ts";
 import {
@@ -48,6 +48,14 @@ export function startServiceExportController(context: FederationContext): Reconc
   const prepared = new WeakSet<Member>();
   const isStaying = (name: string) => clusters.lister.get(name)?.metadata.deletionTimestamp === undefined;
   const current = () => members.all().filter((member) => prepared.has(member) && isStaying(member.name));
+  const isUnread = (name: string) => clusters.lister.get(name) && isStaying(name) && !current().some((member) => member.name === name);
+  /** Returns the clusters that have exported a Service, as its imports say, and whose caches aren't filled, such as after a restart. */
+  const unreadExporters = (name: string, namespace: string) =>
+    current()
+      .flatMap((member) => cachesOf(member).imports.lister.get(name, namespace)?.status?.clusters ?? [])
+      .map(({ cluster }) => cluster)
+      .filter(isUnread);
+  const allKeys = () => current().flatMap((member) => [...keysIn(cachesOf(member).exports), ...keysIn(cachesOf(member).imports)]);
 
   const controller = new Reconciler(context, {
     name: "service-export-controller",
@@ -59,21 +67,25 @@ export function startServiceExportController(context: FederationContext): Reconc
         await prepare(context, member);
         prepared.add(member);
         follow(member, controller);
+        for (const key of allKeys()) controller.queue.add(key);
         return undefined;
       }
       const { name, namespace = "" } = splitKey(key);
       if (!namespace) return undefined;
+      // The Service is queued again when such a cluster has been read, fails or leaves.
+      const unread = unreadExporters(name, namespace);
+      if (unread.some(isReady)) return undefined;
       const plan = planService(name, namespace, sourcesOf(current(), name, namespace, isReady), clock.now());
       const outcomes = await Promise.all(
         current()
           .filter(({ name }) => isReady(name))
-          .map((member) => bring(member, name, namespace, plan)),
+          .map((member) => bring(member, name, namespace, plan, unread.length > 0)),
       );
       return outcomes.includes("again") ? { requeueAfter_ms: RETRY_MS } : undefined;
     },
   });
   members.onJoin(({ name }) => controller.queue.add(name));
-  controller.watch(clusters, () => current().flatMap((member) => keysIn(cachesOf(member).exports)), {
+  controller.watch(clusters, allKeys, {
     changed: (cluster, old) =>
       isConditionTrue(cluster.status?.conditions, "Ready") !== isConditionTrue(old.status?.conditions, "Ready") ||
       cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
@@ -81,7 +93,8 @@ export function startServiceExportController(context: FederationContext): Reconc
   return controller;
 }
 
-const keysIn = (informer: Informer<ServiceExport>): string[] => informer.lister.list().map(({ metadata }) => objectKey(metadata));
+const keysIn = (informer: Informer<ServiceExport> | Informer<ServiceImport>): string[] =>
+  informer.lister.list().map(({ metadata }) => objectKey(metadata));
 
 /** Installs the kinds of Multi-Cluster Services in a cluster that doesn't have them, and fills the caches. */
 async function prepare({ client }: FederationContext, member: Member): Promise<void> {
@@ -92,7 +105,7 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
       if (!isAlreadyExists(error)) throw error;
     });
   }
-  await Promise.all(Object.values(cachesOf(member)).map((informer) => informer.synced()));
+  await member.filled(Object.values(cachesOf(member)));
 }
 
 /** Each change of an exported Service, of its endpoints, or of what was imported leads to the Service's name. */
@@ -133,8 +146,17 @@ function sourcesOf(members: readonly Member[], name: string, namespace: string, 
   });
 }
 
-/** Brings one cluster to what the plan says. "again": it is not ready for that. */
-async function bring(member: Member, name: string, namespace: string, { conditions, imported }: ServicePlan): Promise<"done" | "again"> {
+/**
+ * Brings one cluster to what the plan says. "again": it is not ready for that.
+ * @param keepsImport whether a cluster that is down may still export the Service. Its endpoints go then, but its address stays
+ */
+async function bring(
+  member: Member,
+  name: string,
+  namespace: string,
+  { conditions, imported }: ServicePlan,
+  keepsImport: boolean,
+): Promise<"done" | "again"> {
   const { exports, imports, services, slices } = cachesOf(member);
   const { client } = member.access;
   const put = async <T extends KubeObject>(informer: Informer<T>, wanted: T): Promise<T> => {
@@ -157,6 +179,7 @@ async function bring(member: Member, name: string, namespace: string, { conditio
     const kept = new Set(imported?.slices.map(({ metadata }) => metadata.name));
     for (const slice of present) if (!kept.has(slice.metadata.name)) await remove(EndpointSlices, slice);
     if (!imported) {
+      if (keepsImport) return "done";
       await remove(ServiceImports, imports.lister.get(name, namespace));
       await remove(Services, services.lister.get(derivedName(name), namespace));
       return "done";
