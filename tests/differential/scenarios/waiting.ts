@@ -52,17 +52,13 @@ export const WAITING: Scenario[] = [
         await stage.remove("pods", "toy");
         await stage.remove("deviceclasses", "toy");
       },
-      async "nothing, if the pod is deleted and waits for a finalizer"(stage) {
+      async "its failure, if the pod is deleted and waits for a finalizer"(stage) {
         const pod = podOf({ nodeSelector: { [RACK]: "late" } });
         await stage.create("pods", "leaving", { ...pod, metadata: { finalizers: ["example.com/keep"] } });
         await refused(stage, "leaving");
         await stage.remove("pods", "leaving");
-        // The scheduler sees pods in the order of their changes. Without this one, it might see the node's label before the deletion.
-        await stage.create("pods", "later", podOf({ nodeSelector: { [RACK]: "none" } }));
-        await refused(stage, "later");
-        await stage.remove("pods", "later");
-        await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: "late" } } });
-        await told(stage, "skip schedule deleting pod");
+        // The collector of pods ends it: ours at once, and upstream's within 20 seconds.
+        await stage.untilStatus("pods", "leaving", { phase: "Failed" });
         await stage.patch("pods", "leaving", { metadata: { finalizers: null } });
       },
       async "the deletion of an empty rack's last node"(stage) {
