@@ -4,7 +4,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 import { OverdueAttachments } from "./overdue.ts";
-import { type AttachAction, isHeld, planAttachments, planNodeStatuses, type Wanted, wantedAttachments } from "./plan.ts";
+import { type AttachAction, type ClusterView, isHeld, planAttachments, planNodeStatuses, type Wanted, wantedAttachments } from "./plan.ts";
 import { AttachmentSources } from "./sources.ts";
 
 const ALL = "all";
@@ -36,7 +36,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
         const volumesAttached = names.map((name) => ({ name, devicePath: "" }));
         await tolerateGone(client.patch(Nodes, node, { type: "merge", body: { status: { volumesAttached } } }, { subresource: "status" }));
       }
-      for (const action of actions) await carryOut(action);
+      for (const action of actions) await carryOut(action, view);
       for (const wanted of overdue.find(view, needed)) {
         const { volume, driver, handle } = wanted;
         tell(wanted, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
@@ -45,8 +45,8 @@ export function startAttachDetachController(context: Needs<"client" | "informers
     },
   });
 
-  async function carryOut(action: AttachAction): Promise<void> {
-    if (action.kind === "detach") return detach(client, sources, action.attachment);
+  async function carryOut(action: AttachAction, view: ClusterView): Promise<void> {
+    if (action.kind === "detach") return detach(client, sources, view, action.attachment);
     if (action.kind === "wait") return;
     const { wanted } = action;
     const { driver, node, volume } = wanted;
@@ -69,11 +69,11 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   });
 }
 
-/** The node is read from the server, because the cache may not show yet that it has mounted the volume. */
-async function detach(client: ApiClient, sources: AttachmentSources, attachment: VolumeAttachment): Promise<void> {
+/** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be behind. */
+async function detach(client: ApiClient, sources: AttachmentSources, view: ClusterView, attachment: VolumeAttachment): Promise<void> {
   const name = attachment.metadata.name!;
   const node = await client.get(Nodes, attachment.spec!.nodeName).catch(undefinedIfGone);
-  if (node && isHeld(attachment, { ...sources.view(), nodes: [node] }, sources.unneededFor_ms(name))) return;
+  if (node && isHeld(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
   await tolerateGone(client.delete(VolumeAttachments, name));
 }
 

@@ -47,7 +47,7 @@ export class PodControl {
 
   /**
    * Whether the cache shows all pods that were created and deleted. If it doesn't, these steps must not be repeated. Ask this before
-   * reading the pods, because a later answer may count a pod that was missing among them.
+   * reading the pods. Otherwise a new pod may reach the cache in between, and the answer is true for a list that lacks it.
    */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);

@@ -25,7 +25,7 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
   });
 }
 
-/** Whether the cache shows that a pod was deleted. If another client deleted it first, this may be so before an event is expected. */
+/** Whether the cache shows that a pod was deleted. If so, the event of its deletion has passed, and nobody must wait for it. */
 export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Pod): boolean {
   const cached = pods.lister.get(name!, namespace);
   return !cached || cached.metadata.uid !== uid || isPodTerminating(cached);

@@ -6,7 +6,7 @@ import { MANAGED } from "../names.ts";
 import type { ApiAccess } from "./access.ts";
 import { Kinds } from "./kinds.ts";
 
-/** How long a controller waits for the first lists from a cluster. They go on afterwards, and it asks again later. */
+/** How long a controller waits for the first lists from a cluster. The informers keep trying after this time. */
 const FIRST_LISTS_MS = 5_000;
 
 export interface MemberPorts {

@@ -46,7 +46,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
   return controller;
 }
 
-/** Returns the name of the namespace that a Work creates, or undefined if it is about another object. One written by hand may lack parts. */
+/** Returns the name of the namespace that a Work creates, or undefined if it creates none. A user's Work may lack any field. */
 const namespaceIn = ({ spec }: Work): string | undefined =>
   spec?.workload?.manifests?.find(({ kind }) => kind === "Namespace")?.metadata?.name;
 

@@ -72,7 +72,7 @@ export function startServiceExportController(context: FederationContext): Reconc
       }
       const { name, namespace = "" } = splitKey(key);
       if (!namespace) return undefined;
-      // The Service is queued again when such a cluster has been read, fails or leaves.
+      // Without one of its exporters, the plan would remove imports. The Service is queued again when that cluster is read, fails or leaves.
       const unread = unreadExporters(name, namespace);
       if (unread.some(isReady)) return undefined;
       const plan = planService(name, namespace, sourcesOf(current(), name, namespace, isReady), clock.now());
