@@ -4,6 +4,7 @@ export * from "./backoff.ts";
 export * from "./clock.ts";
 export { type Deferred, deferred } from "./deferred.ts";
 export * from "./dns-failure.ts";
+export * from "./error-codes.ts";
 export { groupBy } from "./group-by.ts";
 export * from "./ip.ts";
 export { stringEnd } from "./json/exact.ts";
