@@ -56,11 +56,11 @@ async function createExperiment(file: string, given: Given, kubeconfig: string, 
       .catch(fail)
       .finally(() => api.close());
   };
-  const { name, text } = await create(given, ask, apps).finally(() => terminal?.close());
+  const { name, text, note } = await create(given, ask, apps).finally(() => terminal?.close());
   const path = file || `${name}.yaml`;
   if (existsSync(path)) throw new AnswerError(`${path} exists already`);
-  writeFileSync(path, text);
-  print(`Wrote ${path}. Run it with: ${command} ${path}\n`);
+  writeFileSync(path, text, { flag: "wx" });
+  print(`${note}Wrote ${path}. Run it with: ${command} ${path}\n`);
 }
 
 /** Does something that needs no cluster, and ends the process. */
@@ -94,7 +94,7 @@ await runMain(
     load: { type: "string", default: "", help: "with --new: who uses the cluster meanwhile" },
     recovery: { type: "string", default: "", help: "with --new: how long the cluster may take to recover" },
     namespace: { type: "string", default: "", help: "with --new: the namespace of the application to break" },
-    app: { type: "string", default: "", help: "with --new: the name of its Service or Deployment" },
+    app: { type: "string", default: "", help: "with --new: the name of its Service or workload" },
     path: { type: "string", default: "", help: "with --new: what its customers ask for" },
     gap: { type: "string", default: "", help: "with --new: for how long its customers may get no answer" },
     "control-socket": { type: "string", default: "", help: "the socket of the cluster's flotillad" },

@@ -93,7 +93,7 @@ function experimentCommands(chaos: Command, context: Context): void {
     .description("Asks what to break and what to expect, and writes an experiment into a file. Scripts give the answers as options.")
     .option("--break <what>", "what to break, such as store-leader, or app for an application of your own")
     .option("--namespace <namespace>", "the namespace of your application")
-    .option("--app <name>", "the name of its Service or Deployment")
+    .option("--app <name>", "the name of its Service or workload")
     .option("--path <path>", "what its customers ask for, such as /")
     .option("--gap <duration>", "for how long its customers may get no answer")
     .option("--how <action>", "what to do to it, such as kill")

@@ -15,16 +15,19 @@ async function experiment(given: Given, typed?: string[]) {
   const template = (app: string) => ({ template: { metadata: { labels: { app, tier: "x" } } } });
   seed(Deployments, "frontend", template("web"));
   seed(StatefulSets, "db", template("db"));
-  seed(Services, "web", { clusterIP: "10.96.0.7", selector: { app: "web" } });
-  seed(Services, "lonely", { clusterIP: "10.96.0.8", selector: { app: "lonely", tier: "y" } });
+  seed(Services, "web", { clusterIP: "10.96.0.7", selector: { app: "web" }, ports: [{ port: 80 }] });
+  seed(Services, "lonely", { clusterIP: "10.96.0.8", selector: { app: "lonely", tier: "y" }, ports: [{ port: 5432 }, { port: 9187 }] });
   seed(Services, "db", { clusterIP: "None", selector: { app: "db" } });
+  seed(Services, "sentinel", { clusterIP: "10.96.0.9", selector: { app: "db" }, ports: [{ port: 26379 }] });
+  seed(Deployments, "backend", template("api"));
+  for (const name of ["public", "admin"]) seed(Services, name, { clusterIP: "10.96.0.10", selector: { app: "api" }, ports: [{ port: 80 }] });
   const questions: string[] = [];
   const ask = async (question: string) => {
     questions.push(question);
     return typed!.shift()!;
   };
-  const { name, text } = await create(given, typed && ask, (namespace) => findApps(api, namespace));
-  return { name, questions, spec: readExperiment(text, "new.yaml").spec };
+  const { name, text, note } = await create(given, typed && ask, (namespace) => findApps(api, namespace));
+  return { name, note, questions, spec: readExperiment(text, "new.yaml").spec };
 }
 
 const web = { target: "app", namespace: "shop", app: "web" };
@@ -40,7 +43,7 @@ test("an experiment about an application asks its Service, hits one of its pods,
     assert.deepEqual(spec.load[0]!.http!.service, { namespace: "shop", name: "web", path: "/cart" });
     assert.deepEqual((spec.faults.templates[0]!["podChaos"] as { selector: object }).selector, {
       namespaces: ["shop"],
-      labelSelectors: { app: "web" },
+      labelSelectors: app === "web" ? { app: "web" } : { app: "web", tier: "x" },
     });
     assert.deepEqual(spec.expect, { longestGap: "1s", rescheduling: "1m", recovery: "1m" });
   }
@@ -52,18 +55,35 @@ test("if nothing that Flotilla knows makes the pods of a Service, the pods thems
   assert.equal(spec.expect.rescheduling, undefined);
 });
 
+test("the wizard never takes another Service than the one that was named, and sends HTTP only to HTTP ports", async () => {
+  const reasons = { db: /Service db is headless/, sentinel: /26379 is redis/, backend: /several Services lead to it \(public, admin;/ };
+  for (const [app, reason] of Object.entries(reasons)) {
+    const { spec, note } = await experiment({ ...web, app, action: "kill" });
+    assert.deepEqual(spec.load, []);
+    assert.deepEqual(spec.expect, { rescheduling: "1m", recovery: "1m" });
+    assert.match(note, reason);
+    await assert.rejects(experiment({ ...web, app, action: "kill", gap: "1s" }), reason);
+  }
+});
+
+test("the wizard says which Service and port get the requests", async () => {
+  assert.match((await experiment({ ...web, app: "frontend", action: "kill" })).note, /Deployment frontend.* port 80 of the Service web/);
+  const { spec } = await experiment({ ...web, app: "lonely", action: "kill", path: "/metrics" });
+  assert.equal(spec.load[0]!.http!.url, "http://lonely.shop.svc:9187/metrics");
+});
+
 test("what no flag says about an application is asked", async () => {
   const { name, questions, spec } = await experiment({}, ["app", "shop", "web", "", "2", "20s", "", "", ""]);
   assert.match(
     questions[2]!,
-    /1\. Deployment frontend \(frontend\)\n {2}2\. Service web \(web\)\n {2}3\. Service lonely \(lonely\)\n\[1\]: $/,
+    /1\. Deployment frontend \(frontend\)\n.*\. Service web \(web\)\n.*\[1\]: $/s,
   );
   assert.deepEqual([name, spec.faults.templates[0]!.deadline, spec.expect.longestGap], ["web-pause", "20s", "5s"]);
 });
 
 test("a script gets an error for an application that doesn't exist, and for flags that would be ignored", async () => {
-  await assert.rejects(experiment({ ...web, app: "db", action: "kill" }), /--app can't be "db" here; use frontend, web, lonely/);
-  await assert.rejects(experiment({ target: "app", action: "kill" }), /no Service in the namespace default leads to pods/);
+  await assert.rejects(experiment({ ...web, app: "shop", action: "kill" }), /--app can't be "shop" here; use frontend, backend, db, web/);
+  await assert.rejects(experiment({ target: "app", action: "kill" }), /the namespace default has no workload/);
   await assert.rejects(experiment({ ...web, action: "kill", load: "store" }), /--load has no meaning with --break app/);
   await assert.rejects(experiment({ ...web, target: "api-server" }), /--namespace has no meaning with --break api-server/);
   await assert.rejects(

@@ -1,16 +1,30 @@
-import { DaemonSets, Deployments, matchesLabels, Services, StatefulSets } from "@flotilla/api";
+import { DaemonSets, Deployments, matchesLabels, type Service, Services, StatefulSets } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { ACTIONS, podFault, writeExperiment } from "./compose.ts";
 
-/** An application of the user's own: a Service, and what makes the pods behind it. */
+interface Workload {
+  kind: "Deployment" | "StatefulSet" | "DaemonSet";
+  name: string;
+}
+
+/** An application of the user's own: a Service and the workloads behind it, or a single workload. */
 export interface App {
+  name: string;
   /** How it was found, for people. */
   text: string;
   namespace: string;
-  service: string;
-  /** The labels by which the Service selects its pods. */
+  /** The labels of the pods to hit. */
   labels: Record<string, string>;
-  workloads: { kind: "Deployment" | "StatefulSet" | "DaemonSet"; name: string }[];
+  workloads: Workload[];
+  /** Where HTTP requests can be sent, or why there is no such port. */
+  http: HttpPort | { whyNot: string };
+}
+
+interface HttpPort {
+  service: string;
+  port: number;
+  /** Whether it is the port that experiments use if they only name the Service. */
+  isDefault: boolean;
 }
 
 /** What `flotilla chaos new` asks for if an application is to be broken. */
@@ -28,32 +42,96 @@ export interface AppAnswers {
 
 export const APP_ACTIONS = ["kill", "pause", "cut-off", "slow-network"];
 
-/** Finds the applications of a namespace. Each can be called by the name of its Service, and also by that of its Deployment. */
+/** Well-known ports that don't serve plain HTTP. A Service overrides this with `appProtocol: http` or a port named "http". */
+const OTHER_PROTOCOLS: Readonly<Record<string, readonly number[]>> = {
+  amqp: [5672],
+  cql: [9042],
+  dns: [53],
+  etcd: [2379, 2380],
+  grpc: [50051],
+  https: [443, 8443],
+  kafka: [9092],
+  memcached: [11211],
+  mongodb: [27017],
+  mqtt: [1883],
+  mysql: [3306],
+  nats: [4222],
+  postgres: [5432],
+  redis: [6379, 26379],
+  zookeeper: [2181],
+};
+
+type ServicePort = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
+
+/** Returns the protocol of a port, or "http" if nothing suggests another one. */
+function protocolOf({ protocol = "TCP", appProtocol, name = "", port, targetPort }: ServicePort): string {
+  if (protocol !== "TCP") return protocol;
+  if (appProtocol) return appProtocol;
+  const prefix = name.split("-")[0]!;
+  if (prefix === "http" || Object.hasOwn(OTHER_PROTOCOLS, prefix)) return prefix;
+  return Object.entries(OTHER_PROTOCOLS).find(([, ports]) => ports.some((each) => each === port || each === targetPort))?.[0] ?? "http";
+}
+
+function httpPortOf({ metadata, spec }: Service): App["http"] {
+  const service = metadata.name!;
+  const { clusterIP = "None", ports = [] } = spec ?? {};
+  if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
+  const found = ports.find((port) => protocolOf(port) === "http");
+  if (found) return { service, port: found.port, isDefault: found === ports.find(({ protocol }) => protocol !== "UDP") };
+  const others = ports.map((port) => `${port.port} is ${protocolOf(port)}`).join(", ");
+  return { whyNot: `the Service ${service} has no HTTP port (${others}; if that is wrong, set appProtocol: http on the port)` };
+}
+
+/** Finds the applications of a namespace by the names of its workloads and Services. If both have the same name, it means the Service. */
 export async function findApps(api: ApiClient, namespace: string): Promise<Record<string, App>> {
   const lists = [Deployments, StatefulSets, DaemonSets].map(async (type) => {
     const { items } = await api.list(type as typeof Deployments, { namespace });
     return items.map(({ metadata, spec }) => ({
-      kind: type.kind as App["workloads"][number]["kind"],
-      name: metadata.name!,
+      workload: { kind: type.kind as Workload["kind"], name: metadata.name! },
       labels: spec?.template.metadata?.labels ?? {},
     }));
   });
   const workloads = (await Promise.all(lists)).flat();
   const { items } = await api.list(Services, { namespace });
-  const apps = items.flatMap(({ metadata, spec }): App[] => {
-    const { selector = {}, clusterIP = "None" } = spec ?? {};
-    // Without a selector nobody knows its pods, and without an address it can't be asked from outside of the cluster.
-    if (Object.keys(selector).length === 0 || clusterIP === "None") return [];
-    const behind = workloads.filter(({ labels }) => matchesLabels(selector, labels)).map(({ kind, name }) => ({ kind, name }));
-    return [{ text: `Service ${metadata.name}`, namespace, service: metadata.name!, labels: selector, workloads: behind }];
+  const services = items.flatMap((service): App[] => {
+    const name = service.metadata.name!;
+    const selector = service.spec?.selector ?? {};
+    // Without a selector nobody knows its pods.
+    if (Object.keys(selector).length === 0) return [];
+    const behind = workloads.filter(({ labels }) => matchesLabels(selector, labels)).map(({ workload }) => workload);
+    return [{ name, text: `Service ${name}`, namespace, labels: selector, workloads: behind, http: httpPortOf(service) }];
   });
-  const byWorkload = apps.flatMap((app) => app.workloads.map(({ kind, name }) => [name, { ...app, text: `${kind} ${name}` }] as const));
-  return Object.fromEntries([...byWorkload, ...apps.map((app) => [app.service, app] as const)]);
+  const byWorkload = workloads.map(({ workload, labels }): App => {
+    const own = services.filter(({ workloads }) => workloads.includes(workload));
+    const { kind, name } = workload;
+    return { name, text: `${kind} ${name}`, namespace, labels, workloads: [workload], http: onlyHttpPort(own) };
+  });
+  return Object.fromEntries([...byWorkload, ...services].map((app) => [app.name, app]));
+}
+
+/** Never guesses which of several Services the user means. */
+function onlyHttpPort(services: readonly App[]): App["http"] {
+  if (services.length === 1) return services[0]!.http;
+  if (services.length === 0) return { whyNot: "no Service leads to it" };
+  return { whyNot: `several Services lead to it (${services.map(({ name }) => name).join(", ")}; choose one with --app)` };
+}
+
+/** Says what the experiment will hit and check, so that no choice is made silently. */
+export function describeApp({ text, http }: App, path: string): string {
+  const hit = `The experiment hits a pod of the ${text}`;
+  if (!("whyNot" in http)) return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\n`;
+  return `${hit}. It sends no requests, because ${http.whyNot}.\nIt only checks that the pods become ready again. To check more, add a \`command\` probe to its steadyState.\n`;
+}
+
+function requestsTo({ service, port, isDefault }: HttpPort, namespace: string, path: string): object {
+  const http = isDefault ? { service: { namespace, name: service, path } } : { url: `http://${service}.${namespace}.svc:${port}${path}` };
+  // With fewer clients, it could happen that none of them uses the pod which is hit.
+  return { name: "customers", clients: 10, perSecond: 50, http };
 }
 
 /** Writes an experiment that breaks one pod of an application, while others use it. */
 export function composeApp({ name, app, path, action, lasting, gap, recovery }: AppAnswers): string {
-  const { namespace, service, labels, workloads } = app;
+  const { namespace, labels, workloads, http } = app;
   const { happens } = ACTIONS[action]!;
   const isReplaced = action === "kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
   const ready = workloads.map((workload) => ({ name: workload.name, ready: { ...workload, namespace } }));
@@ -67,12 +145,12 @@ export function composeApp({ name, app, path, action, lasting, gap, recovery }: 
         .join(),
     },
   };
+  const load = "whyNot" in http ? [] : [requestsTo(http, namespace, path)];
   return writeExperiment(name, {
-    description: `A pod of ${namespace}/${service} ${happens}${lasting ? ` for ${lasting}` : ""}.`,
+    description: `A pod of ${namespace}/${app.name} ${happens}${lasting ? ` for ${lasting}` : ""}.`,
     steadyState: ready.length > 0 ? ready : [pods],
-    // With fewer clients, it could happen that none of them uses the pod which is hit.
-    load: [{ name: "customers", clients: 10, perSecond: 50, http: { service: { namespace, name: service, path } } }],
+    load,
     faults: podFault(action, lasting, { namespaces: [namespace], labelSelectors: labels }),
-    expect: { longestGap: gap, ...(isReplaced ? { rescheduling: recovery } : {}), recovery },
+    expect: { ...(load.length > 0 ? { longestGap: gap } : {}), ...(isReplaced ? { rescheduling: recovery } : {}), recovery },
   });
 }

@@ -1,4 +1,4 @@
-import { APP_ACTIONS, type App, type AppAnswers, composeApp } from "./app.ts";
+import { APP_ACTIONS, type App, type AppAnswers, composeApp, describeApp } from "./app.ts";
 import { ACTIONS, type Answers, compose, LOADS, TARGETS } from "./compose.ts";
 
 /** Asks a question and resolves to the answer; undefined if nobody can answer. */
@@ -39,25 +39,27 @@ export async function create(given: Given, ask: Ask, findApps: (namespace: strin
   for (const name of useless) if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} has no meaning with --break ${target}`);
   if (target !== "app") {
     const answers = await complete({ ...given, target }, ask);
-    return { name: answers.name, text: compose(answers) };
+    return { name: answers.name, text: compose(answers), note: "" };
   }
   const answers = await completeApp(given, ask, findApps);
-  return { name: answers.name, text: composeApp(answers) };
+  return { name: answers.name, text: composeApp(answers), note: describeApp(answers.app, answers.path) };
 }
 
 async function completeApp(given: Given, ask: Ask, findApps: Parameters<typeof create>[2]): Promise<AppAnswers> {
   const namespace = await text("In which namespace is it?", FLAGS.namespace, given.namespace, "default", NAME, ask);
   const apps = await findApps(namespace);
   if (Object.keys(apps).length === 0) {
-    throw new AnswerError(
-      `no Service in the namespace ${namespace} leads to pods; make one with: kubectl expose deployment NAME --port=80`,
-    );
+    throw new AnswerError(`the namespace ${namespace} has no workload, and no Service that leads to pods`);
   }
   const app = apps[await choose("Which one?", FLAGS.app, given.app, apps, ask)]!;
-  const path = await text("What do its customers ask for?", FLAGS.path, given.path, "/", /^\/\S*$/, ask);
+  const whyNoHttp = "whyNot" in app.http ? app.http.whyNot : undefined;
+  for (const name of ["path", "gap"] as const) {
+    if (whyNoHttp && given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
+  }
+  const path = whyNoHttp ? "" : await text("What do its customers ask for?", FLAGS.path, given.path, "/", /^\/\S*$/, ask);
   const { action, lasting } = await completeFault(given, APP_ACTIONS, "What happens to one of its pods?", ask);
-  const gap = await text("For how long may customers get no answer?", FLAGS.gap, given.gap, "5s", DURATION, ask);
-  const end = await completeEnd(given, `${app.service}-${action}`, ask);
+  const gap = whyNoHttp ? "" : await text("For how long may customers get no answer?", FLAGS.gap, given.gap, "5s", DURATION, ask);
+  const end = await completeEnd(given, `${app.name.replaceAll(".", "-")}-${action}`, ask);
   return { app, path, action, lasting, gap, ...end };
 }
 
