@@ -16,4 +16,5 @@ spec:
           action: zone-outage
           zone: eu-1b
   expect:
-    recovery: 1m
+    # It counts from the start of the outage.
+    recovery: 150s

@@ -4,7 +4,7 @@ import { type Clock, rfc3339, sleep } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import type { BasePorts, Component } from "@flotilla/process";
+import { type BasePorts, type Component, thisMachine } from "@flotilla/process";
 import { noteRunning } from "@flotilla/process/running-notes.ts";
 import { filesIn } from "./experiment/files.ts";
 import { readExperiment } from "./experiment/read.ts";
@@ -75,7 +75,7 @@ function connectCluster(clock: Clock, { controlSocket, kubeconfig }: ClusterAcce
   return {
     api,
     control,
-    requests: { api, connectApi: connect, serviceUrls, reach, readLog, env },
+    requests: { api, connectApi: connect, connectHttp: createNodeHttp, serviceUrls, reach, readLog, env },
     close() {
       api.close();
       control.close();
@@ -117,7 +117,7 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
-        const outcome = await runAll(experiment, { ...ports, ...cluster, print, signal: stopped.signal });
+        const outcome = await runAll(experiment, { ...ports, ...cluster, processors: thisMachine, print, signal: stopped.signal });
         const seed = outcome.runs[0]?.seed ?? 0;
         const replay = `${config.command} ${file} --seed ${seed} --runs ${experiment.spec.runs}`;
         print(`${summary(outcome)}Report: ${writeReport(config.reports, outcome, replay, rfc3339(clock.now()))}\n`);
@@ -146,7 +146,8 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
         print("There is no report, because the cluster didn't answer. What is still broken is healed within ten seconds.\n");
         ports.exit(EXIT_CODES.aborted);
       });
-      await Promise.race([running.catch(() => {}), late]);
+      // An error of `running` is printed above.
+      await Promise.race([Promise.allSettled([running]), late]);
     },
   };
 }

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
 import type { WatchResponse, WatchStream } from "../checks/index.ts";
 import type { Recording } from "../recording.ts";
 import type { MemberClient } from "./member-client.ts";
@@ -22,6 +22,8 @@ export interface StoreWatcherOptions {
   /** Connects to a member. The number grows each time, and the first one is that of the watcher. */
   readonly connect: (attempt: number) => MemberClient;
   readonly first: number;
+  /** Gets the errors after which the watcher reconnects. */
+  readonly log?: Logger;
 }
 
 /** Watches keys of a store without a gap. When a stream ends, it continues with a new one. Each stream is recorded separately. */
@@ -44,10 +46,11 @@ export class StoreWatcher {
 
   /** Resolves after `stop` or `reach`. */
   async run(): Promise<void> {
-    const { connect, first } = this.options;
+    const { connect, first, name, log } = this.options;
     for (let attempt = first; !this.stopped.signal.aborted; attempt++) {
       const client = connect(attempt);
-      await this.follow(client).catch(() => {});
+      // Members fail on purpose. Events that are missed because of that are found when the streams are checked.
+      await this.follow(client).catch((error) => log?.debug("watch failed", { name, error: errorMessage(error) }));
       client.close();
       await sleep(this.clock, RETRY_MS, this.stopped.signal);
     }

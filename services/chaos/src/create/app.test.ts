@@ -20,7 +20,8 @@ async function experiment(given: Given, typed?: string[]) {
   seed(Services, "db", { clusterIP: "None", selector: { app: "db" } });
   seed(Services, "sentinel", { clusterIP: "10.96.0.9", selector: { app: "db" }, ports: [{ port: 26379 }] });
   seed(Deployments, "backend", template("api"));
-  for (const name of ["public", "admin"]) seed(Services, name, { clusterIP: "10.96.0.10", selector: { app: "api" }, ports: [{ port: 80 }] });
+  for (const name of ["public", "admin"])
+    seed(Services, name, { clusterIP: "10.96.0.10", selector: { app: "api" }, ports: [{ port: 80 }] });
   const questions: string[] = [];
   const ask = async (question: string) => {
     questions.push(question);
@@ -74,10 +75,7 @@ test("the wizard says which Service and port get the requests", async () => {
 
 test("what no flag says about an application is asked", async () => {
   const { name, questions, spec } = await experiment({}, ["app", "shop", "web", "", "2", "20s", "", "", ""]);
-  assert.match(
-    questions[2]!,
-    /1\. Deployment frontend \(frontend\)\n.*\. Service web \(web\)\n.*\[1\]: $/s,
-  );
+  assert.match(questions[2]!, /1\. Deployment frontend \(frontend\)\n.*\. Service web \(web\)\n.*\[1\]: $/s);
   assert.deepEqual([name, spec.faults.templates[0]!.deadline, spec.expect.longestGap], ["web-pause", "20s", "5s"]);
 });
 

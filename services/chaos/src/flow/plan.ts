@@ -96,7 +96,7 @@ export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: 
   return plan;
 }
 
-const hasWork = ({ type }: Step): boolean => !["Serial", "Parallel", "Suspend"].includes(type);
+export const hasWork = ({ type }: Step): boolean => !["Serial", "Parallel", "Suspend"].includes(type);
 
 function endOf(step: Step, work: Work | undefined, children: readonly Place[], now_ms: number): End | undefined {
   if (step.deadline_ms !== undefined && now_ms >= step.deadline_ms) return "DeadlineExceed";

@@ -27,6 +27,10 @@ export const begin = (now_ms: number): StatusCheckStatus => ({ startTime: rfc333
 export const isTrue = ({ conditions }: StatusCheckStatus, type: StatusCheckCondition["type"]): boolean =>
   conditions.some((condition) => condition.type === type && condition.status === "True");
 
+/** Returns when the duration of a check is over (Unix time); Infinity if it has none. */
+export const durationEnd_ms = ({ duration }: StatusCheckSpec, { startTime }: StatusCheckStatus): number =>
+  duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(startTime) + parseDuration(duration)!;
+
 /** Returns when to check again (Unix time); undefined if the check is completed. */
 export function nextCheck_ms({ intervalSeconds }: StatusCheckSpec, status: StatusCheckStatus): number | undefined {
   if (isTrue(status, "Completed")) return undefined;
@@ -51,7 +55,7 @@ export function advance(
   const records = [...status.records, ...made].slice(-kept);
   const inRow = (outcome: Outcome, wanted: number) =>
     records.length >= wanted && records.slice(-wanted).every((record) => record.outcome === outcome);
-  const over = spec.duration !== undefined && now_ms >= Date.parse(status.startTime) + parseDuration(spec.duration)!;
+  const over = now_ms >= durationEnd_ms(spec, status);
   const failed = inRow("Failure", spec.failureThreshold);
   const succeeded = inRow("Success", spec.successThreshold);
   const completed = over || failed || (spec.mode === "Synchronous" && succeeded);

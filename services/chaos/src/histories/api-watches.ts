@@ -1,5 +1,5 @@
 import { ConfigMaps, isExpired } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { checkWatch, execute, Recording, StoreWatcher, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/histories";
 import type { HistoryResult } from "../measure/verdict.ts";
@@ -18,6 +18,7 @@ const KEYS = `/registry/configmaps/${NAMESPACE}/`;
  */
 export class ApiWatches {
   private readonly clock: Clock;
+  private readonly log: Logger;
   private readonly connectApi: () => ApiClient;
   private readonly labelSelector: string;
   private readonly prefix: string;
@@ -28,8 +29,9 @@ export class ApiWatches {
   private readonly stopped = new AbortController();
   private running: Promise<void>[] = [];
 
-  constructor(ports: { clock: Clock; connectApi: () => ApiClient; members: StoreMembers }, experiment: string) {
+  constructor(ports: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: StoreMembers }, experiment: string) {
     this.clock = ports.clock;
+    this.log = ports.log;
     this.connectApi = ports.connectApi;
     this.members = ports.members;
     this.labelSelector = `${EXPERIMENT_LABEL}=${experiment}`;
@@ -42,7 +44,13 @@ export class ApiWatches {
     const client = this.members.connect(0);
     const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
-    this.store = new StoreWatcher(this.clock, this.truth, { name: "the store", ...range, connect: this.members.connect, first: 0 });
+    this.store = new StoreWatcher(this.clock, this.truth, {
+      name: "the store",
+      ...range,
+      connect: this.members.connect,
+      first: 0,
+      log: this.log,
+    });
     for (let i = 0; i < WATCHERS; i++) this.streams.push([]);
     this.running = [this.store.run(), ...this.streams.map((streams, i) => this.follow(`API watch ${i + 1}`, streams))];
   }
@@ -59,7 +67,10 @@ export class ApiWatches {
     const until = store.shown;
     const history = this.truth.streams.flatMap(({ responses }) => responses).flatMap(({ events }) => events.map(withoutValue));
     const all = this.streams.flatMap((streams) => streams.map((stream, i) => (i === streams.length - 1 ? { ...stream, until } : stream)));
-    const watches = all.flatMap((stream) => checkWatch(stream, history) ?? []);
+    const watches = [
+      ...this.streams.flatMap((streams, i) => (streams.length === 0 ? [`API watch ${i + 1} could never be started`] : [])),
+      ...all.flatMap((stream) => checkWatch(stream, history) ?? []),
+    ];
     return { name: "watches of the API servers", operations: 0, events: history.length, violations: [], watches };
   }
 
@@ -84,6 +95,8 @@ export class ApiWatches {
           next = revision + 1;
         }
       } catch (error) {
+        // Faults break watches. What a watch misses because of that is found by `judge`.
+        this.log.debug("watch failed", { name, error: errorMessage(error) });
         if (isExpired(error)) next = undefined;
       } finally {
         api.close();

@@ -1,4 +1,4 @@
-import { type Clock, type Random, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
 import {
   execute,
   judgeHistory,
@@ -25,6 +25,7 @@ const RETRY_MS = 100;
 export class StoreHistory {
   private readonly clock: Clock;
   private readonly random: Random;
+  private readonly log: Logger;
   private readonly members: StoreMembers;
   private readonly load: Load;
   private readonly prefix: string;
@@ -32,9 +33,10 @@ export class StoreHistory {
   private readonly watchers: StoreWatcher[] = [];
   private watching: Promise<void>[] = [];
 
-  constructor(ports: { clock: Clock; random: Random; members: StoreMembers }, load: Load, experiment: string) {
+  constructor(ports: { clock: Clock; random: Random; log: Logger; members: StoreMembers }, load: Load, experiment: string) {
     this.clock = ports.clock;
     this.random = ports.random;
+    this.log = ports.log;
     this.members = ports.members;
     this.load = load;
     this.prefix = `/flotilla.dev/chaos/${experiment}/${load.name}/${ports.clock.now()}/`;
@@ -46,7 +48,7 @@ export class StoreHistory {
     const first = await this.untilAnswered((member) => this.once({ kind: "get", key: this.prefix }, member));
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: first.revision! + 1, connect: this.members.connect };
     for (let i = 0; i < Math.min(WATCHERS_MAX, this.members.count); i++) {
-      this.watchers.push(new StoreWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i }));
+      this.watchers.push(new StoreWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i, log: this.log }));
     }
     this.watching = this.watchers.map((watcher) => watcher.run());
   }
@@ -94,7 +96,9 @@ export class StoreHistory {
     } finally {
       for (const watcher of this.watchers) watcher.stop();
       await Promise.all(this.watching);
-      await this.removeKeys().catch(() => {}); // they stay if the store is broken, and harm nobody
+      await this.removeKeys().catch((error) =>
+        this.log.warn("can't delete the keys of a load", { prefix: this.prefix, error: errorMessage(error) }),
+      );
     }
   }
 

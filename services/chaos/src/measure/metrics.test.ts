@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { judgeHistory } from "@flotilla/histories";
 import { measure, type Observations } from "./metrics.ts";
 import { firstGood, longestGap, recovery, type Sample } from "./samples.ts";
 import { judge, overall, type RunResult } from "./verdict.ts";
@@ -22,6 +23,7 @@ const seen: Observations = {
   rescheduled_ms: undefined,
   detected_ms: undefined,
   unlisted_ms: undefined,
+  waited_ms: {},
 };
 
 test("the figures of a run count from the moment of the fault", () => {
@@ -70,7 +72,8 @@ const run: RunResult = {
   metrics: measure(seen),
   proofs: [{ what: "etcd-cp1", effect: "killed", struck: true, delay_ms: 90 }],
   lostWrites: [],
-  broken: [],
+  findings: [],
+  waited_ms: {},
   stuck: [],
   histories: [],
   aborted: undefined,
@@ -97,6 +100,29 @@ test("a run fails if the store contradicts itself, however good its figures are"
   assert.equal(judge({ ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 never came"] }] }, expect).verdict, "failed");
   assert.equal(judge({ ...run, histories: [{ ...history, undecided: "given up" }] }, expect).verdict, "inconclusive");
   assert.equal(judge(run, { ...expect, watches: "complete" }).verdict, "inconclusive");
+});
+
+test("a watch that skips an event fails the run, and its healthy twin passes", () => {
+  const watch = (name: string, revisions: number[]) => ({
+    name,
+    key: "a",
+    end: "z",
+    start: 2,
+    until: 4,
+    responses: revisions.map((mod) => ({ revision: mod, events: [{ type: "put" as const, key: "k", value: `v${mod}`, mod }] })),
+  });
+  const writes = [2, 3, 4].map((revision) => ({
+    client: "c1",
+    call: revision,
+    return: revision + 0.5,
+    input: { kind: "put" as const, key: "k", value: `v${revision}` },
+    output: { kind: "put" as const, revision },
+  }));
+  const verdictOf = (revisions: number[]) => {
+    const history = { name: "store", ...judgeHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]) };
+    return judge({ ...run, histories: [history] }, { ...expect, watches: "complete" }).verdict;
+  };
+  assert.deepEqual([verdictOf([2, 3, 4]), verdictOf([2, 4])], ["passed", "failed"]);
 });
 
 test("on a busy machine, slowness proves nothing, but wrong data does", () => {

@@ -17,6 +17,8 @@ export interface Observations {
   unlisted_ms: number | "never" | undefined;
   /** When all deleted or lost pods had a ready replacement; undefined if no pod was hit that somebody replaces. */
   rescheduled_ms: number | "never" | undefined;
+  /** For what hadn't happened yet when its fault was healed: how long it had been awaited. */
+  waited_ms: { detection?: number; endpoints?: number; election?: number };
 }
 
 /** What is measured in each run. Times are in milliseconds since the fault took effect, unless they say otherwise. */
@@ -65,6 +67,7 @@ export function measure(seen: Observations): Metrics {
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
   const loads = of("write", "read", "http", "store");
+  const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
   const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= struck_ms));
   const all: { [K in MetricName]: number | undefined } = {
     detection: seen.detected_ms && since(struck_ms, seen.detected_ms),
@@ -73,7 +76,7 @@ export function measure(seen: Observations): Metrics {
     firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, struck_ms))),
     firstGoodRequest: worst(of("http").map(({ samples }) => firstGood(samples, struck_ms))),
     rescheduling: seen.rescheduled_ms && since(struck_ms, seen.rescheduled_ms),
-    recovery: worst(of("probe").map(({ samples }) => recovery(samples, struck_ms))),
+    recovery: worst(probes.map(({ samples }) => recovery(samples, struck_ms))),
     longestGap: worst(loads.map(({ samples }) => longestGap(samples, struck_ms, end_ms))),
     oldestAnswer: seen.oldest_ms,
     failedRequests: loads.length > 0 ? failures.length : undefined,

@@ -1,15 +1,21 @@
+import type { Phase } from "../experiment/types.ts";
+
 /** One request of a load, or one check of a probe. Times are on the monotonic clock. */
 export interface Sample {
   start_ms: number;
   end_ms: number;
   /** Why it failed; undefined if it worked. */
   error: string | undefined;
+  /** What a failed attempt has printed. Of several failures in a row, only the first and the last keep it. */
+  output?: string | undefined;
 }
 
 /** The requests or checks of one load or probe, in the order in which they ended. */
 export interface Series {
   name: string;
   kind: "write" | "read" | "http" | "store" | "probe";
+  /** When a probe must work. */
+  phases?: readonly Phase[];
   samples: Sample[];
 }
 

@@ -1,7 +1,7 @@
 import type { HistoryVerdict } from "@flotilla/histories";
 import { type LoadSummary, loadText, parseDuration } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
-import { METRICS, type MetricName, type Metrics } from "./metrics.ts";
+import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
 
@@ -23,6 +23,20 @@ export interface Proof {
   heal_ms?: number;
 }
 
+/** Something that keeps a run from passing. */
+export interface Finding {
+  /**
+   * - wrong: fails the run.
+   * - unavailable: fails the run, unless the host was busy, which may be the cause.
+   * - unproven: makes the run inconclusive.
+   */
+  kind: "wrong" | "unavailable" | "unproven";
+  /** Names the probe, load or step. */
+  reason: string;
+  /** The end of what it has printed. */
+  output?: string;
+}
+
 export interface RunResult {
   seed: number;
   metrics: Metrics;
@@ -30,8 +44,9 @@ export interface RunResult {
   proofs: Proof[];
   /** Writes that the API had acknowledged and that were gone at the end. */
   lostWrites: string[];
-  /** Continuous probes that failed while the fault lasted, and whether reading the writes at the end failed, with the reasons. */
-  broken: string[];
+  /** What probes, loads and the steps of the workflow have found. */
+  findings: Finding[];
+  waited_ms: Observations["waited_ms"];
   /** Pods that should have replaced lost ones and weren't ready in the end. */
   stuck: string[];
   histories: HistoryResult[];
@@ -52,28 +67,38 @@ export const INTERRUPTED = "interrupted";
 /** Judges one run. The worst that happened counts: a run without a working fault proves nothing, however good its figures are. */
 export function judge(run: RunResult, expect: Expectations): Judgement {
   const { aborted, load } = run;
+  const found = (kind: Finding["kind"]) => run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
   // A machine that lacks processor time is no excuse for wrong data.
   const wrong = [
     ...run.lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
     ...run.histories.flatMap(({ violations }) => violations.map((violation) => `the store is not linearizable: ${firstLine(violation)}`)),
     ...run.histories.flatMap(({ watches }) => watches.map(firstLine)),
+    ...found("wrong"),
   ];
-  const slow = aborted === undefined ? [...run.broken, ...exceeded(run, expect)] : [aborted];
-  if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED && (aborted !== undefined || wrong.length === 0)) {
+  const slow = aborted === undefined ? [...found("unavailable"), ...exceeded(run, expect)] : [aborted, ...found("unavailable")];
+  if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED && wrong.length === 0) {
     return { verdict: "inconclusive", reasons: [`this machine was busy: ${loadText(load)}`, ...slow] };
   }
-  if (aborted !== undefined) return { verdict: "aborted", reasons: slow };
+  if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (wrong.length + slow.length > 0) return { verdict: "failed", reasons: [...wrong, ...slow] };
   const doubts = [
+    ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
+    ...found("unproven"),
     ...run.histories.flatMap(({ undecided }) =>
       undecided ? [`it could not be judged whether the store is linearizable: ${undecided}`] : [],
     ),
-    ...(expect.watches && !run.histories.some(({ events }) => events > 0) ? ["nothing was written that a watch could show"] : []),
+    ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0) ? ["no operation of etcd was recorded"] : []),
+    ...(expect.watches && (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
+      ? ["nothing was written that a watch could show"]
+      : []),
     ...run.proofs.filter(({ struck }) => !struck).map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
-    ...limits(expect).flatMap(([name]) => (run.metrics[name] === undefined ? [`nothing was hit that "${name}" could measure`] : [])),
+    ...limits(expect).flatMap(([name]) => (run.metrics[name] === undefined ? [unmeasured(name)] : [])),
   ];
   return doubts.length > 0 ? { verdict: "inconclusive", reasons: doubts } : { verdict: "passed", reasons: [] };
 }
+
+const unmeasured = (name: MetricName): string =>
+  name === "recovery" ? 'no probe measured "recovery" after a fault' : `nothing was hit that "${name}" could measure`;
 
 const firstLine = (text: string): string => text.split("\n")[0]!;
 
@@ -93,13 +118,19 @@ export function limits(expect: Expectations): [MetricName, number][] {
   });
 }
 
-function exceeded({ metrics, stuck }: RunResult, expect: Expectations): string[] {
-  return limits(expect).flatMap(([name, limit]) => {
+function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations): string[] {
+  // Without a limit of their own, lost pods must be replaced by the end of the run.
+  const isStuck = expect.rescheduling === undefined && metrics.rescheduling === Number.POSITIVE_INFINITY && stuck.length > 0;
+  const overLimit = limits(expect).flatMap(([name, limit]) => {
+    const waited = (waited_ms as Metrics)[name] ?? 0;
+    if (waited > limit)
+      return [`${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`];
     const value = metrics[name];
     if (value === undefined || value <= limit) return [];
     const which = name === "rescheduling" && stuck.length > 0 ? ` (${stuck.join(", ")})` : "";
     return [`${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which}`];
   });
+  return isStuck ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`] : overLimit;
 }
 
 /** Writes a metric for people: "231 ms", "12.4 s", "never", or a plain count. */

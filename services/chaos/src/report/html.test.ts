@@ -23,7 +23,7 @@ const outcome = {
       metrics: { election: 250, recovery: Number.POSITIVE_INFINITY, failedRequests: 1 },
       proofs: [{ what: "etcd-cp1", effect: "killed etcd-cp1 (pid 5)", struck: true, delay_ms: 90 }],
       lostWrites: [],
-      broken: [],
+      findings: [],
       stuck: [],
       load: { cores: 2, perCore: 0.5, mostPerCore: 3, late_ms: 4, isBusy: false },
       histories: [{ name: "store", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],

@@ -6,6 +6,7 @@ import { historySection } from "./history.ts";
 import { latencySection } from "./latency.ts";
 import { escapeXml as e } from "./machine.ts";
 import { milestones } from "./milestones.ts";
+import { outputsOf } from "./outputs.ts";
 import { list, page } from "./page.ts";
 import { timeline } from "./timeline.ts";
 
@@ -31,6 +32,7 @@ ${list(reasons)}
 <div class="cards">${measured.map(card).join("")}</div>
 <p class="soft">${runs.length === 1 ? "One run" : `${runs.length} runs; the figures are medians`}, ${durationOf(runs)} in all, on ${e(date.replace("T", " at ").replace("Z", " UTC"))}.</p>
 </header>
+${outputSection(runs)}
 <section><h2>What was broken</h2>${brokenParts(runs)}</section>
 ${recovery(measured)}
 ${latencySection(runs)}
@@ -43,6 +45,11 @@ ${runs.map((run, i) => runSection(run, i, runs.length)).join("\n")}
 
 const card = ({ label, median, limit, kept }: Figure): string =>
   `<div class="card${kept ? "" : " over"}">${e(label)}<b>${median}</b><small>${limit ? `limit ${e(limit)}` : "&nbsp;"}</small></div>`;
+
+function outputSection(runs: readonly Run[]): string {
+  const parts = outputsOf(runs).map(({ reason, output }) => `<p>${e(reason)}</p><pre>${e(output)}</pre>`);
+  return parts.length > 0 ? `<section><h2>Output of failed checks</h2>${parts.join("")}</section>` : "";
+}
 
 function recovery(measured: readonly Figure[]): string {
   const chart = milestones(

@@ -1,15 +1,16 @@
 import { latencies } from "../measure/latency.ts";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
+import { outputsText } from "./outputs.ts";
 
 /** The results for programs. Times are in milliseconds; `null` means that something never happened. */
 export function toJson({ experiment, verdict, reasons, runs }: Outcome, date: string): string {
-  const results = runs.map(({ seed, metrics, proofs, lostWrites, broken, stuck, histories, aborted, load, events, observations }) => ({
+  const results = runs.map(({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, observations }) => ({
     seed,
     metrics,
     proofs,
     lostWrites,
-    broken,
+    findings,
     stuck,
     histories,
     aborted,
@@ -31,10 +32,11 @@ export function toJUnit({ experiment, verdict, reasons, runs }: Outcome): string
     return `    <testcase classname="${name}" name="seed ${seed}" time="${seconds.toFixed(3)}"><system-out>${escapeXml(values.join("\n"))}</system-out></testcase>`;
   });
   const kind = verdict === "failed" ? "failure" : "error";
+  const details = [...reasons, outputsText(runs)].join("\n").trimEnd();
   const judged =
     verdict === "passed"
       ? `    <testcase classname="${name}" name="verdict"/>`
-      : `    <testcase classname="${name}" name="verdict"><${kind} message="${escapeXml(verdict)}">${escapeXml(reasons.join("\n"))}</${kind}></testcase>`;
+      : `    <testcase classname="${name}" name="verdict"><${kind} message="${escapeXml(verdict)}">${escapeXml(details)}</${kind}></testcase>`;
   const counts = `tests="${runs.length + 1}" failures="${verdict === "failed" ? 1 : 0}" errors="${verdict === "passed" || verdict === "failed" ? 0 : 1}"`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[...cases, judged].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }

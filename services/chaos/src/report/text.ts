@@ -3,6 +3,7 @@ import type { Outcome } from "../run/run-all.ts";
 import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
 import { latencyText } from "./latency.ts";
+import { outputsText } from "./outputs.ts";
 
 /** The end of what `flotilla chaos run` prints: the verdict, why, and the figures. */
 export function summary(outcome: Outcome): string {
@@ -14,6 +15,7 @@ export function summary(outcome: Outcome): string {
   return [
     `${verdict.toUpperCase()}\n`,
     ...[...reasons, ...histories].map((line) => `  ${line}\n`),
+    outputsText(runs),
     rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "RUNS"], ...rows], "  ") : "",
     latencyText(runs),
   ].join("");

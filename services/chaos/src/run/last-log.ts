@@ -12,7 +12,7 @@ export function lastLog(folder: string, print: (text: string) => void): (text: s
     try {
       writeSync(log, text);
     } catch {
-      // The disk may be full, which some experiments do on purpose.
+      // No error of this copy may end an experiment, and the text has been printed. Some experiments fill the disk on purpose.
     }
   };
 }

@@ -1,21 +1,24 @@
-import type { Clock, Random } from "@flotilla/base";
+import { setMaxListeners } from "node:events";
+import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { parseDuration } from "@flotilla/process";
-import type { Experiment, Phase } from "../experiment/types.ts";
+import type { Experiment } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { StoreHistory } from "../histories/store-history.ts";
 import { storeMembers } from "../histories/store-members.ts";
+import { HOLD_MS } from "../measure/checks.ts";
 import type { Sample, Series } from "../measure/samples.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
 import type { RequestPorts } from "../watch/attempt.ts";
 import { type LoadClient, loadClients } from "../watch/loads.ts";
 import { probeAttempt } from "../watch/probes.ts";
-import { repeat } from "../watch/repeat.ts";
+import { type RepeatOptions, repeat } from "../watch/repeat.ts";
 import type { Control } from "./control.ts";
 
 export interface ObserverPorts {
   clock: Clock;
   random: Random;
+  log: Logger;
   api: ApiClient;
   control: Control;
   requests: RequestPorts;
@@ -28,58 +31,49 @@ export class ProbeRunner {
   readonly series: Series[] = [];
   private readonly ports: ObserverPorts;
   private readonly stopped = new AbortController();
+  private readonly recovering = new AbortController();
   private readonly loops: Promise<void>[] = [];
   private readonly clients: LoadClient[] = [];
   private readonly histories: { judge(): Promise<HistoryResult> }[] = [];
-  /** When each probe must work. Loads must work before and after the fault. */
-  private readonly phases = new Map<string, readonly Phase[]>();
 
   constructor(ports: ObserverPorts) {
     this.ports = ports;
+    setMaxListeners(0, this.stopped.signal); // one for each probe and client
   }
 
   async start(experiment: Experiment): Promise<void> {
     const { requests } = this.ports;
     const { spec, metadata } = experiment;
     for (const probe of spec.steadyState) {
-      this.phases.set(probe.name, probe.when);
-      const record = this.add(probe.name, "probe");
-      this.loop(await probeAttempt(probe, requests), record, parseDuration(probe.interval)!, parseDuration(probe.timeout)!);
+      const record = this.add({ name: probe.name, kind: "probe", phases: probe.when });
+      const period_ms = parseDuration(probe.interval)!;
+      this.loop(await probeAttempt(probe, requests), record, {
+        period_ms,
+        timeout_ms: parseDuration(probe.timeout)!,
+        speedUp: { signal: this.recovering.signal, period_ms: Math.min(period_ms, HOLD_MS) },
+        cancelAtEnd: true,
+      });
     }
     const histories = await this.startHistories(experiment);
     for (const load of spec.load) {
-      const record = this.add(load.name, load.store ? "store" : (load.api?.verb ?? "http"));
+      const record = this.add({ name: load.name, kind: load.store ? "store" : (load.api?.verb ?? "http") });
       const clients =
         histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.ports.clock }));
       this.clients.push(...clients);
-      for (const { attempt } of clients) this.loop(attempt, record, (1000 * clients.length) / load.perSecond, parseDuration(load.timeout)!);
+      const options = { period_ms: (1000 * clients.length) / load.perSecond, timeout_ms: parseDuration(load.timeout)! };
+      for (const { attempt } of clients) this.loop(attempt, record, options);
     }
   }
 
-  /** What doesn't work now, or has not been tried yet, with the reason. @param names of the probes that count; none means everything */
-  failing(phase: Phase, names?: readonly string[]): string[] {
-    return this.series.flatMap(({ name, samples }) => {
-      const phases = this.phases.get(name);
-      const counts = names ? names.includes(name) : !phases || phases.includes(phase) || phases.includes("continuous");
-      const last = samples.at(-1);
-      return !counts || (last && !last.error) ? [] : [`${name}: ${last?.error ?? "not tried yet"}`];
-    });
-  }
-
-  /** Continuous probes that have failed since the fault began. */
-  broken(since_ms: number): string[] {
-    return this.series.flatMap(({ name, samples }) => {
-      if (!this.phases.get(name)?.includes("continuous")) return [];
-      const after = samples.filter(({ end_ms }) => end_ms >= since_ms);
-      const failures = after.filter(({ error }) => error !== undefined);
-      return failures.length > 0 ? [`${name} failed ${failures.length} of ${after.length} times: ${failures[0]!.error}`] : [];
-    });
+  /** Call it when the last fault has ended. Each probe then makes an attempt at once, and at least one every `HOLD_MS`. */
+  faultsEnded(): void {
+    this.recovering.abort();
   }
 
   /** The greatest age of an answer from the cache of an API server since the fault began; undefined if nobody read from one. */
   oldestAnswer(since_ms: number): number | undefined {
     const answers = this.clients.flatMap(({ answers = [] }) => answers).filter(({ at_ms }) => at_ms >= since_ms);
-    return answers.length > 0 ? Math.max(...answers.map(({ age_ms }) => age_ms)) : undefined;
+    return answers.length > 0 ? answers.reduce((oldest, { age_ms }) => Math.max(oldest, age_ms), 0) : undefined;
   }
 
   async stop(): Promise<void> {
@@ -99,38 +93,40 @@ export class ProbeRunner {
 
   /** Opens the histories that are judged, by the name of their load. */
   private async startHistories({ metadata, spec }: Experiment): Promise<Map<string, StoreHistory>> {
-    const { clock, random, control, requests } = this.ports;
+    const { clock, random, log, control, requests } = this.ports;
     const loads = spec.load.filter(({ store }) => store);
     const watchesApi = spec.expect.watches && spec.load.some(({ api }) => api?.verb === "write");
     const histories = new Map<string, StoreHistory>();
     if (loads.length === 0 && !watchesApi) return histories;
     const members = await storeMembers(await control.storeAccess(), requests.reach);
     for (const load of loads) {
-      const history = new StoreHistory({ clock, random, members }, load, metadata.name);
+      const history = new StoreHistory({ clock, random, log, members }, load, metadata.name);
       await history.start();
       histories.set(load.name, history);
       this.histories.push(history);
     }
     if (watchesApi) {
-      const watches = new ApiWatches({ clock, connectApi: requests.connectApi, members }, metadata.name);
+      const watches = new ApiWatches({ clock, log, connectApi: requests.connectApi, members }, metadata.name);
       await watches.start();
       this.histories.push(watches);
     }
     return histories;
   }
 
-  private add(name: string, kind: Series["kind"]): (sample: Sample) => void {
+  private add(description: Omit<Series, "samples">): (sample: Sample) => void {
+    const { name } = description;
     const samples: Sample[] = [];
-    this.series.push({ name, kind, samples });
+    this.series.push({ ...description, samples });
     return (sample) => {
       const before = samples.findLast(({ start_ms }) => start_ms <= sample.start_ms) ?? samples.at(-1);
+      if (sample.error && samples.at(-2)?.error) delete samples.at(-1)!.output;
       samples.push(sample);
       if (sample.error && !before?.error) this.ports.onChange(`${name}: ${sample.error}`, sample.end_ms);
       if (!sample.error && before?.error) this.ports.onChange(`${name}: works again`, sample.end_ms);
     };
   }
 
-  private loop(attempt: LoadClient["attempt"], record: (sample: Sample) => void, period_ms: number, timeout_ms: number): void {
-    this.loops.push(repeat(this.ports.clock, attempt, { period_ms, timeout_ms }, record, this.stopped.signal));
+  private loop(attempt: LoadClient["attempt"], record: (sample: Sample) => void, options: RepeatOptions): void {
+    this.loops.push(repeat(this.ports.clock, attempt, options, record, this.stopped.signal));
   }
 }

@@ -1,11 +1,13 @@
-import { type Clock, type Logger, type Random, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { MachineLoad, parseDuration } from "@flotilla/process";
+import { MachineLoad, type Processors, parseDuration } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
 import type { Strike } from "../kinds/fault-kind.ts";
+import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recoveredLate } from "../measure/checks.ts";
 import { measure, type Observations } from "../measure/metrics.ts";
-import { INTERRUPTED, type RunResult } from "../measure/verdict.ts";
-import { Aftermath } from "../watch/aftermath.ts";
+import type { Series } from "../measure/samples.ts";
+import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
+import { Aftermath, type Watched } from "../watch/aftermath.ts";
 import type { RequestPorts } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
 import type { Control } from "./control.ts";
@@ -21,6 +23,8 @@ export interface RunPorts {
   api: ApiClient;
   control: Control;
   requests: RequestPorts;
+  /** Tells how busy the host is. */
+  processors: Processors;
   /** Called for everything that people want to read. `at_ms` is on the monotonic clock. */
   say: (text: string, at_ms: number) => void;
   /** Aborts when the user gives up. */
@@ -40,9 +44,7 @@ const RESTART_LIMIT_MS = 330_000;
 const RESTART_LOOK_MS = 250;
 /** The loads run this long before the fault, so that the report shows what is normal. */
 const BASELINE_MS = 2000;
-/** Everything must work for this long after the fault. A cluster may need a moment to notice that something is wrong. */
-const HOLD_MS = 3000;
-const LOOK_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 /** Runs an experiment once. What goes wrong is part of the result, so that there is a report in any case. */
 export async function runOnce(experiment: Experiment, seed: number, ports: RunPorts): Promise<Run> {
@@ -58,10 +60,13 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
   const probeRunner = new ProbeRunner({ ...ports, onChange: note(false) });
   const view = new ClusterView(ports);
   const storeLeader = () => control.leader("etcd");
-  const aftermath = new Aftermath({ clock, view, storeLeader, say, over: over.signal });
-  const load = new MachineLoad(clock);
+  const aftermath = new Aftermath({ clock, log: ports.log, view, storeLeader, say, over: over.signal });
+  const load = new MachineLoad(clock, ports.processors);
   const context = () => readContext(ports, "default", watchedObjects(view));
+  const { series } = probeRunner;
   const dials: HeldFault[] = [];
+  const findings: Finding[] = [];
+  const report = (finding: Finding) => void findings.push(finding);
   let proofs: RunResult["proofs"] = [];
   let stuck: string[] = [];
   let aborted: string | undefined;
@@ -70,38 +75,34 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
     if (spec.restartBackOff === "none") dials.push(...(await suspendBackOff(control, clock, owner)));
     await untilAllRun(control, clock, say, signal);
     await Promise.all([probeRunner.start(experiment), view.start(over.signal)]);
-    const missing = await untilSteady(() => probeRunner.failing("before"), clock, 0, STEADY_LIMIT_MS, signal);
-    if (missing) throw new Error(`the steady state wasn't there before the fault: ${missing}`);
+    findings.push(...(await untilSteady(series, clock, signal)));
+    if (findings.length > 0) throw new Error("the steady state wasn't there before the fault");
     await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
-    const { abortWhen } = spec;
-    const bad = () => probeRunner.failing("after", abortWhen?.probes);
-    const failing = abortWhen && failingFor(bad, clock, parseDuration(abortWhen.failingFor)!, over.signal);
+    const flowOver = new AbortController();
+    const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, flowOver.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
-    const onStrike = async (strike: Strike) => {
-      const watched = await aftermath.expect(strike);
-      if (!needsProcessors(strike)) return watched;
-      const end = load.leaveOut();
-      const healed = () => {
-        end();
-        watched.healed();
-      };
-      return { ...watched, healed };
-    };
-    const { requests } = ports;
-    proofs = await runWorkflow(spec.faults, { clock, control, requests, context, onStrike, say, signal: flow, owner });
-    if (failing?.aborted) throw new Error(`${failing.reason} failed for longer than ${abortWhen!.failingFor}`);
+    const onStrike = (strike: Strike) => watchStrike(strike, aftermath, load);
+    const steps = { clock, control, requests: ports.requests, context, onStrike, say, report, signal: flow, owner };
+    const result = await runWorkflow(spec.faults, steps).finally(() => flowOver.abort());
+    proofs = result.proofs;
+    if (result.failure) throw result.failure.error;
+    if (failing?.aborted) throw failing.reason;
+    const ended_ms = clock.monotonic();
+    probeRunner.faultsEnded();
     const limit_ms = parseDuration(spec.expect.recovery)!;
     // Both share one limit.
-    const until_ms = clock.monotonic() + limit_ms;
-    await Promise.race([aftermath.settled(), sleep(clock, limit_ms, signal)]);
-    const still = await untilSteady(() => probeRunner.failing("after"), clock, HOLD_MS, until_ms - clock.monotonic(), signal);
-    if (signal.aborted) throw new Error(INTERRUPTED);
+    await Promise.race([aftermath.settled(), sleep(clock, limit_ms, signal, over.signal)]);
+    const unrecovered = await poll(() => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic()), clock, signal);
     stuck = aftermath.stuck();
-    const problems = [still ?? [], stuck.length > 0 ? `pods without a ready replacement: ${stuck.join(", ")}` : []].flat();
+    const problems = unrecovered.map(({ reason }) => reason);
+    if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
     if (problems.length > 0) say(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
+    const first_ms = aftermath.struck_ms ?? ended_ms;
+    findings.push(...unrecovered, ...recoveredLate(series, first_ms, limit_ms));
+    if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...blindDuring(series, first_ms, ended_ms));
   } catch (error) {
-    aborted = signal.aborted ? INTERRUPTED : (error as Error).message;
+    aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
   await probeRunner.stop();
   over.abort();
@@ -111,21 +112,34 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
   const observations: Observations = {
     struck_ms: struck_ms ?? end_ms,
     end_ms,
-    series: probeRunner.series,
+    series,
     oldest_ms: probeRunner.oldestAnswer(struck_ms ?? end_ms),
     ...(await aftermath.settled()),
   };
   const histories = await probeRunner.judge();
-  const broken = probeRunner.broken(observations.struck_ms);
+  findings.push(...brokenContinuous(series, observations.struck_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
     // Nobody knows then whether a write was lost.
-    broken.push(`what was written can't be read at the end: ${(error as Error).message}`);
+    report({ kind: "unavailable", reason: `what was written can't be read at the end: ${errorMessage(error)}` });
     return [];
   });
   await Promise.all(dials.map((dial) => dial.release()));
   events.sort((a, b) => a.at_ms - b.at_ms);
   const metrics = struck_ms === undefined ? {} : measure(observations);
-  return { seed, metrics, proofs, lostWrites, broken, stuck, histories, aborted, load: load.summary(), observations, events };
+  const { waited_ms } = observations;
+  return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events };
+}
+
+/** Begins to watch what a strike leads to. */
+async function watchStrike(strike: Strike, aftermath: Aftermath, load: MachineLoad): Promise<Watched> {
+  const watched = await aftermath.expect(strike);
+  if (!needsProcessors(strike)) return watched;
+  const end = load.leaveOut();
+  const healed = () => {
+    end();
+    watched.healed();
+  };
+  return { ...watched, healed };
 }
 
 /** Whether a fault uses up processor time itself. The machine isn't busy for another reason then. */
@@ -157,36 +171,47 @@ async function untilAllRun(control: Control, clock: Clock, say: (text: string) =
   }
 }
 
-/** Waits until everything has worked for `hold_ms`. Resolves to what doesn't work when the time is up. */
-async function untilSteady(
-  look: () => string[],
-  clock: Clock,
-  hold_ms: number,
-  limit_ms: number,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const end_ms = clock.monotonic() + limit_ms;
-  let since_ms: number | undefined;
-  while (!signal.aborted) {
-    const failing = look();
-    since_ms = failing.length === 0 ? (since_ms ?? clock.monotonic()) : undefined;
-    if (since_ms !== undefined && clock.monotonic() - since_ms >= hold_ms) return undefined;
-    if (since_ms === undefined && clock.monotonic() > end_ms) return failing.join("; ");
-    await sleep(clock, LOOK_MS, signal);
+/** Polls until `decide` returns a result. @throws Error if `signal` aborts before */
+async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortSignal): Promise<T> {
+  for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    const result = decide();
+    if (result !== undefined) return result;
   }
-  return "interrupted";
+  throw new Error(INTERRUPTED);
 }
 
-/** Returns a signal that aborts once something has failed for longer than `limit_ms` without a break. Its reason says what. */
-function failingFor(look: () => string[], clock: Clock, limit_ms: number, stop: AbortSignal): AbortSignal {
+/** Waits until everything works that must before the faults. Resolves to what fails when the time is up. */
+function untilSteady(series: readonly Series[], clock: Clock, signal: AbortSignal): Promise<Finding[]> {
+  const end_ms = clock.monotonic() + STEADY_LIMIT_MS;
+  const counted = series.filter((each) => countsIn(each, "before"));
+  const decide = () => {
+    const failing = failingNow(counted);
+    if (failing.length > 0) return clock.monotonic() > end_ms ? failing : undefined;
+    // A first attempt has a timeout of its own.
+    return counted.every(({ samples }) => samples.length > 0) ? [] : undefined;
+  };
+  return poll(decide, clock, signal);
+}
+
+/** Returns a signal that aborts with an Error once something has failed for longer than `abortWhen` allows, without a break. */
+function failingFor(
+  { failingFor: limit, probes }: NonNullable<Experiment["spec"]["abortWhen"]>,
+  series: readonly Series[],
+  clock: Clock,
+  report: (finding: Finding) => void,
+  stop: AbortSignal,
+): AbortSignal {
+  const counted = series.filter((each) => (probes ? each.kind === "probe" && probes.includes(each.name) : countsIn(each, "after")));
+  const limit_ms = parseDuration(limit)!;
   const abort = new AbortController();
   void (async () => {
     let since_ms: number | undefined;
-    while (!stop.aborted && !abort.signal.aborted) {
-      const failing = look();
+    for (; !stop.aborted; await sleep(clock, POLL_INTERVAL_MS, stop)) {
+      const failing = failingNow(counted);
       since_ms = failing.length > 0 ? (since_ms ?? clock.monotonic()) : undefined;
-      if (since_ms !== undefined && clock.monotonic() - since_ms > limit_ms) abort.abort(failing[0]!.split(":")[0]);
-      await sleep(clock, LOOK_MS, stop);
+      if (since_ms === undefined || clock.monotonic() - since_ms <= limit_ms) continue;
+      for (const finding of failing) report(finding);
+      return abort.abort(new Error(`abortWhen: a probe or load failed for longer than ${limit}`));
     }
   })();
   return abort.signal;

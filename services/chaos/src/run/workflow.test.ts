@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { seededRandom } from "@flotilla/base";
+import { errorMessage, seededRandom } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ActiveFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
@@ -65,15 +65,13 @@ async function play(templates: Template[], ended?: "lost" | "healed") {
       context,
       onStrike: async () => ({ struck: () => clock.monotonic(), healed: () => {} }),
       say: () => {},
+      report: () => {},
       signal: new AbortController().signal,
       owner: "a test",
       requests: {} as RequestPorts,
     },
   );
-  const outcome = running.then(
-    (proofs) => ({ proofs, error: undefined }),
-    (error: Error) => ({ proofs: [], error: error.message }),
-  );
+  const outcome = running.then(({ proofs, failure }) => ({ proofs, error: failure && errorMessage(failure.error) }));
   for (let i = 0; i < 60; i++) await clock.advanceAsync(1000);
   return { ...(await outcome), calls };
 }

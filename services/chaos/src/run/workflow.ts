@@ -1,5 +1,5 @@
 import { parseDuration } from "@flotilla/process";
-import { type Place, planWorkflow, type Step, type Work, type WorkflowPlan } from "../flow/plan.ts";
+import { hasWork, type Place, planWorkflow, type Step, type Work, type WorkflowPlan } from "../flow/plan.ts";
 import type { Template, Workflow } from "../flow/types.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import type { RunResult } from "../measure/verdict.ts";
@@ -9,11 +9,14 @@ import { runSchedule } from "./steps/schedule.ts";
 import { runStatusCheck } from "./steps/status-check.ts";
 import { runTask } from "./steps/task.ts";
 
-/**
- * Runs a workflow to its end. Resolves to the proofs of all its faults, which are healed then.
- * @throws the error of the first step that failed, which ends all others
- */
-export function runWorkflow(workflow: Workflow, ports: StepPorts): Promise<RunResult["proofs"]> {
+export interface WorkflowResult {
+  proofs: RunResult["proofs"];
+  /** The error of the first step that threw one, which aborts all others. */
+  failure: { error: unknown } | undefined;
+}
+
+/** Runs a workflow to its end. All its faults are healed then. */
+export function runWorkflow(workflow: Workflow, ports: StepPorts): Promise<WorkflowResult> {
   return new WorkflowRun(workflow, ports).finish();
 }
 
@@ -38,7 +41,7 @@ class WorkflowRun {
     this.ports = ports;
   }
 
-  async finish(): Promise<RunResult["proofs"]> {
+  async finish(): Promise<WorkflowResult> {
     const { clock, signal } = this.ports;
     const wake = () => this.wake();
     signal.addEventListener("abort", wake);
@@ -51,19 +54,34 @@ class WorkflowRun {
         isAborted: signal.aborted || this.failure !== undefined,
         now_ms: clock.monotonic(),
       });
-      if (plan.entry.step?.end) break;
+      if (plan.entry.step?.end) {
+        this.reportSkipped(plan);
+        break;
+      }
       if (!this.carryOut(plan)) await this.pause(plan.next_ms);
     }
     signal.removeEventListener("abort", wake);
-    if (this.failure) throw this.failure.error;
-    return this.proofs;
+    return { proofs: this.proofs, failure: this.failure };
+  }
+
+  /** Reports the steps for which a deadline has left no time. The experiment says nothing about their faults and checks. */
+  private reportSkipped({ steps }: WorkflowPlan): void {
+    for (const { step, children, end } of steps) {
+      if (end !== "DeadlineExceed") continue;
+      const skipped = children.filter((child) => !child.step).map(({ template }) => template);
+      if (hasWork(step) && !this.jobs.has(step.name)) skipped.push(step.template);
+      for (const name of skipped) {
+        if (this.template(name).templateType === "Suspend") continue;
+        this.ports.report({ kind: "unproven", reason: `step ${name} never ran, because the deadline of ${step.template} was over` });
+      }
+    }
   }
 
   /** Returns whether steps have begun or ended, so that the workflow needs a new plan at once. */
   private carryOut(plan: WorkflowPlan): boolean {
     for (const place of plan.begin) this.begin(place);
     for (const { name } of plan.start) this.start(name);
-    for (const { name } of plan.stop) this.jobs.get(name)!.stop.abort();
+    for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)!.stop.abort(end);
     // A step has ended when everything in it has, and its fault is healed. Inner steps come first here.
     const over = plan.steps.toReversed().filter(({ step, children, end }) => {
       if (!end || step.end || this.jobs.get(step.name)?.isThere || children.some((child) => child.step && !child.step.end)) return false;
@@ -109,12 +127,17 @@ class WorkflowRun {
         await runStatusCheck(template, ports);
         return [];
       case "Schedule":
-        this.proofs.push(...(await runSchedule(template.schedule!, ports)));
+        this.addProofs(template, await runSchedule(template.schedule!, ports));
         return [];
       default:
-        this.proofs.push(...(await runFault(template, ports)));
+        this.addProofs(template, await runFault(template, ports));
         return [];
     }
+  }
+
+  private addProofs({ name }: Template, proofs: RunResult["proofs"]): void {
+    if (proofs.length === 0) this.ports.report({ kind: "unproven", reason: `step ${name} injected no fault` });
+    this.proofs.push(...proofs);
   }
 
   private template(name: string): Template {

@@ -20,7 +20,7 @@ test("pods of a machine that comes back before they were replaced count as repla
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
   await api.patch(Pods, "web-1", { type: "merge", body: { status: ready } }, { namespace: "default", subresource: "status" });
   await view.start(over.signal);
-  const aftermath = new Aftermath({ clock, view, storeLeader: async () => "", say: () => {}, over: over.signal });
+  const aftermath = new Aftermath({ clock, log: silentLogger, view, storeLeader: async () => "", say: () => {}, over: over.signal });
   const hits = { leaders: [], machines: ["worker1"], pods: [] };
   const watched = await aftermath.expect({
     id: "worker1",

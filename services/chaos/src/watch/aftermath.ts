@@ -1,5 +1,5 @@
 import { isConditionTrue } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import type { Clock, Logger } from "@flotilla/base";
 import type { Strike } from "../kinds/fault-kind.ts";
 import type { Observations } from "../measure/metrics.ts";
 import type { ClusterView } from "./cluster-view.ts";
@@ -8,6 +8,7 @@ import { Replacements } from "./replacements.ts";
 
 export interface AftermathPorts {
   clock: Clock;
+  log: Logger;
   view: ClusterView;
   storeLeader: () => Promise<string>;
   say: (text: string, at_ms: number) => void;
@@ -24,6 +25,7 @@ export interface Watched {
 }
 
 type Election = Observations["elections"][number];
+type AwaitedMetric = keyof Observations["waited_ms"];
 type Moment = number | "never" | undefined;
 
 /** Watches what a cluster does about faults: notices lost machines, elects new leaders, and replaces lost pods. */
@@ -35,7 +37,8 @@ export class Aftermath {
   private readonly elections: Promise<Election | undefined>[] = [];
   private readonly detections: Promise<Moment>[] = [];
   private readonly unlistings: Promise<Moment>[] = [];
-  private rescheduled: Promise<number | "never"> | undefined;
+  private readonly reschedulings: Promise<Moment>[] = [];
+  private readonly waited_ms: Observations["waited_ms"] = {};
 
   constructor(ports: AftermathPorts) {
     this.ports = ports;
@@ -47,22 +50,24 @@ export class Aftermath {
     const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.ports) })));
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
-    const struck = Promise.withResolvers<number>();
+    const struck = Promise.withResolvers<number | undefined>();
+    // The injection may fail, and nobody calls `struck` then.
+    over.addEventListener("abort", () => struck.resolve(undefined), { once: true });
     for (const { component, old } of leaders) this.elections.push(this.election(component, old, struck.promise, ended));
     if (hits.machines.length + hits.pods.length > 0) {
       const pods = () => view.pods.lister.list();
       this.replacements.expect(pods(), hits);
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
-      if (!areUnlisted()) this.unlistings.push(this.moment("the endpoints are without them", view.when(view.slices, areUnlisted, ended)));
-    }
-    if (this.replacements.any) {
-      this.rescheduled ??= view.when(view.pods, () => this.replacements.areThere(view.pods.lister.list()), over);
+      if (!areUnlisted())
+        this.unlistings.push(this.moment("endpoints", "the endpoints are without them", view.when(view.slices, areUnlisted, ended)));
+      if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areThere(pods()), over));
     }
     if (hits.machines.length > 0) {
       const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
       const what = `${hits.machines.join(", ")} is NotReady`;
       this.detections.push(
         this.moment(
+          "detection",
           what,
           view.when(view.nodes, () => hits.machines.every(isLost), ended),
         ),
@@ -84,10 +89,11 @@ export class Aftermath {
   }
 
   /** Resolves when all elections are over and all pods replaced, or at the end of the run. */
-  async settled(): Promise<Pick<Observations, "elections" | "rescheduled_ms" | "detected_ms" | "unlisted_ms">> {
+  async settled(): Promise<Pick<Observations, "elections" | "rescheduled_ms" | "detected_ms" | "unlisted_ms" | "waited_ms">> {
     const elections = (await Promise.all(this.elections)).flatMap((election) => election ?? []);
     const [detected_ms, unlisted_ms] = [latest(await Promise.all(this.detections)), latest(await Promise.all(this.unlistings))];
-    return { elections, detected_ms, unlisted_ms, rescheduled_ms: await this.rescheduled };
+    const rescheduled_ms = latest(await Promise.all(this.reschedulings));
+    return { elections, detected_ms, unlisted_ms, rescheduled_ms, waited_ms: this.waited_ms };
   }
 
   /** Names the pods that should replace lost ones and aren't ready. */
@@ -96,18 +102,29 @@ export class Aftermath {
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
-  private async moment(what: string, happened: Promise<number | "never">): Promise<Moment> {
+  private async moment(metric: AwaitedMetric, what: string, happened: Promise<number | "never">): Promise<Moment> {
     const at_ms = await happened;
-    if (at_ms === "never") return this.ports.over.aborted ? at_ms : undefined;
+    if (at_ms === "never") return this.ports.over.aborted ? at_ms : this.gaveUp(metric, this.struck_ms);
     this.ports.say(what, at_ms);
     return at_ms;
   }
 
+  /** Notes how long something had been awaited in vain when its fault ended. That may be longer than its limit. */
+  private gaveUp(metric: AwaitedMetric, since_ms: number | undefined): undefined {
+    if (since_ms !== undefined) this.waited_ms[metric] = Math.max(this.waited_ms[metric] ?? 0, this.ports.clock.monotonic() - since_ms);
+  }
+
   /** Resolves to undefined if the fault ended before a new leader was needed. */
-  private async election(component: string, old: string, struck: Promise<number>, ended: AbortSignal): Promise<Election | undefined> {
+  private async election(
+    component: string,
+    old: string,
+    struck: Promise<number | undefined>,
+    ended: AbortSignal,
+  ): Promise<Election | undefined> {
     const next = await nextLeader(component, old, this.ports, ended);
     const hit_ms = await struck;
-    if (next === "never") return this.ports.over.aborted ? { component, hit_ms, elected_ms: next } : undefined;
+    if (hit_ms === undefined) return undefined;
+    if (next === "never") return this.ports.over.aborted ? { component, hit_ms, elected_ms: next } : this.gaveUp("election", hit_ms);
     this.ports.say(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
     return { component, hit_ms, elected_ms: next.at_ms };
   }

@@ -24,13 +24,22 @@ export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"
       socket.on("data", (chunk) => {
         seen = Buffer.concat([seen, chunk]);
         if (seen.length < 2 || seen.length < seen.readUInt16BE(0) + 2) return;
-        const { answers = [], flags = 0 } = streamDecode(seen);
-        const code = flags & CODE_MASK;
-        if (code !== 0) reject(new Error(`${name}: ${CODES[code] ?? `error ${code}`}`));
-        else if (!answers.some((answer) => answer.type === type)) reject(new Error(`${name} has no record of the type ${type}`));
-        else resolve();
+        try {
+          checkResponse(seen, name, type);
+          resolve();
+        } catch (error) {
+          reject(error);
+        }
         socket.destroy();
       });
       socket.write(question);
     });
+}
+
+/** @throws Error if the response is malformed, or has no record of this type */
+function checkResponse(response: Buffer, name: string, type: string): void {
+  const { answers = [], flags = 0 } = streamDecode(response);
+  const code = flags & CODE_MASK;
+  if (code !== 0) throw new Error(`${name}: ${CODES[code] ?? `error ${code}`}`);
+  if (!answers.some((answer) => answer.type === type)) throw new Error(`${name} has no record of the type ${type}`);
 }

@@ -1,7 +1,10 @@
-import { type Service, Services } from "@flotilla/api";
-import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
+import { type Service, Services, undefinedIfGone } from "@flotilla/api";
 import type { HttpTarget, ServicePort } from "../experiment/types.ts";
 import type { Attempt, RequestPorts } from "./attempt.ts";
+import { CheckError } from "./output.ts";
+
+/** The rest of a longer response is read and dropped. */
+const BODY_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Names of Services as pods use them: "web.shop", "web.shop.svc" or "web.shop.svc.cluster.local". */
 const SERVICE_NAME = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(\.cluster\.local)?)?$/;
@@ -21,11 +24,11 @@ export interface Place {
 }
 
 /** Returns where a URL leads from this machine. Names of Services only exist in the cluster, so they are translated. */
-export async function reachableUrl(text: string, ports: RequestPorts): Promise<Place> {
+export async function reachableUrl(text: string, ports: RequestPorts, signal?: AbortSignal): Promise<Place> {
   const url = new URL(text);
   const [, name, namespace] = SERVICE_NAME.exec(url.hostname) ?? [];
   if (!name || !namespace) return { url };
-  const service = await ports.api.get(Services, name, { namespace }).catch(() => undefined);
+  const service = await ports.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(undefinedIfGone);
   return service ? wayTo(service, url, ports) : { url };
 }
 
@@ -56,26 +59,29 @@ export async function targetUrl({ url, service: wanted }: { url?: string; servic
 }
 
 /** Repeats the same request over the same connection. Resolves to the status and the body. */
-export function httpCaller({
-  place: { url, socketPath },
-  method,
-  headers,
-  body,
-}: HttpCall): (signal: AbortSignal) => Promise<{ status: number; text: string }> {
-  const http = createNodeHttp(url.origin, {}, socketPath);
+export function httpCaller(
+  { place: { url, socketPath }, method, headers, body }: HttpCall,
+  { connectHttp }: RequestPorts,
+): (signal: AbortSignal) => Promise<{ status: number; text: string }> {
+  const http = connectHttp(url.origin, {}, socketPath);
   return async (signal) => {
     const request = { method, path: url.pathname + url.search, headers, timeout_ms: 0, signal };
     const response = await http.request(body === undefined ? request : { ...request, body: Buffer.from(body) });
     const chunks: Uint8Array[] = [];
-    for await (const chunk of response.body) chunks.push(chunk); // the connection can only be used again once everything was read
+    let bytes = 0;
+    // The connection can only be used again once everything was read.
+    for await (const chunk of response.body) {
+      if (bytes < BODY_BYTES_MAX) chunks.push(chunk);
+      bytes += chunk.length;
+    }
     return { status: response.status, text: Buffer.concat(chunks).toString("utf8") };
   };
 }
 
 export async function httpAttempt(target: HttpTarget, ports: RequestPorts): Promise<Attempt> {
-  const call = httpCaller({ place: await targetUrl(target, ports), method: "GET", headers: {} });
+  const call = httpCaller({ place: await targetUrl(target, ports), method: "GET", headers: {} }, ports);
   return async (signal) => {
-    const { status } = await call(signal);
-    if (status !== target.status) throw new Error(`HTTP ${status}`);
+    const { status, text } = await call(signal);
+    if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);
   };
 }

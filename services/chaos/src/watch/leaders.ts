@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger } from "@flotilla/base";
 import type { ClusterView } from "./cluster-view.ts";
 
 /** The store elects within a fraction of a second. */
@@ -11,6 +11,7 @@ export interface NextLeader {
 
 export interface LeaderPorts {
   clock: Clock;
+  log: Logger;
   view: ClusterView;
   /** Identifies the present leader of the store, by a text that is different each time somebody becomes the leader; "" for none. */
   storeLeader: () => Promise<string>;
@@ -36,7 +37,10 @@ export async function nextLeader(component: string, old: string, ports: LeaderPo
   // An answer may take long if a member hangs, and the others may have elected meanwhile. So the next question doesn't wait for it.
   const found = Promise.withResolvers<NextLeader>();
   const ask = async () => {
-    const identity = await ports.storeLeader().catch(() => "");
+    const identity = await ports.storeLeader().catch((error) => {
+      ports.log.debug("can't ask for the etcd leader", { error: errorMessage(error) });
+      return "";
+    });
     if (identity !== "" && identity !== old) found.resolve({ at_ms: clock.monotonic(), identity });
   };
   const timer = clock.setInterval(() => void ask(), PERIOD_MS);

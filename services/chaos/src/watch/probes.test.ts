@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import type { ApiClient } from "@flotilla/client";
+import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { RequestPorts } from "./attempt.ts";
 import { reachableUrl } from "./http.ts";
 import { probeAttempt } from "./probes.ts";
@@ -16,6 +17,8 @@ test("a query of Prometheus works if every value fits", async (t) => {
   const answers: Record<string, object> = {
     up: { status: "success", data: vector("1", "1") },
     some: { status: "success", data: vector("1", "0") },
+    nan: { status: "success", data: vector("NaN") },
+    infinite: { status: "success", data: vector("+Inf") },
     none: { status: "success", data: vector() },
     "scalar(5)": { status: "success", data: { resultType: "scalar", result: [1, "5"] } },
     "up{": { status: "error", errorType: "bad_data", error: "parse error" },
@@ -28,11 +31,13 @@ test("a query of Prometheus works if every value fits", async (t) => {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/prometheus/`;
-  const ask = async (query: string, criteria: "==" | ">", value: number) =>
-    (await prometheusAttempt({ url, query, criteria, value }, {} as RequestPorts))(signal);
+  const ask = async (query: string, criteria: "==" | "!=" | ">", value: number) =>
+    (await prometheusAttempt({ url, query, criteria, value }, { connectHttp: createNodeHttp } as RequestPorts))(signal);
   await ask("up", "==", 1);
   await ask("scalar(5)", ">", 4);
   await assert.rejects(ask("some", "==", 1), /some is 0, and not == 1/);
+  await ask("infinite", ">", 4);
+  await assert.rejects(ask("nan", "!=", 0), /nan is NaN/);
   await assert.rejects(ask("none", "==", 1), /none has no value/);
   await assert.rejects(ask("up{", "==", 1), /parse error/);
   assert.equal(asked[0], "/prometheus/api/v1/query");

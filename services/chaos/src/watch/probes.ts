@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { connect } from "node:net";
 import {
   DaemonSets,
@@ -14,6 +13,7 @@ import {
 import type { ApiClient } from "@flotilla/client";
 import type { Probe } from "../experiment/types.ts";
 import type { Attempt, RequestPorts } from "./attempt.ts";
+import { commandAttempt } from "./command.ts";
 import { dnsAttempt } from "./dns.ts";
 import { httpAttempt } from "./http.ts";
 import { prometheusAttempt } from "./prometheus.ts";
@@ -39,17 +39,6 @@ const tcpAttempt =
         resolve();
       });
       socket.once("error", reject);
-    });
-
-const commandAttempt =
-  ([command, ...args]: string[], env: Record<string, string>): Attempt =>
-  (signal) =>
-    new Promise((resolve, reject) => {
-      const child = spawn(command!, args, { env, signal, stdio: ["ignore", "ignore", "pipe"] });
-      let errors = "";
-      child.stderr.setEncoding("utf8").on("data", (text) => (errors = (errors + text).slice(-500)));
-      child.once("error", reject);
-      child.once("close", (code) => (code === 0 ? resolve() : reject(new Error(errors.trim().split("\n").at(-1) || `exit code ${code}`))));
     });
 
 const WORKLOADS = { Deployment: Deployments, StatefulSet: StatefulSets, DaemonSet: DaemonSets } as const;

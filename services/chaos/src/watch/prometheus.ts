@@ -20,11 +20,14 @@ interface Answer {
   data?: { resultType: "vector"; result: { value: [number, string] }[] } | { resultType: "scalar"; result: [number, string] };
 }
 
+/** Prometheus writes infinity as "+Inf" and "-Inf". */
+const parseValue = (text: string): number => Number(text.replace(/Inf$/, "Infinity"));
+
 export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestPorts): Promise<Attempt> {
   const { query, criteria, value } = probe;
   const base = await targetUrl(probe, ports);
   const url = new URL(`${base.url.pathname.replace(/\/$/, "")}/api/v1/query?query=${encodeURIComponent(query)}`, base.url);
-  const call = httpCaller({ place: { ...base, url }, method: "GET", headers: {} });
+  const call = httpCaller({ place: { ...base, url }, method: "GET", headers: {} }, ports);
   return async (signal) => {
     const { status, text } = await call(signal);
     if (!text.startsWith("{")) throw new Error(`HTTP ${status} without an answer of Prometheus`);
@@ -32,7 +35,8 @@ export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestPo
     if (!data) throw new Error(error ?? `HTTP ${status}`);
     const samples = data.resultType === "scalar" ? [data.result] : data.result.map((each) => each.value);
     if (samples.length === 0) throw new Error(`${query} has no value`);
-    const wrong = samples.map(([, number]) => Number(number)).find((number) => !COMPARE[criteria](number, value));
+    // NaN, as from 0/0, means that there is no data. It must not satisfy "!=".
+    const wrong = samples.map(([, text]) => parseValue(text)).find((number) => Number.isNaN(number) || !COMPARE[criteria](number, value));
     if (wrong !== undefined) throw new Error(`${query} is ${wrong}, and not ${criteria} ${value}`);
   };
 }

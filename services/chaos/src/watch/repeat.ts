@@ -1,6 +1,16 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, sleep } from "@flotilla/base";
 import type { Sample } from "../measure/samples.ts";
 import type { Attempt } from "./attempt.ts";
+import { CheckError } from "./output.ts";
+
+export interface RepeatOptions {
+  period_ms: number;
+  timeout_ms: number;
+  /** When its signal aborts, the next attempt begins at once, and the following ones with this period. */
+  speedUp?: { signal: AbortSignal; period_ms: number };
+  /** Whether a running attempt is canceled at the end. Otherwise it is awaited, as a write must be. */
+  cancelAtEnd?: boolean;
+}
 
 /**
  * Repeats an attempt until `signal` aborts, one at a time. The next one begins `period_ms` after the one before began, or at once
@@ -9,30 +19,42 @@ import type { Attempt } from "./attempt.ts";
 export async function repeat(
   clock: Clock,
   attempt: Attempt,
-  times: { period_ms: number; timeout_ms: number },
+  { period_ms, timeout_ms, speedUp, cancelAtEnd }: RepeatOptions,
   record: (sample: Sample) => void,
   signal: AbortSignal,
 ): Promise<void> {
+  const normalPace = { period_ms, wake: speedUp ? AbortSignal.any([signal, speedUp.signal]) : signal };
   while (!signal.aborted) {
+    const pace = speedUp?.signal.aborted ? { period_ms: speedUp.period_ms, wake: signal } : normalPace;
     const start_ms = clock.monotonic();
-    const error = await tryOnce(clock, attempt, times.timeout_ms);
+    const result = await tryOnce(clock, attempt, timeout_ms, cancelAtEnd ? signal : undefined);
     const end_ms = clock.monotonic();
     if (signal.aborted) return; // it may have failed only because the run is over
-    record({ start_ms, end_ms, error });
-    await sleep(clock, Math.max(error === undefined ? 0 : 1, start_ms + times.period_ms - end_ms), signal);
+    record({ start_ms, end_ms, ...result });
+    await sleep(clock, Math.max(result.error === undefined ? 0 : 1, start_ms + pace.period_ms - end_ms), pace.wake);
   }
 }
 
-/** Resolves to the reason if the attempt fails or takes too long. */
-export async function tryOnce(clock: Clock, attempt: Attempt, timeout_ms: number): Promise<string | undefined> {
+/** Makes one attempt. It has failed if it rejects, and also if it succeeds after its timeout. */
+export async function tryOnce(
+  clock: Clock,
+  attempt: Attempt,
+  timeout_ms: number,
+  cancel?: AbortSignal,
+): Promise<Pick<Sample, "error" | "output">> {
   const limit = new AbortController();
-  const timer = clock.setTimeout(() => limit.abort(), timeout_ms);
+  const abort = () => limit.abort();
+  const timer = clock.setTimeout(abort, timeout_ms);
+  cancel?.addEventListener("abort", abort);
+  const timedOut = `no answer within ${timeout_ms} ms`;
   try {
     await attempt(limit.signal);
-    return undefined;
+    return { error: limit.signal.aborted ? timedOut : undefined };
   } catch (error) {
-    return limit.signal.aborted ? `no answer within ${timeout_ms} ms` : (error as Error).message || String(error);
+    const reason = limit.signal.aborted ? timedOut : errorMessage(error) || String(error);
+    return error instanceof CheckError && error.output ? { error: reason, output: error.output } : { error: reason };
   } finally {
     timer.cancel();
+    cancel?.removeEventListener("abort", abort);
   }
 }

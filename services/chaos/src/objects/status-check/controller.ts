@@ -1,8 +1,7 @@
 import { isNotFound } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { OwnWrites, ownKey, Reconciler, type Result } from "@flotilla/controller";
-import { parseDuration } from "@flotilla/process";
-import { advance, begin, isTrue, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
+import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ObjectPorts } from "../ports.ts";
 import { type StatusCheckObject, StatusChecks } from "../types.ts";
@@ -27,7 +26,7 @@ export function startStatusChecks(ports: ObjectPorts, signal: AbortSignal): Reco
     const status = check.status?.startTime ? check.status : begin(clock.now());
     const due_ms = nextCheck_ms(spec, status);
     if (check.metadata.deletionTimestamp || due_ms === undefined) return undefined;
-    const end_ms = spec.duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(status.startTime) + parseDuration(spec.duration)!;
+    const end_ms = durationEnd_ms(spec, status);
     const now_ms = clock.now();
     if (now_ms < Math.min(due_ms, end_ms)) return { requeueAfter_ms: Math.min(due_ms, end_ms) - now_ms };
     const result = now_ms < end_ms ? await checkHttp(spec, clock, requests) : undefined;

@@ -1,23 +1,34 @@
 import { sleep } from "@flotilla/base";
-import { advance, begin, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
+import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
 import type { Template } from "../../flow/types.ts";
-import { checkHttp } from "../../watch/check-http.ts";
-import type { StepPorts } from "./ports.ts";
+import { checkHttp, type HttpCheckResult } from "../../watch/check-http.ts";
+import { hasTimedOut, type StepPorts } from "./ports.ts";
 
-/** Checks until the status check is completed. @throws Error if it failed and the template wants to abort everything then */
-export async function runStatusCheck({ name, statusCheck: spec, abortWithStatusCheck }: Template, ports: StepPorts): Promise<void> {
-  const { clock, signal, say, requests } = ports;
+/**
+ * Checks until the status check is completed or its step ends. A check that fails also fails the experiment.
+ * @throws Error if it completed without success and has `abortWithStatusCheck`. As in Chaos Mesh, a deadline never aborts the workflow
+ */
+export async function runStatusCheck({ name, statusCheck, abortWithStatusCheck }: Template, ports: StepPorts): Promise<void> {
+  const { clock, signal, say, report, requests } = ports;
+  const spec = statusCheck!;
   let status = begin(clock.now());
-  let why = "";
-  for (let at_ms = nextCheck_ms(spec!, status); at_ms !== undefined && !signal.aborted; at_ms = nextCheck_ms(spec!, status)) {
-    await sleep(clock, at_ms - clock.now(), signal);
+  const end_ms = durationEnd_ms(spec, status);
+  let lastFailure: HttpCheckResult | undefined;
+  for (let at_ms = nextCheck_ms(spec, status); at_ms !== undefined; at_ms = nextCheck_ms(spec, status)) {
+    await sleep(clock, Math.min(at_ms, end_ms) - clock.now(), signal);
     if (signal.aborted) break;
     const started_ms = clock.now();
-    const result = await checkHttp(spec!, clock, requests);
-    why = result.why ?? "";
-    status = advance(spec!, status, { outcome: result.outcome, started_ms }, clock.now());
+    const result = at_ms < end_ms ? await checkHttp(spec, clock, requests) : undefined;
+    if (result?.outcome === "Failure") lastFailure = result;
+    status = advance(spec, status, result && { outcome: result.outcome, started_ms }, clock.now());
   }
-  const succeeded = isTrue(status, "SuccessThresholdExceed");
-  say(`status check ${name} ${succeeded ? "succeeded" : `failed${why ? `: ${why}` : ""}`}`);
-  if (!succeeded && abortWithStatusCheck) throw new Error(`the status check ${name} failed${why ? `: ${why}` : ""}`);
+  const isCompleted = isTrue(status, "Completed");
+  if (!isCompleted && !hasTimedOut(signal)) return;
+  // A continuous check that is ended by a deadline has stayed below its failure threshold.
+  const hasHeld = !isCompleted && spec.mode === "Continuous" && status.records.some(({ outcome }) => outcome === "Success");
+  if (hasHeld || isTrue(status, "SuccessThresholdExceed")) return say(`status check ${name} succeeded`);
+  const reason = `status check ${name} failed: ${lastFailure?.why ?? "it ended before it reached its successThreshold"}`;
+  say(reason);
+  report({ kind: "unavailable", reason, ...(lastFailure?.output ? { output: lastFailure.output } : {}) });
+  if (isCompleted && abortWithStatusCheck) throw new Error(`the status check ${name} aborted the workflow`);
 }

@@ -1,39 +1,84 @@
 import { isNotFound, type Pod, Pods } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
-import { holds, type TaskResult } from "../../flow/branches.ts";
+import { errorMessage, sleep } from "@flotilla/base";
+import { holds } from "../../flow/branches.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
 import type { Template } from "../../flow/types.ts";
-import type { StepPorts } from "./ports.ts";
+import { boundedOutput, withLastLine } from "../../watch/output.ts";
+import { unreadyPod } from "../../watch/unready.ts";
+import { hasTimedOut, type StepPorts } from "./ports.ts";
 
 const NAMESPACE = "default";
-const LOOK_MS = 250;
+const POLL_INTERVAL_MS = 250;
+/** The log can't be read while a fault hits the pod's node or the API server. */
+const LOG_TIMEOUT_MS = 120_000;
 
-/** Runs the pod of a task to its end. Resolves to the names of the templates that follow. */
+type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: string } | { state: "stopped"; lastSeen: string };
+
+/**
+ * Runs the pod of a task to its end. Resolves to the names of the templates that follow.
+ *
+ * An exit code other than 0 fails the experiment, unless the expression of a branch holds for it. A branch without an expression
+ * follows any result, so it doesn't handle a failure. The workflow goes on in either case, as in Chaos Mesh.
+ */
 export async function runTask({ name, task, conditionalBranches = [] }: Template, ports: StepPorts): Promise<string[]> {
-  const { requests, say, clock } = ports;
+  const { requests, say, report, clock, signal } = ports;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   const metadata = { name: pod, namespace: NAMESPACE, ...(task!.labels ? { labels: task!.labels } : {}) };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task!) } as Pod);
   try {
-    const result = await ended(pod, task!.container.name, ports);
-    if (!result) return [];
-    say(`task ${name} ended with exit code ${result.exitCode}${result.stdout ? `: ${result.stdout.split("\n").at(-1)}` : ""}`);
-    return conditionalBranches.filter((branch) => holds(branch, result)).map(({ target }) => target);
+    const end = await untilEnded(pod, ports);
+    if (end.state !== "exited") {
+      if (end.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${end.why}` });
+      else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${end.lastSeen}` });
+      return [];
+    }
+    const { exitCode } = end;
+    const log = await readLog(pod, task!.container.name, ports);
+    if ("error" in log) {
+      const reason = `task ${name} ended with exit code ${exitCode}, and its log can't be read: ${log.error}`;
+      report({ kind: exitCode === 0 ? "unproven" : "wrong", reason });
+      return [];
+    }
+    const { stdout } = log;
+    const summary = withLastLine(`task ${name} ended with exit code ${exitCode}`, stdout);
+    say(summary);
+    const taken = conditionalBranches.filter((branch) => holds(branch, { exitCode, stdout }));
+    const isHandled = taken.some(({ expression }) => expression);
+    if (exitCode !== 0 && !isHandled) report({ kind: "wrong", reason: summary, output: boundedOutput(stdout) });
+    return taken.map(({ target }) => target);
   } finally {
     await requests.api.delete(Pods, pod, { namespace: NAMESPACE, gracePeriodSeconds: 0 }).catch((error) => {
-      if (!isNotFound(error)) say(`the pod ${pod} could not be deleted: ${(error as Error).message}`);
+      if (!isNotFound(error)) say(`the pod ${pod} could not be deleted: ${errorMessage(error)}`);
     });
   }
 }
 
-/** Resolves to undefined if the step has to end before. Failed requests are repeated, since an API server may be the victim. */
-async function ended(pod: string, container: string, { requests, clock, signal }: StepPorts): Promise<TaskResult | undefined> {
-  for (; !signal.aborted; await sleep(clock, LOOK_MS, signal)) {
-    const { status } = (await requests.api.get(Pods, pod, { namespace: NAMESPACE }).catch(() => undefined)) ?? {};
-    const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
-    if (exitCode === undefined) continue;
-    const stdout = await requests.readLog(NAMESPACE, pod, container).catch(() => undefined);
-    if (stdout !== undefined) return { exitCode, stdout: stdout.trim() };
+/** Failed requests are retried, since an API server may be the target of a fault. */
+async function untilEnded(name: string, { requests, clock, signal }: StepPorts): Promise<TaskEnd> {
+  let lastSeen = "its pod was just created";
+  for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    try {
+      const pod = await requests.api.get(Pods, name, { namespace: NAMESPACE });
+      const { containerStatuses, phase, message, reason } = pod.status ?? {};
+      const exitCode = containerStatuses?.[0]?.state?.terminated?.exitCode;
+      if (exitCode !== undefined) return { state: "exited", exitCode };
+      if (phase === "Failed") return { state: "lost", why: `its pod failed: ${message ?? reason ?? "no reason is given"}` };
+      lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
+    } catch (error) {
+      if (isNotFound(error)) return { state: "lost", why: "its pod was deleted" };
+      lastSeen = errorMessage(error);
+    }
   }
-  return undefined;
+  return { state: "stopped", lastSeen };
+}
+
+async function readLog(pod: string, container: string, ports: StepPorts): Promise<{ stdout: string } | { error: string }> {
+  const { requests, clock, signal } = ports;
+  for (const end_ms = clock.monotonic() + LOG_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    try {
+      return { stdout: (await requests.readLog(NAMESPACE, pod, container)).trim() };
+    } catch (error) {
+      if (signal.aborted || clock.monotonic() > end_ms) return { error: errorMessage(error) };
+    }
+  }
 }

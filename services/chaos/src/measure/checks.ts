@@ -1,0 +1,83 @@
+// Judges the samples of probes and loads. Everything here is a pure function of the samples.
+import type { Phase } from "../experiment/types.ts";
+import { recovery, type Sample, type Series } from "./samples.ts";
+import { type Finding, format } from "./verdict.ts";
+
+/** Everything must work for this long after the faults. A cluster may need a moment to notice that something is wrong. */
+export const HOLD_MS = 3000;
+
+/** Whether a probe or load must work in a phase. Loads must work before and after the faults. */
+export const countsIn = ({ phases }: Series, phase: "before" | "after"): boolean =>
+  !phases || phases.includes(phase) || isContinuous(phases);
+
+const isContinuous = (phases: readonly Phase[] | undefined): boolean => phases?.includes("continuous") ?? false;
+const isFailure = ({ error }: Sample): boolean => error !== undefined;
+const title = ({ kind, name }: Series): string => `${kind === "probe" ? "probe" : "load"} ${name}`;
+
+function failure(series: Series, what: string, { error, output }: Sample): Finding {
+  return { kind: "unavailable", reason: `${title(series)} ${what}: ${error}`, ...(output ? { output } : {}) };
+}
+
+/** Reports the probes and loads whose latest attempt has failed. */
+export function failingNow(all: readonly Series[]): Finding[] {
+  return all.flatMap((series) => {
+    const last = series.samples.at(-1);
+    return last && isFailure(last) ? [failure(series, "fails", last)] : [];
+  });
+}
+
+/**
+ * Decides whether the steady state is back. Returns no findings if it is, and undefined if it is too early to tell.
+ *
+ * A success proves nothing unless its attempt began after the faults had ended: a slow checker may have read its data long before it
+ * reports. So each probe and load needs a successful attempt that began `HOLD_MS` after both the end of the faults and the last
+ * failure of any of them. This is awaited beyond the deadline, as long as nothing fails.
+ *
+ *   faults end      last failure      + HOLD_MS
+ *   ----|----------------|----------------|-------------
+ *    [--ok--]  [--fails--]   [--ok--]  [--ok--]  [--ok--]   only the last attempt decides
+ */
+export function afterFaults(all: readonly Series[], ended_ms: number, deadline_ms: number, now_ms: number): Finding[] | undefined {
+  const counted = all.filter((series) => countsIn(series, "after"));
+  const late = counted.flatMap((series) => {
+    const last = series.samples.findLast(isFailure);
+    if (!last || last.start_ms < ended_ms || now_ms <= deadline_ms) return [];
+    return last === series.samples.at(-1) || last.end_ms > deadline_ms ? [failure(series, "still fails after the faults", last)] : [];
+  });
+  if (late.length > 0) return late;
+  const quietSince_ms = Math.max(ended_ms, ...counted.map(({ samples }) => samples.findLast(isFailure)?.end_ms ?? ended_ms));
+  const proofFrom_ms = quietSince_ms + HOLD_MS;
+  const isProven = counted.every(({ samples }) => (samples.at(-1)?.start_ms ?? Number.NEGATIVE_INFINITY) >= proofFrom_ms);
+  return isProven && now_ms >= proofFrom_ms ? [] : undefined;
+}
+
+/** Reports the continuous probes that have failed since the first fault. */
+export function brokenContinuous(all: readonly Series[], struck_ms: number): Finding[] {
+  return all.flatMap((series) => {
+    if (!isContinuous(series.phases)) return [];
+    const since = series.samples.filter(({ end_ms }) => end_ms >= struck_ms);
+    const failures = since.filter(isFailure);
+    return failures.length > 0 ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0]!)] : [];
+  });
+}
+
+/** Reports the probes that work again, but later than the limit for `recovery` allows. */
+export function recoveredLate(all: readonly Series[], struck_ms: number, limit_ms: number): Finding[] {
+  return all.flatMap((series) => {
+    if (series.kind !== "probe" || !countsIn(series, "after")) return [];
+    const took_ms = recovery(series.samples, struck_ms);
+    if (took_ms === undefined || took_ms <= limit_ms) return [];
+    return [failure(series, `needed ${format("recovery", took_ms)} to recover from`, series.samples.findLast(isFailure)!)];
+  });
+}
+
+/** Reports the continuous probes and the loads that say nothing about the time of the faults, because they made no attempt in it. */
+export function blindDuring(all: readonly Series[], struck_ms: number, ended_ms: number): Finding[] {
+  return all.flatMap((series): Finding[] => {
+    const isProbe = series.kind === "probe";
+    if (isProbe && !isContinuous(series.phases)) return [];
+    // A request that is under way feels a fault, but a checker may have read its data already.
+    const saw = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= struck_ms && start_ms < ended_ms;
+    return series.samples.some(saw) ? [] : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];
+  });
+}

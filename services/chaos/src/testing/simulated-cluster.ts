@@ -1,0 +1,154 @@
+// A cluster in virtual time, on which tests run whole experiments. Tests script how the application behaves under a fault.
+import { ConfigMaps, type KubeObject, Nodes, type Pod, Pods, type ResourceType } from "@flotilla/api";
+import { seededRandom, silentLogger, sleep } from "@flotilla/base";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { FakeClock } from "@flotilla/testing/sim/clock.ts";
+import { readExperiment } from "../experiment/read.ts";
+import type { Control } from "../run/control.ts";
+import { type Outcome, runAll } from "../run/run-all.ts";
+import type { RequestPorts } from "../watch/attempt.ts";
+
+const NAMESPACE = "default";
+const STEP_MS = 100;
+const RUN_MS_MAX = 600_000;
+
+export class SimulatedCluster {
+  readonly clock = new FakeClock();
+  readonly api = new FakeApiClient(this.clock);
+  readonly interrupt = new AbortController();
+  /** Whether a fault has begun, and whether it still lasts. */
+  state: "untouched" | "faulty" | "healed" = "untouched";
+  /** Called when a fault is injected or a pod is deleted. */
+  onFault: () => void = () => {};
+  /** The application's HTTP server. It decides on its response first, and sends it after `delay_ms`. */
+  serve: (path: string) => { status: number; body?: string; delay_ms?: number } = () => ({ status: 200 });
+  /** How the pod of a Task ends; undefined if it never does. */
+  task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
+  etcdLeader = "cp1";
+  /** How often a lasting fault has had an effect. */
+  faultEffects = 1;
+
+  constructor() {
+    for (const name of ["cp1", "worker1"]) this.seed(Nodes, { metadata: { name }, status: ready("True") });
+    this.addPod("web-1");
+    this.api.react("delete", Pods.resource, ({ name }) => {
+      if (name!.startsWith("web-")) this.strike("healed");
+    });
+    this.api.react("create", Pods.resource, ({ name }) => this.later(1000, () => this.finishTask(name!)));
+    this.seed(ConfigMaps, { metadata: { name: "kube-root-ca.crt", namespace: NAMESPACE } });
+  }
+
+  seed(type: ResourceType<any>, object: object): KubeObject {
+    return this.api.seed(type as ResourceType<KubeObject>, object as KubeObject)[0]!;
+  }
+
+  /** Adds a ready pod of the ReplicaSet "web". */
+  addPod(name: string): void {
+    const owner = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web", uid: "web", controller: true };
+    this.seed(Pods, {
+      metadata: { name, namespace: NAMESPACE, labels: { app: "web" }, ownerReferences: [owner] },
+      spec: { nodeName: "worker1", containers: [{ name: "web", image: "web" }] },
+      status: { phase: "Running", ...ready("True") },
+    });
+  }
+
+  setNodeReady(name: string, status: "True" | "Unknown"): Promise<unknown> {
+    return this.api.patch(Nodes, name, { type: "merge", body: { status: ready(status) } }, { subresource: "status" });
+  }
+
+  later(delay_ms: number, action: () => unknown): undefined {
+    this.clock.setTimeout(action, delay_ms);
+  }
+
+  /** Runs an experiment with this spec to its end. */
+  async run(spec: object): Promise<Outcome> {
+    const { clock, api } = this;
+    const file = JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "test" }, spec });
+    const running = runAll(readExperiment(file, "test.yaml"), {
+      clock,
+      random: seededRandom(1),
+      log: silentLogger,
+      api,
+      control: this.control(),
+      requests: this.requests(),
+      processors: { cores: 1, wanting: () => 0 },
+      print: () => {},
+      signal: this.interrupt.signal,
+    });
+    let isOver = false;
+    void Promise.allSettled([running]).then(() => {
+      isOver = true;
+    });
+    while (!isOver) {
+      if (clock.monotonic() > RUN_MS_MAX) throw new Error("the experiment never ended");
+      await clock.advanceAsync(STEP_MS);
+    }
+    return running;
+  }
+
+  private strike(state: "faulty" | "healed"): void {
+    this.state = state;
+    this.onFault();
+  }
+
+  private async finishTask(name: string): Promise<void> {
+    if (!this.task || !this.api.all(Pods).some(({ metadata }) => metadata.name === name)) return;
+    const state = { terminated: { exitCode: this.task.exitCode } };
+    const status: Pod["status"] = {
+      containerStatuses: [{ name: "check", image: "check", imageID: "", ready: false, restartCount: 0, state }],
+    };
+    await this.api.patch(Pods, name, { type: "merge", body: { status } }, { namespace: NAMESPACE, subresource: "status" });
+  }
+
+  private control(): Control {
+    const machines = ["cp1", "worker1"].map((name) => ({ name, state: "running" }));
+    const components = [{ name: "etcd-cp1", component: "etcd", machine: "cp1", state: "running", leader: true }];
+    let sinceMs = 0;
+    const fault = () => ({ id: "1", sinceMs, struck: this.faultEffects, effect: "paused" });
+    const control = {
+      status: async () => ({ machines, components }),
+      leader: async () => this.etcdLeader,
+      prepareFaults: async () => {},
+      inject: async () => {
+        this.strike("faulty");
+        sinceMs = this.clock.now();
+        return fault();
+      },
+      renew: async () => fault(),
+      heal: async () => {
+        this.state = "healed";
+        return fault();
+      },
+    };
+    // It only has what experiments on this cluster ask for.
+    return control as unknown as Control;
+  }
+
+  private requests(): RequestPorts {
+    const { api, clock } = this;
+    const unused = () => Promise.reject(new Error("the simulated cluster has no network"));
+    return {
+      api,
+      connectApi: () => api,
+      connectHttp: () => ({
+        request: async ({ path, signal }) => {
+          const { status, body = "", delay_ms = 1 } = this.serve(path);
+          await sleep(clock, delay_ms, signal);
+          signal?.throwIfAborted();
+          return { status, headers: {}, body: chunksOf(body) };
+        },
+        close: () => {},
+      }),
+      serviceUrls: unused,
+      reach: unused,
+      readLog: async () => this.task!.log,
+      env: {},
+    };
+  }
+}
+
+const ready = (status: string) => ({ conditions: [{ type: "Ready", status }] });
+
+async function* chunksOf(text: string): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(text);
+}

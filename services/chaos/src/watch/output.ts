@@ -1,0 +1,32 @@
+import { stripVTControlCharacters } from "node:util";
+
+/** Reports keep this many characters of what a check has printed. */
+export const OUTPUT_LENGTH_MAX = 4096;
+const LINE_LENGTH_MAX = 300;
+
+/** A check has failed, and has printed something that may explain why. */
+export class CheckError extends Error {
+  override name = "CheckError";
+  readonly output: string;
+
+  constructor(message: string, output: string) {
+    super(message);
+    this.output = boundedOutput(output);
+  }
+}
+
+/** Returns the end of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
+export function boundedOutput(text: string): string {
+  const end = stripVTControlCharacters(text.slice(-OUTPUT_LENGTH_MAX))
+    .toWellFormed()
+    .replace(/\r\n?|[\u2028\u2029]/g, "\n")
+    .replace(/[^\P{Cc}\n\t]|[\ufffe\uffff]/gu, "")
+    .trim();
+  return text.length > OUTPUT_LENGTH_MAX ? `[truncated] ${end}` : end;
+}
+
+/** Appends the last line of a check's output to a message: "exit code 1: lost 443 of 570 writes". */
+export function withLastLine(message: string, output: string): string {
+  const line = boundedOutput(output).split("\n").at(-1)!;
+  return line ? `${message}: ${line.slice(0, LINE_LENGTH_MAX).toWellFormed()}` : message;
+}
