@@ -70,9 +70,9 @@ export class ScheduleController {
     }
     const now_ms = clock.now();
     const paused = metadata.annotations?.[PAUSE] === "true";
-    const { active, finished } = this.children(schedule, now_ms);
+    const { active, expired } = this.children(schedule, now_ms);
     await this.pause(schedule, active, paused);
-    for (const child of finished.slice(spec.historyLimit ?? 0)) await this.remove(spec.type, child);
+    for (const child of expired) await this.remove(spec.type, child);
     if (paused) return this.write(schedule, active, status?.time);
     const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp!), now_ms);
     const started = await this.startDue(schedule, plan, active);
@@ -127,14 +127,17 @@ export class ScheduleController {
     }
   }
 
-  /** What this schedule has started: what still runs, and what has ended, with the newest first. */
-  private children({ metadata, spec }: ScheduleObject, now_ms: number): { active: Child[]; finished: Child[] } {
+  /**
+   * What this schedule has started: what still runs, and what has ended and is beyond the historyLimit. As in Chaos Mesh, the limit
+   * counts both, but nothing is deleted while it runs.
+   */
+  private children({ metadata, spec }: ScheduleObject, now_ms: number): { active: Child[]; expired: Child[] } {
     const { lister } = this.ports.informers.informer(typeOf(spec.type));
     const all = lister.list({ namespace: metadata.namespace! }).filter((child) => controllerOf(child)?.uid === metadata.uid);
     all.sort((a, b) => Date.parse(b.metadata.creationTimestamp!) - Date.parse(a.metadata.creationTimestamp!));
     const isFinished = (child: Child) =>
       spec.type === Workflows.kind ? isWorkflowFinished(child as WorkflowObject) : isFaultFinished(spec.type, child as ChaosObject, now_ms);
-    return { active: all.filter((child) => !isFinished(child)), finished: all.filter(isFinished) };
+    return { active: all.filter((child) => !isFinished(child)), expired: all.slice(spec.historyLimit ?? 0).filter(isFinished) };
   }
 
   /** Pauses what runs together with its schedule. Workflows can't be paused. */

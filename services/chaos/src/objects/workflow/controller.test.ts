@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
@@ -13,10 +14,10 @@ import { ABORT, WorkflowController } from "./controller.ts";
 const NAMESPACE = "default";
 const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 
-async function rig(templates: Template[]) {
+async function rig(templates: Template[], requests: Partial<RequestPorts> = {}) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new FakeApiClient(clock);
-  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestPorts };
+  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestPorts };
   const informers = createInformerFactory({ client: api, ...ports });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
   const over = new AbortController();
@@ -114,5 +115,38 @@ test("a status check that fails aborts its Workflow if the template says so", as
   await pass(2);
   assert.deepEqual(faults(), []);
   assert.deepEqual(conditions("check"), ["Accomplished True StatusCheckCompleted", "Aborted True StatusCheckNotExceedSuccessThreshold"]);
+  assert.equal(api.all(Workflows)[0]!.metadata.annotations?.[ABORT], "true");
+  end();
+});
+
+const task: Template = {
+  name: "check",
+  templateType: "Task",
+  task: { container: { name: "check", image: "check" } },
+  conditionalBranches: [{ target: "b", expression: "exitCode != 0" }],
+};
+
+const endTask = (api: FakeApiClient, status: object) =>
+  api.patch(Pods, api.all(Pods)[0]!.metadata.name!, { type: "merge", body: { status } }, { namespace: NAMESPACE, subresource: "status" });
+
+test("a fault ends at its deadline although it keeps the log of a task from being read", async () => {
+  let isReachable = false;
+  const readLog = async () => (isReachable ? "" : assert.fail("the node is unreachable"));
+  const all = { name: "all", templateType: "Parallel", children: ["a", "check"] };
+  const { api, faults, pass, end } = await rig([all, fault("a", "5s"), task, fault("b", "1h")], { readLog });
+  await endTask(api, { containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }] });
+  await pass(8);
+  assert.deepEqual(faults(), []);
+  isReachable = true;
+  await pass(4);
+  assert.deepEqual(faults(), ["b"]);
+  end();
+});
+
+test("a task whose pod fails before its container runs has failed", async () => {
+  const { api, faults, pass, end } = await rig([task, fault("b", "1h")]);
+  await endTask(api, { phase: "Failed", reason: "OutOfcpu" });
+  await pass(2);
+  assert.deepEqual(faults(), ["b"]);
   end();
 });

@@ -1,5 +1,5 @@
 import { apiVersionOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type Pod, Pods, type ResourceType } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import type { TaskResult } from "../../flow/branches.ts";
@@ -26,6 +26,10 @@ const WORKFLOW_LABEL = "chaos-mesh.org/workflow";
 const CONTROLLED_BY = "chaos-mesh.org/controlled-by";
 /** On a workflow, "true" ends everything in it. */
 export const ABORT = "workflow.chaos-mesh.org/abort";
+
+const LOG_RETRY_MS = 2000;
+/** What branches see of a task whose container never ran. */
+const NO_EXIT_CODE = -1;
 
 const KINDS: readonly ResourceType[] = [...CHAOS_TYPES.values(), Schedules, StatusChecks] as ResourceType[];
 
@@ -85,12 +89,12 @@ export class WorkflowController {
     const made = new Map(
       [...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as KubeObject]),
     );
-    const results = await this.resultsOf(pods);
+    const hasAllResults = await this.readResults(pods);
     const parts = new Map(
       list(WorkflowNodes).map((listed): [string, Part] => {
         const node = this.ownNodes.latest(listed);
         const nodeName = node.metadata.name!;
-        return [nodeName, { node, made: made.get(nodeName), branches: branchesOf(node, results.get(nodeName)) }];
+        return [nodeName, { node, made: made.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
       }),
     );
     const plan = planWorkflow({
@@ -102,13 +106,22 @@ export class WorkflowController {
       now_ms: clock.now(),
     });
     await this.carryOut(workflow, plan, parts);
+    if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
     const status = statusOf(workflow, plan, parts.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
       await api
         .patch(Workflows, name!, { type: "merge", body: { status } }, { namespace: namespace!, subresource: "status" })
         .catch(ignoreMissing);
     }
-    return plan.next_ms === undefined ? undefined : { requeueAfter_ms: plan.next_ms - clock.now() };
+    const waits_ms = [plan.next_ms === undefined ? [] : plan.next_ms - clock.now(), hasAllResults ? [] : LOG_RETRY_MS].flat();
+    return waits_ms.length > 0 ? { requeueAfter_ms: Math.min(...waits_ms) } : undefined;
+  }
+
+  /** An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status check has aborted it. */
+  private async markAborted({ metadata: { name, namespace, annotations } }: WorkflowObject): Promise<void> {
+    if (annotations?.[ABORT] === "true") return;
+    const body = { metadata: { annotations: { [ABORT]: "true" } } };
+    await this.ports.api.patch(Workflows, name!, { type: "merge", body }, { namespace: namespace! }).catch(ignoreMissing);
   }
 
   private async carryOut(workflow: WorkflowObject, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
@@ -166,16 +179,30 @@ export class WorkflowController {
     if (written) this.ownNodes.wrote(written);
   }
 
-  /** Reads the exit codes and logs of tasks that have ended. */
-  private async resultsOf(pods: readonly Pod[]): Promise<ReadonlyMap<string, TaskResult>> {
+  /**
+   * Reads the exit codes and logs of tasks that have ended. Resolves to false if a log can't be read yet. That must not hold up the
+   * rest of the workflow, because one of its faults may be the cause, and has to end at its deadline.
+   */
+  private async readResults(pods: readonly Pod[]): Promise<boolean> {
+    let isComplete = true;
     for (const { metadata, status, spec } of pods) {
       const node = metadata.labels![CONTROLLED_BY]!;
+      if (this.results.has(node)) continue;
       const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
-      if (exitCode === undefined || this.results.has(node)) continue;
-      const log = await this.ports.requests.readLog(metadata.namespace!, metadata.name!, spec!.containers[0]!.name);
-      this.results.set(node, { exitCode, stdout: log.trim() });
+      if (exitCode === undefined) {
+        // The pod was rejected or evicted before its container ran.
+        if (status?.phase === "Failed") this.results.set(node, { exitCode: NO_EXIT_CODE, stdout: "" });
+        continue;
+      }
+      try {
+        const log = await this.ports.requests.readLog(metadata.namespace!, metadata.name!, spec!.containers[0]!.name);
+        this.results.set(node, { exitCode, stdout: log.trim() });
+      } catch (error) {
+        this.ports.log.warn("can't read the log of a task", { pod: objectKey(metadata), error: errorMessage(error) });
+        isComplete = false;
+      }
     }
-    return this.results;
+    return isComplete;
   }
 }
 
