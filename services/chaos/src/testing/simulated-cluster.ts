@@ -9,7 +9,7 @@ import { type Outcome, runAll } from "../run/run-all.ts";
 import type { RequestPorts } from "../watch/attempt.ts";
 
 const NAMESPACE = "default";
-const STEP_MS = 100;
+const STEP_MS = 1000;
 const RUN_MS_MAX = 600_000;
 
 export class SimulatedCluster {
