@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,4 +22,33 @@ test("a failure leaves what was there, and nothing beside it", () => {
   mkdirSync(join(folder, "taken"), { recursive: true });
   assert.throws(() => replaceFile(join(folder, "taken"), "text"));
   assert.deepEqual(readdirSync(folder), ["taken"]);
+});
+
+/** Returns the calls of fsync and rename that a function makes. It runs in another process, whose `node:fs` can be patched. */
+function diskCallsOf(name: string): string[] {
+  const script = `
+    import fs from "node:fs";
+    import { syncBuiltinESMExports } from "node:module";
+    const { fsyncSync, renameSync } = fs;
+    fs.fsyncSync = (fd) => {
+      const stat = fs.fstatSync(fd);
+      console.log(stat.isDirectory() ? "fsync directory" : "fsync " + stat.size + " bytes");
+      fsyncSync(fd);
+    };
+    fs.renameSync = (from, to) => {
+      console.log("rename");
+      renameSync(from, to);
+    };
+    syncBuiltinESMExports();
+    const module = await import(${JSON.stringify(import.meta.resolve("./replace-file.ts"))});
+    module.${name}(${JSON.stringify(join(dir, name))}, "text");`;
+  return execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" }).trim().split("\n");
+}
+
+test("the content is on disk before the rename, and the rename before the call returns", () => {
+  assert.deepEqual(diskCallsOf("replaceFile"), ["fsync 4 bytes", "rename", "fsync directory"]);
+});
+
+test("a volatile file doesn't wait for the disk", () => {
+  assert.deepEqual(diskCallsOf("replaceVolatileFile"), ["rename"]);
 });

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fstatSync, ftruncateSync, mkdirSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { assert, type Clock } from "@flotilla/base";
-import { replaceFile } from "@flotilla/process";
+import { replaceVolatileFile } from "@flotilla/process";
 import { LINE_BYTES_MAX, toCriLines } from "./cri-format.ts";
 
 const CHUNK_BYTES = 256 * 1024;
@@ -151,7 +151,7 @@ export class LogPump {
   }
 
   private saveOffsets(): void {
-    replaceFile(`${this.rawDir}/offsets`, JSON.stringify(this.offsets));
+    replaceVolatileFile(`${this.rawDir}/offsets`, JSON.stringify(this.offsets));
   }
 
   close(): void {

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { resolvConf } from "@flotilla/cri";
 import type { DNSConfig } from "@flotilla/cri/messages.ts";
-import { replaceFile } from "@flotilla/process";
+import { replaceVolatileFile } from "@flotilla/process";
 
 /** The state of a sandbox's network. It is kept in a file, because it is only known after the container's labels are fixed. */
 export interface NetworkState {
@@ -20,7 +20,7 @@ export function createSandboxFiles(rootDir: string) {
   return {
     saveNetwork(id: string, state: NetworkState): void {
       mkdirSync(folder(id), { recursive: true });
-      replaceFile(join(folder(id), "network.json"), JSON.stringify(state));
+      replaceVolatileFile(join(folder(id), "network.json"), JSON.stringify(state));
     },
     loadNetwork(id: string): NetworkState {
       try {

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ProcessImage } from "@flotilla/cri";
-import { replaceFile } from "@flotilla/process";
+import { replaceVolatileFile } from "@flotilla/process";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import type { ContainerConfig, LinuxContainerUser, PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
 
@@ -71,7 +71,7 @@ export class StateFolder<T extends { id: string }> {
 
   save(record: T): void {
     mkdirSync(this.path(record.id), { recursive: true });
-    replaceFile(this.path(record.id, "state.json"), JSON.stringify(record));
+    replaceVolatileFile(this.path(record.id, "state.json"), JSON.stringify(record));
   }
 
   loadAll(): T[] {
