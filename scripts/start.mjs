@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync, utimesSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { installSystemPackages, onPath } from "../apps/cli/bin/system-packages.mjs";
+import { installSystemPackages, isInstallDisabled, onPath } from "../apps/cli/bin/system-packages.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const say = (text) => process.stderr.write(`${text}\n`);
@@ -31,6 +31,10 @@ function installPackages() {
   const wanted = Math.max(mtime(join(root, "package.json")), mtime(join(root, "package-lock.json")));
   const complete = existsSync(join(root, "node_modules/node/bin/node")) && existsSync(join(root, "node_modules/.bin/flotilla"));
   if (complete && mtime(mark) >= wanted) return;
+  if (isInstallDisabled()) {
+    if (complete) return;
+    stop("the npm packages of this checkout are missing, and installing is turned off", "Install them with: npm install");
+  }
   say(" • Installing packages (npm install)");
   // Without --no-save, npm would write the packages for this machine's platform into the lock file.
   const result = run("npm", ["install", "--no-save", "--no-audit", "--no-fund", "--loglevel=error"], {

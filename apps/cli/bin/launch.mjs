@@ -16,8 +16,8 @@ function installedNode() {
     try {
       const program = join(dirname(resolve(`${name}/package.json`)), "bin/node");
       if (existsSync(program)) return program;
-    } catch {
-      // this package isn't installed
+    } catch (error) {
+      if (error.code !== "MODULE_NOT_FOUND") throw error;
     }
   }
   return undefined;

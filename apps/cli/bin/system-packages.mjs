@@ -19,8 +19,12 @@ const PACKAGES = {
   "containernetworking-plugins": () => existsSync("/usr/lib/cni/bridge") || existsSync("/opt/cni/bin/bridge"),
 };
 
+/** Whether the user has asked to install nothing, with a flag among `args` or in the environment. */
+export const isInstallDisabled = (args = process.argv) =>
+  args.includes("--no-install") || !["", "0", "false"].includes(process.env.FLOTILLA_NO_INSTALL ?? "");
+
 /**
- * Installs what is missing. Without root or apt-get it can't.
+ * Installs what is missing. Without root or apt-get it can't, and with --no-install it doesn't.
  * @param say prints a line for the user
  * @param more further packages, each with its check
  * @returns the command that installs the missing packages by hand, if they are still missing
@@ -30,7 +34,8 @@ export function installSystemPackages(say, more = {}) {
   if (missing.length === 0) return undefined;
   const command = `apt-get install -y --no-install-recommends ${missing.join(" ")}`;
   if (!isRoot || !onPath("apt-get")) return `sudo ${command}`;
-  say(`Installing ${missing.join(", ")} (apt-get)`);
+  if (isInstallDisabled()) return command;
+  say(`Installing ${missing.join(", ")} on this host with apt-get (--no-install or FLOTILLA_NO_INSTALL=1 prevents this)`);
   const quiet = { stdio: ["ignore", "ignore", "inherit"], env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
   spawnSync("apt-get", ["update", "-qq"], quiet);
   const { status } = spawnSync("apt-get", ["install", "-y", "-qq", "--no-install-recommends", ...missing], quiet);
