@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Clock } from "@flotilla/base";
-import { writeContext } from "./kubeconfig-file.ts";
+import { type Clock, errorMessage } from "@flotilla/base";
+import { replaceFile } from "@flotilla/process";
+import { removeContext, writeContext } from "./kubeconfig-file.ts";
 import type { Settings } from "./settings.ts";
 
 /**
@@ -11,13 +12,35 @@ import type { Settings } from "./settings.ts";
 const RECORD = "kubeconfigs.json";
 
 export function contextFiles(settings: Settings): string[] {
-  const record = join(settings.stateDir, RECORD);
-  return existsSync(record) ? JSON.parse(readFileSync(record, "utf8")) : [];
+  try {
+    const files: unknown = JSON.parse(readFileSync(join(settings.stateDir, RECORD), "utf8"));
+    return Array.isArray(files) ? files.filter((file) => typeof file === "string") : [];
+  } catch {
+    return []; // the list is only a help, so it may be missing or damaged in any way
+  }
 }
 
 /** Writes the cluster's context into the user's kubeconfig. Resolves to the file's path. */
 export async function addContext(settings: Settings, yaml: string, clock: Clock): Promise<string> {
-  const file = await writeContext(settings.kubeconfigFiles, yaml, clock);
-  writeFileSync(join(settings.stateDir, RECORD), JSON.stringify([...new Set([...contextFiles(settings), resolve(file)])]));
+  const file = await writeContext(settings.kubeconfigFiles, yaml, clock, settings.stateDir);
+  const known = contextFiles(settings);
+  if (!known.includes(resolve(file))) replaceFile(join(settings.stateDir, RECORD), JSON.stringify([...known, resolve(file)]));
   return file;
+}
+
+/**
+ * Removes the cluster's context from all kubeconfigs. A cluster of the same name in another state directory keeps its context.
+ * @param exists whether there is a cluster; only then is a context removed that doesn't name its state directory
+ * @returns warnings about files that could not be changed
+ */
+export async function removeContexts(settings: Settings, exists: boolean, clock: Clock): Promise<string[]> {
+  const name = `flotilla-${settings.name}`;
+  const isOurs = (stateDir: string | undefined) => (stateDir === undefined ? exists : stateDir === settings.stateDir);
+  const warnings: string[] = [];
+  for (const file of new Set([...settings.kubeconfigFiles.map((path) => resolve(path)), ...contextFiles(settings)])) {
+    await removeContext([file], name, clock, isOurs).catch((error) =>
+      warnings.push(`could not remove the context ${name}: ${errorMessage(error)}`),
+    );
+  }
+  return warnings;
 }

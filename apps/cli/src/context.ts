@@ -6,7 +6,8 @@ import type { CommandContext, CommandSession } from "./command-context.ts";
 import { Control } from "./control.ts";
 import { clusterExists, connectDaemon } from "./daemon.ts";
 import { meantNamespace } from "./namespace.ts";
-import { type CommonOptions, type Settings, type Surroundings, settingsOf } from "./settings.ts";
+import { realPath } from "./real-path.ts";
+import { type CommonOptions, checkStatePath, type Settings, type Surroundings, settingsOf } from "./settings.ts";
 import { clustersIn } from "./which-cluster.ts";
 
 /** The environment of commands on a real machine. */
@@ -33,10 +34,9 @@ export async function withControl<T>(
   create = false,
 ): Promise<T> {
   const settings = settingsOf(options, context.around);
-  // On a host of a control plane that `flotilla init` or `join` has made, its cluster is meant. Those of `flotilla up` need --name there.
-  const meansHosts = isOverHosts(settings) || (!options.name && !options.stateDir);
-  if (!create && meansHosts && (await acceptsConnections(HOST_SOCKET))) return withDesk(context, settings, work);
+  if (!create && (await meansHostCluster(options, settings))) return withDesk(context, settings, work);
   context.meant.cluster = settings.name;
+  checkStatePath(settings);
   if (!create && !clusterExists(settings)) {
     const others = options.name ? [] : clustersIn(dirname(settings.stateDir));
     const choose = others.length > 0 ? `choose another with --name (${others.join(", ")}), or ` : "";
@@ -55,7 +55,12 @@ const HOST_SOCKET = "/run/flotilla/control.sock";
 const HOST_FOLDER = "/var/lib/flotilla/cluster";
 
 /** Whether a cluster over several hosts is meant, and not one of `flotilla up`. */
-export const isOverHosts = ({ stateDir }: Settings): boolean => stateDir === HOST_FOLDER;
+export const isOverHosts = ({ stateDir }: Settings): boolean => stateDir === HOST_FOLDER || stateDir === realPath(HOST_FOLDER);
+
+/** On a host of a control plane that `flotilla init` or `join` has made, its cluster is meant. Those of `flotilla up` need --name there. */
+export async function meansHostCluster(options: CommonOptions, settings: Settings): Promise<boolean> {
+  return (isOverHosts(settings) || (!options.name && !options.stateDir)) && (await acceptsConnections(HOST_SOCKET));
+}
 
 /** Does the same with the cluster over several hosts to which this host belongs. */
 async function withDesk<T>(context: Context, found: Settings, work: (session: Session) => Promise<T>): Promise<T> {

@@ -1,11 +1,16 @@
 import { spawn } from "node:child_process";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { once } from "node:events";
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Clock, sleep } from "@flotilla/base";
+import { text } from "node:stream/consumers";
+import { type Clock, sleep, unlessErrorCode } from "@flotilla/base";
+import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
+import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import { Control } from "./control.ts";
 import type { Settings, Surroundings } from "./settings.ts";
+import { isCluster } from "./which-cluster.ts";
 
 /** On a very busy machine, flotillad may need more than a minute. If it ends instead, that is noticed at once. */
 const START_PATIENCE_MS = 180_000;
@@ -16,15 +21,50 @@ export async function connectDaemon(settings: Settings, around: Surroundings, cl
   return new Control(new Channel(`unix://${settings.controlSocket}`, { clock }));
 }
 
-export const clusterExists = (settings: Settings): boolean => existsSync(join(settings.stateDir, "cluster.json"));
+export const clusterExists = (settings: Settings): boolean => isCluster(settings.stateDir);
 
-async function startDaemon(settings: Settings, around: Surroundings, clock: Clock): Promise<void> {
-  mkdirSync(dirname(settings.daemonLog), { recursive: true });
-  const log = openSync(settings.daemonLog, "a");
+function daemonArguments(settings: Settings, around: Surroundings): string[] {
   const args = [join(around.dist, "flotillad.mjs"), `--state-dir=${settings.stateDir}`, `--dist-dir=${around.dist}`];
   if (around.dockerHost?.startsWith("unix://")) args.push(`--docker-endpoint=${around.dockerHost}`);
   args.push(`--docker-config=${join(around.dockerConfig ?? join(around.home, ".docker"), "config.json")}`);
-  const child = spawn(process.execPath, args, {
+  return args;
+}
+
+/**
+ * Deletes the cluster with a flotillad that does nothing else, because the running one may be busy, hung or unable to start.
+ * @returns warnings about what remains
+ */
+export async function runRemoval(settings: Settings, around: Surroundings): Promise<string[]> {
+  const child = spawn(process.execPath, [...daemonArguments(settings, around), "--remove"], {
+    // It finishes even if this command is interrupted, or runs in a terminal that the cluster provides.
+    detached: true,
+    stdio: ["ignore", "ignore", "pipe"],
+    cwd: "/",
+    env: { ...around.daemonFlags, PATH: around.path, HOME: around.home, NODE_COMPILE_CACHE: join(around.dist, ".compile-cache") },
+  });
+  const [log, [code, signal]] = await Promise.all([text(child.stderr), once(child, "close")]);
+  const messages = log.split("\n").filter(Boolean).map(messageOf);
+  if (code === 0) return messages;
+  throw new Error(`could not delete the cluster: ${messages.join("\n") || `flotillad exited with ${code ?? signal}`}`);
+}
+
+/** Turns a line of flotillad's log into a message for the user. */
+function messageOf(line: string): string {
+  try {
+    const { level, msg, error, labels } = JSON.parse(line);
+    if (level === "error" && error?.message) return error.message;
+    return [msg, error?.message, labels?.join(", ")].filter(Boolean).join(": ");
+  } catch {
+    return line; // not from the logger, such as a message of Node itself
+  }
+}
+
+async function startDaemon(settings: Settings, around: Surroundings, clock: Clock): Promise<void> {
+  // On a full disk, a cluster of an earlier version has to go on without the marker.
+  unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(settings.stateDir, CLUSTER_DIRECTORY));
+  mkdirSync(dirname(settings.daemonLog), { recursive: true });
+  const log = openSync(settings.daemonLog, "a");
+  const child = spawn(process.execPath, daemonArguments(settings, around), {
     detached: true,
     stdio: ["ignore", log, log],
     cwd: "/",
@@ -44,7 +84,7 @@ async function startDaemon(settings: Settings, around: Surroundings, clock: Cloc
     const failed = child.signalCode !== null || (child.exitCode ?? 0) !== 0;
     if (failed || clock.monotonic() > end_ms) {
       child.kill();
-      const tail = readFileSync(settings.daemonLog, "utf8").trim().split("\n").slice(-3).join("\n");
+      const tail = readFileSync(settings.daemonLog, "utf8").trim().split("\n").slice(-3).map(messageOf).join("\n");
       throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);
     }
     await sleep(clock, 20);

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, existsSync, lstatSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { systemClock } from "@flotilla/process";
+import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { parse } from "yaml";
 import { mergeKubeconfig, pruneKubeconfig, removeContext, writeContext } from "./kubeconfig-file.ts";
 
@@ -62,4 +63,32 @@ test("files are written, merged and pruned, the lock is removed, and a file that
   writeFileSync(bad, "- a\n- b\n");
   await assert.rejects(writeContext([bad], JSON.stringify(entry("flotilla-a")), systemClock), /bad is not a kubeconfig/);
   assert.equal(readFileSync(bad, "utf8"), "- a\n- b\n");
+});
+
+const skip = process.getuid?.() === 0 && !inUserNamespace() ? false : "needs root";
+
+test("a kubeconfig that root writes for a user belongs to that user, whether it is new or not", { skip }, async (t) => {
+  const home = mkdtempSync(join(tmpdir(), "flotilla-kubeconfig-"));
+  t.after(() => rmSync(home, { recursive: true }));
+  const yaml = JSON.stringify(entry("flotilla-a"));
+  const ownerOf = (path: string) => `${statSync(join(home, path)).uid}:${statSync(join(home, path)).gid}`;
+  writeFileSync(join(home, "existing"), "");
+  chownSync(join(home, "existing"), 1000, 1001);
+  await writeContext([join(home, "existing")], yaml, systemClock);
+  assert.equal(ownerOf("existing"), "1000:1001");
+
+  chownSync(home, 1002, 1003);
+  await writeContext([join(home, ".kube/config")], yaml, systemClock);
+  assert.deepEqual([".kube", ".kube/config"].map(ownerOf), ["1002:1003", "1002:1003"]);
+});
+
+test("a symbolic link to a kubeconfig that doesn't exist yet stays a link, and only regular files are replaced", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-kubeconfig-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const yaml = JSON.stringify(entry("flotilla-a"));
+  symlinkSync("target", join(dir, "link"));
+  await writeContext([join(dir, "link")], yaml, systemClock);
+  assert.ok(lstatSync(join(dir, "link")).isSymbolicLink());
+  assert.match(readFileSync(join(dir, "target"), "utf8"), /flotilla-a/);
+  await assert.rejects(writeContext([dir], yaml, systemClock), /is not a regular file/);
 });

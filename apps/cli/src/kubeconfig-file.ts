@@ -1,8 +1,10 @@
-import { closeSync, existsSync, lstatSync, mkdirSync, openSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { closeSync, existsSync, lchownSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Clock, sleep } from "@flotilla/base";
-import { replaceFile } from "@flotilla/process";
+import { type FileOwner, replaceFile } from "@flotilla/process";
+import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { parse, stringify } from "yaml";
+import { realPath } from "./real-path.ts";
 
 /** A parsed kubeconfig file. Fields that we don't know are kept. */
 export interface KubeconfigDoc {
@@ -70,7 +72,9 @@ export function currentContextIn(files: readonly string[]): string | undefined {
     try {
       const current = parseDoc(file, readFileSync(file, "utf8"))["current-context"];
       if (current) return current;
-    } catch {}
+    } catch {
+      // kubectl reports an unreadable file. Here it only means that no cluster is selected.
+    }
   }
   return undefined;
 }
@@ -80,35 +84,91 @@ export function chooseFile(files: readonly string[]): string {
   return files.find((file) => existsSync(file)) ?? files.at(-1)!;
 }
 
-/** Writes our context into the user's kubeconfig and returns the file's path. @throws Error that names the file */
-export async function writeContext(files: readonly string[], yaml: string, clock: Clock): Promise<string> {
+/** The name of the extension with which our contexts say which cluster has written them. */
+const OWNER_EXTENSION = "flotilla";
+
+interface ContextExtensions {
+  extensions?: { name: string; extension?: { stateDir?: string } }[];
+}
+
+function stateDirOf(doc: KubeconfigDoc, name: string): string | undefined {
+  const context = doc.contexts?.find((entry) => entry.name === name)?.["context"] as ContextExtensions | undefined;
+  return context?.extensions?.find((entry) => entry.name === OWNER_EXTENSION)?.extension?.stateDir;
+}
+
+function labelContext(doc: KubeconfigDoc, stateDir: string): void {
+  const context = doc.contexts?.find(({ name }) => name === doc["current-context"])?.["context"] as ContextExtensions | undefined;
+  if (!context) return;
+  const others = context.extensions?.filter(({ name }) => name !== OWNER_EXTENSION) ?? [];
+  context.extensions = [...others, { name: OWNER_EXTENSION, extension: { stateDir } }];
+}
+
+/**
+ * Writes our context into the user's kubeconfig and returns the file's path.
+ * @param stateDir the cluster's state directory, with which the context is labeled
+ * @throws Error that names the file
+ */
+export async function writeContext(files: readonly string[], yaml: string, clock: Clock, stateDir?: string): Promise<string> {
   const file = chooseFile(files);
-  await edit(file, clock, (doc) => mergeKubeconfig(doc, parse(yaml) as KubeconfigDoc));
+  await edit(file, clock, (doc) => {
+    const merged = mergeKubeconfig(doc, parse(yaml) as KubeconfigDoc);
+    if (stateDir !== undefined) labelContext(merged, stateDir);
+    return merged;
+  });
   return file;
 }
 
-export async function removeContext(files: readonly string[], name: string, clock: Clock): Promise<void> {
-  for (const file of files) if (existsSync(file)) await edit(file, clock, (doc) => pruneKubeconfig(doc, name));
+/** @param isOurs decides by the state directory with which the context is labeled, if it is */
+export async function removeContext(
+  files: readonly string[],
+  name: string,
+  clock: Clock,
+  isOurs: (stateDir: string | undefined) => boolean = () => true,
+): Promise<void> {
+  for (const file of files) {
+    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) continue;
+    await edit(file, clock, (doc) => (isOurs(stateDirOf(doc, name)) ? pruneKubeconfig(doc, name) : undefined));
+  }
 }
 
 const LOCK_PATIENCE_MS = 5000;
 
 /** Changes a kubeconfig file atomically, while holding the same lock file as kubectl. */
 async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => KubeconfigDoc | undefined): Promise<void> {
-  mkdirSync(dirname(file), { recursive: true });
+  // If the file is a symbolic link, its target is replaced and the link stays.
+  const target = realPath(file);
+  if (statSync(target, { throwIfNoEntry: false })?.isFile() === false) {
+    throw new Error(`${file} is not a regular file; name another kubeconfig with --kubeconfig`);
+  }
+  const owner = ownerFor(target);
+  makeDirectory(dirname(target), owner);
   const lock = `${file}.lock`;
   await takeLock(lock, clock);
   try {
-    const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+    const text = existsSync(target) ? readFileSync(target, "utf8") : "";
     const changed = change(parseDoc(file, text));
     if (!changed) return;
-    // If the file is a symbolic link, its target is replaced and the link stays.
-    const target = existsSync(file) && lstatSync(file).isSymbolicLink() ? realpathSync(file) : file;
     const mode = existsSync(target) ? statSync(target).mode & 0o777 : 0o600;
-    replaceFile(target, stringify(changed, { lineWidth: 0 }), mode);
+    replaceFile(target, stringify(changed, { lineWidth: 0 }), mode, owner);
   } finally {
     rmSync(lock, { force: true });
   }
+}
+
+/**
+ * Under `sudo -E`, root writes the kubeconfig of another user. The file keeps its owner, and a new one belongs to the owner of the
+ * directory in which it is created. Returns undefined without root, since only root can give a file away.
+ */
+function ownerFor(path: string): FileOwner | undefined {
+  if (process.getuid?.() !== 0 || inUserNamespace()) return undefined;
+  return statSync(path, { throwIfNoEntry: false }) ?? ownerFor(dirname(path));
+}
+
+function makeDirectory(path: string, owner: FileOwner | undefined): void {
+  if (existsSync(path)) return;
+  makeDirectory(dirname(path), owner);
+  mkdirSync(path, { recursive: true });
+  if (owner) lchownSync(path, owner.uid, owner.gid);
 }
 
 function parseDoc(file: string, text: string): KubeconfigDoc {
@@ -117,7 +177,9 @@ function parseDoc(file: string, text: string): KubeconfigDoc {
     if (typeof doc !== "object" || Array.isArray(doc)) throw new Error("not a mapping");
     return doc as KubeconfigDoc;
   } catch (error) {
-    throw new Error(`${file} is not a kubeconfig (${(error as Error).message}); mend it, or name another with --kubeconfig`);
+    throw new Error(`${file} is not a kubeconfig (${(error as Error).message}); mend it, or name another with --kubeconfig`, {
+      cause: error,
+    });
   }
 }
 

@@ -8,12 +8,13 @@ import { bind, startServer } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { runProgram } from "./program.ts";
 
-/** Runs `flotilla service` for a cluster whose flotillad only tells for which namespaces it was asked. */
+/** Runs a command for a cluster whose flotillad only tells for which namespaces it was asked. */
 async function askedNamespace(t: TestContext, contextNamespace: string, ...argv: string[]): Promise<string> {
   const home = mkdtempSync(join(tmpdir(), "cli-"));
   const state = join(home, ".flotilla/b");
   mkdirSync(join(state, "run"), { recursive: true });
   writeFileSync(join(state, "cluster.json"), "{}");
+  writeFileSync(join(state, ".flotilla-cluster"), "");
   const context = { cluster: "b", user: "b", ...(contextNamespace ? { namespace: contextNamespace } : {}) };
   mkdirSync(join(home, ".kube"));
   writeFileSync(join(home, ".kube/config"), JSON.stringify({ contexts: [{ name: "flotilla-b", context }] }));
@@ -24,6 +25,10 @@ async function askedNamespace(t: TestContext, contextNamespace: string, ...argv:
       asked = namespace;
       return { urls: ["http://127.0.0.1:1"] };
     },
+    act({ target }: { target: string }) {
+      asked = target;
+      return { components: [], message: "", atMs: 0 };
+    },
   };
   const server = await startServer({ address: `unix://${join(state, "run/control.sock")}`, services: [bind(ControlService, handlers)] });
   t.after(async () => {
@@ -32,13 +37,22 @@ async function askedNamespace(t: TestContext, contextNamespace: string, ...argv:
   });
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
   const around = { home, proxies, path: "", dist: "/nowhere", isTerminal: false, command: "flotilla" };
-  const code = await runProgram({ around, clock: systemClock, print: () => {}, tell: () => {} }, ["service", "web", "--url", ...argv]);
+  const code = await runProgram({ around, clock: systemClock, print: () => {}, tell: () => {} }, argv);
   assert.equal(code, 0);
   return asked;
 }
 
+const SERVICE = ["service", "web", "--url"];
+
 test("flotilla service looks in the namespace of the kubectl context, as kubectl does", async (t) => {
-  assert.equal(await askedNamespace(t, "shop"), "shop");
-  assert.equal(await askedNamespace(t, "shop", "-n", "other"), "other");
-  assert.equal(await askedNamespace(t, ""), "default");
+  assert.equal(await askedNamespace(t, "shop", ...SERVICE), "shop");
+  assert.equal(await askedNamespace(t, "shop", ...SERVICE, "-n", "other"), "other");
+  assert.equal(await askedNamespace(t, "", ...SERVICE), "default");
+});
+
+test("flotilla kill pod/NAME looks in the same namespace, unless the target names one", async (t) => {
+  assert.equal(await askedNamespace(t, "shop", "kill", "pod/web"), "pod/shop/web");
+  assert.equal(await askedNamespace(t, "", "kill", "pod/web"), "pod/default/web");
+  assert.equal(await askedNamespace(t, "shop", "kill", "pod/web", "-n", "other"), "pod/other/web");
+  assert.equal(await askedNamespace(t, "shop", "kill", "pod/other/web"), "pod/other/web");
 });

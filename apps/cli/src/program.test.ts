@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { systemClock } from "@flotilla/process";
+import { writeContext } from "./kubeconfig-file.ts";
 import { runProgram } from "./program.ts";
 
 const home = mkdtempSync(join(tmpdir(), "flotilla-cli-"));
@@ -55,6 +56,7 @@ test("flotilla down: doesn't guess which of several clusters it may remove", asy
   for (const folder of folders) {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "cluster.json"), "{}");
+    writeFileSync(join(folder, ".flotilla-cluster"), "");
   }
   const { code, text } = await cli("down", "--state-dir", join(home, "several"));
   assert.equal(code, 2);
@@ -98,4 +100,45 @@ for (const line of [
 
 test("flotilla ssh worker1 ls --name c: the option belongs to ls", async () => {
   assert.match((await cli("ssh", "worker1", "ls", "--name", "c")).text, /there is no cluster "flotilla"; make it with: \.\/flotilla up\n/);
+});
+
+for (const command of ["up", "down"]) {
+  test(`flotilla ${command}: a directory that is no cluster is refused and stays as it is`, async () => {
+    const work = join(home, `work-${command}`);
+    mkdirSync(join(work, "flotilla/logs"), { recursive: true });
+    writeFileSync(join(work, "flotilla/cluster.json"), "{}");
+    const { code, text } = await cli(command, "--state-dir", work);
+    assert.match(text, /is not the state directory of a Flotilla cluster/);
+    assert.equal(code, 1);
+    assert.deepEqual(readdirSync(work, { recursive: true }).sort(), ["flotilla", "flotilla/cluster.json", "flotilla/logs"]);
+  });
+}
+
+test("flotilla up: an unsupported path is refused before anything is created, also behind a symbolic link", async () => {
+  symlinkSync(join(home, "a:b"), join(home, "link"));
+  for (const name of ["a,b", "a:b", "a\nb", "link", "ü".repeat(40)]) {
+    const { code, text } = await cli("up", "--state-dir", join(home, name));
+    assert.match(text, /the path contains|too long a path/);
+    assert.equal(code, 2);
+    assert.ok(!existsSync(join(home, name)));
+    assert.equal((await cli("down", "--state-dir", join(home, name))).code, 0);
+  }
+});
+
+test("flotilla up: without --name it means the only cluster", async () => {
+  const clusters = join(home, "one");
+  mkdirSync(join(clusters, "mine"), { recursive: true });
+  for (const name of ["cluster.json", ".flotilla-cluster"]) writeFileSync(join(clusters, "mine", name), "");
+  assert.match((await cli("up", "--state-dir", clusters)).text, /flotillad did not start; the end of .*mine\/logs/);
+  assert.deepEqual(readdirSync(clusters), ["mine"]);
+});
+
+test("flotilla down: the context of a cluster with the same name in another state directory stays", async () => {
+  const file = join(home, "shared-kubeconfig");
+  const yaml = JSON.stringify({ contexts: [{ name: "flotilla-a", context: {} }], "current-context": "flotilla-a" });
+  await writeContext([file], yaml, systemClock, join(realpathSync(home), "first/a"));
+  await cli("down", "--name", "a", "--kubeconfig", file, "--state-dir", join(home, "second"));
+  assert.match(readFileSync(file, "utf8"), /flotilla-a/);
+  await cli("down", "--name", "a", "--kubeconfig", file, "--state-dir", join(home, "first"));
+  assert.doesNotMatch(readFileSync(file, "utf8"), /flotilla-a/);
 });

@@ -1,5 +1,6 @@
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { UsageError } from "./errors.ts";
+import { realPath } from "./real-path.ts";
 import { meantCluster } from "./which-cluster.ts";
 
 /** Settings from the process's environment. `main.ts` reads them. */
@@ -31,7 +32,7 @@ export interface Surroundings {
 
 export interface Settings {
   name: string;
-  /** The folder that contains everything about this cluster. */
+  /** The folder that contains everything about this cluster. Its path has no symbolic links, like those that the kernel reports. */
   stateDir: string;
   controlSocket: string;
   daemonLog: string;
@@ -60,9 +61,9 @@ export function settingsOf(options: CommonOptions, around: Surroundings): Settin
   if (options.output !== undefined && options.output !== "text" && options.output !== "json") {
     throw new UsageError(`-o "${options.output}": use text or json`);
   }
-  const stateDir = join(folder, name);
-  if (join(stateDir, LONGEST_SOCKET).length > SOCKET_PATH_MAX) {
-    throw new UsageError(`${stateDir} is too long a path for unix sockets; choose a shorter folder with --state-dir or FLOTILLA_HOME`);
+  const stateDir = realPath(join(folder, name));
+  if (basename(stateDir) !== name) {
+    throw new UsageError(`${join(folder, name)} is a symbolic link to ${stateDir}, but a cluster's directory must have the cluster's name`);
   }
   return {
     name,
@@ -72,6 +73,23 @@ export function settingsOf(options: CommonOptions, around: Surroundings): Settin
     kubeconfigFiles: kubeconfigs,
     output: options.output === "json" ? "json" : "text",
   };
+}
+
+/** These separate or escape something in mount options, lists of flags, PATH, socket URLs or a container's arguments. */
+const UNSUPPORTED_CHARACTER = /[\p{Cc},:"\\$%#?]/u;
+
+/** Checks that a cluster can run in this directory. Deleting one works with any path. @throws UsageError */
+export function checkStatePath({ stateDir }: Settings): void {
+  const advice = "with --state-dir or FLOTILLA_HOME";
+  if (Buffer.byteLength(join(stateDir, LONGEST_SOCKET)) > SOCKET_PATH_MAX) {
+    throw new UsageError(`${stateDir} is too long a path for unix sockets; choose a shorter directory ${advice}`);
+  }
+  const character = UNSUPPORTED_CHARACTER.exec(stateDir)?.[0];
+  if (character !== undefined) {
+    throw new UsageError(
+      `a cluster can't run in ${stateDir}, because the path contains ${JSON.stringify(character)}; choose another directory ${advice}`,
+    );
+  }
 }
 
 function kubeconfigFiles(list: string | undefined, home: string): string[] {

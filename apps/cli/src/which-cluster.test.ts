@@ -13,6 +13,7 @@ const select = (context: string) => writeFileSync(kubeconfig, `current-context: 
 const make = (name: string) => {
   mkdirSync(join(folder, name));
   writeFileSync(join(folder, name, "cluster.json"), "{}");
+  writeFileSync(join(folder, name, ".flotilla-cluster"), "");
 };
 const meant = () => meantCluster(folder, [join(folder, "missing"), kubeconfig]);
 

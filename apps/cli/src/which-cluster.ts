@@ -1,14 +1,23 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
+import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
+import { ownershipOf } from "@flotilla/process/owned-directory.ts";
 import { currentContextIn } from "./kubeconfig-file.ts";
 
 export const DEFAULT_NAME = "flotilla";
+
+/** Whether a directory has a cluster, even a damaged one. An `up` that was refused leaves a directory without one. */
+export function isCluster(directory: string): boolean {
+  if (!["cluster.json", "machines"].some((name) => existsSync(join(directory, name)))) return false;
+  return unlessErrorCode(["EACCES"], () => ownershipOf(directory, CLUSTER_DIRECTORY)) === "owned";
+}
 
 /** Returns the names of all clusters in a folder. */
 export function clustersIn(folder: string): string[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder)
-    .filter((name) => existsSync(join(folder, name, "cluster.json")))
+    .filter((name) => isCluster(join(folder, name)))
     .sort();
 }
 

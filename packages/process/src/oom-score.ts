@@ -9,6 +9,7 @@ export function lowestOomScoreAdj(): number {
     writeFileSync(path, String(own));
     return -1000;
   } catch {
+    // The write is the test: any failure means that the score can't be lowered.
     return Number.isFinite(own) ? own : 0;
   }
 }

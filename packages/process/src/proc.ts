@@ -1,4 +1,8 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
+
+/** Why a file below /proc/PID can't be read: the process has exited, or belongs to another user. */
+export const PROCESS_GONE_OR_FOREIGN = ["ENOENT", "ESRCH", "EACCES", "EPERM"];
 
 /**
  * Identifies a process. The start time (proc(5): /proc/PID/stat field 22) tells it apart from a later process with the same
@@ -44,6 +48,7 @@ export function readStat(pid: number | "self"): ProcStat | undefined {
   try {
     return parseStat(readFileSync(`/proc/${pid}/stat`, "utf8"));
   } catch {
+    // Any error counts, because callers only report on the process. `isAlive` decides whether it has exited.
     return undefined;
   }
 }
@@ -55,11 +60,28 @@ export function readStat(pid: number | "self"): ProcStat | undefined {
 export function isAlive(id: ProcessId | undefined): boolean {
   if (!id) return false;
   try {
-    const stat = parseStat(readFileSync(`/proc/${id.pid}/stat`, "utf8"));
-    return stat !== undefined && stat.start_ticks === id.start_ticks && stat.state !== "Z" && stat.state !== "X";
+    const line = readFileSync(`/proc/${id.pid}/stat`, "utf8");
+    const stat = parseStat(line);
+    if (stat === undefined || stat.start_ticks !== id.start_ticks) return false;
+    return stat.state !== "Z" && stat.state !== "X" && !waitsForReaper(id.pid, line);
   } catch (error) {
     return isShortage(error);
   }
+}
+
+/** A bit of the flags in /proc/PID/stat (field 9): the process is in exit(2). */
+const PF_EXITING = 0x4;
+
+/**
+ * The first process of a PID namespace doesn't become a zombie until all others in the namespace have been reaped. That never
+ * happens to an orphan in a container whose own first process reaps nobody. By then the process has given up its files and
+ * namespaces and has killed the others, so it counts as exited.
+ */
+function waitsForReaper(pid: number, statLine: string): boolean {
+  const flags = Number(statLine.slice(statLine.lastIndexOf(")") + 2).split(" ")[6]);
+  if ((flags & PF_EXITING) === 0 || namespaceOf(pid, "net") !== undefined) return false;
+  // Other threads may still hold the files.
+  return readdirSync(`/proc/${pid}/task`).length === 1;
 }
 
 /** Whether an error means that this process or the whole system has too many open files. */
@@ -71,11 +93,8 @@ function isShortage(error: unknown): boolean {
 /** Sends a signal to a process, unless it has ended. A later process with the same number gets no signal. */
 export function signal(id: ProcessId | undefined, name: NodeJS.Signals | number): void {
   if (!id || !isAlive(id)) return;
-  try {
-    process.kill(id.pid, name);
-  } catch {
-    // the process has just ended
-  }
+  // The process may have just exited. One that runs as another user can only be stopped by its container runtime.
+  unlessErrorCode(["ESRCH", "EPERM"], () => process.kill(id.pid, name));
 }
 
 /** Returns the processes that any thread of a process has started. */
@@ -84,7 +103,7 @@ export function childrenOf(pid: number): number[] {
     const lists = readdirSync(`/proc/${pid}/task`).map((thread) => readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8"));
     return lists.join("").split(" ").filter(Boolean).map(Number);
   } catch {
-    return []; // the process has ended
+    return []; // the process or one of its threads has exited, or the kernel has no such file
   }
 }
 
@@ -93,17 +112,15 @@ export function namespaceOf(pid: number | "self", kind: string): string | undefi
   try {
     return readlinkSync(`/proc/${pid}/ns/${kind}`);
   } catch {
-    return undefined;
+    return undefined; // whatever the reason, the process isn't known to be in any namespace
   }
 }
 
 /** Whether this process runs in a user namespace, where root has fewer rights (user_namespaces(7)). */
 export function inUserNamespace(): boolean {
-  try {
-    return !/^\s*0\s+0\s+4294967295\s*$/.test(readFileSync("/proc/self/uid_map", "utf8"));
-  } catch {
-    return false;
-  }
+  // A kernel without user namespaces has no such file.
+  const map = unlessErrorCode(["ENOENT"], () => readFileSync("/proc/self/uid_map", "utf8"));
+  return map !== undefined && !/^\s*0\s+0\s+4294967295\s*$/.test(map);
 }
 
 /**
@@ -115,7 +132,8 @@ export function hasOtherUsers(pid: number | "self" = "self"): boolean {
     const lines = readFileSync(`/proc/${pid}/uid_map`, "utf8").trim().split("\n");
     const count = lines.reduce((sum, line) => sum + Number(line.trim().split(/\s+/)[2]), 0);
     return count > 1 && readFileSync(`/proc/${pid}/setgroups`, "utf8").trim() === "allow";
-  } catch {
+  } catch (error) {
+    if (!hasErrorCode(error, ...PROCESS_GONE_OR_FOREIGN, "EINVAL")) throw error;
     return !inUserNamespace();
   }
 }
@@ -125,7 +143,7 @@ export function commandLine(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "latin1");
   } catch {
-    return "";
+    return ""; // whatever the reason, the process can't be identified by its arguments
   }
 }
 

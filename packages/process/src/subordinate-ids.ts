@@ -1,6 +1,7 @@
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
+import { unlessErrorCode } from "@flotilla/base";
 
 /** Ids that are reserved for a user's namespaces (subuid(5)). */
 export interface IdRange {
@@ -116,9 +117,5 @@ function currentUser(): { username: string; uid: number; gid: number } {
 }
 
 function read(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  return unlessErrorCode(["ENOENT", "EACCES", "ESRCH"], () => readFileSync(path, "utf8")) ?? "";
 }

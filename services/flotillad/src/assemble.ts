@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync } from "node:fs";
 import type { Proxies } from "@flotilla/oci";
 import type { BasePorts, Component } from "@flotilla/process";
 import { serveCluster } from "./control/index.ts";
-import { becomeSole, createWatchdog, soleName } from "./daemon/index.ts";
+import { becomeSole, createWatchdog, removeCluster, soleName } from "./daemon/index.ts";
 import type { Install } from "./install.ts";
 import { clusterLayout } from "./layout.ts";
 import { createDocker, NetnsDriver } from "./machines/index.ts";
@@ -35,6 +35,16 @@ export interface FlotilladConfig {
 
 export interface FlotilladPorts extends BasePorts {
   exit: () => void;
+}
+
+/** Deletes the cluster in a state directory. @throws Error that says what remains */
+export function deleteCluster(ports: BasePorts, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
+  const layout = clusterLayout(config.stateDir);
+  const hostLink = config.isRoot
+    ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, ports).outside().net, ports.log)
+    : undefined;
+  const docker = (endpoint: string | undefined) => createDocker(endpoint?.startsWith("unix://") ? endpoint : config.dockerEndpoint);
+  return removeCluster(layout, { ...ports, hostLink, docker });
 }
 
 export async function createFlotillad(ports: FlotilladPorts, config: FlotilladConfig): Promise<Component> {

@@ -1,9 +1,12 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { unlessErrorCode } from "@flotilla/base";
 import { type FlagSpecs, runMain, setSessionPriority } from "@flotilla/process";
+import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { flagsFromEnvironment } from "@flotilla/process/env-flags.ts";
-import { createFlotillad } from "./assemble.ts";
+import { claimDirectory } from "@flotilla/process/owned-directory.ts";
+import { createFlotillad, deleteCluster } from "./assemble.ts";
 import { keptProxies } from "./config/index.ts";
 
 /** Delay before flotillad ends, so that the reply to the call that asked for the end still reaches the CLI. */
@@ -14,6 +17,7 @@ const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 
 const FLAGS = {
   "state-dir": { type: "string", default: "", help: "the cluster's folder" },
+  remove: { type: "bool", default: false, help: "delete the cluster with its data and exit, as `flotilla down` does" },
   "dist-dir": { type: "string", default: dirname(fileURLToPath(import.meta.url)), help: "the folder of the components' bundles" },
   "cni-bin-dir": { type: "string", default: "/usr/lib/cni:/opt/cni/bin", help: "the folders of the CNI plug-ins, separated by colons" },
   "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "where Docker answers" },
@@ -54,22 +58,31 @@ await runMain(
   FLAGS,
   async (flags, ports) => {
     if (!flags["state-dir"].startsWith("/")) throw new Error("--state-dir must be an absolute path");
+    const stateDir = realpathSync(flags["state-dir"]);
+    const isRoot = process.getuid?.() === 0;
+    if (flags.remove) {
+      process.env.PATH = searchPath(process.env.PATH ?? "");
+      await deleteCluster(ports, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
+      process.exit(0);
+    }
+    // On a full disk, a cluster of an earlier version has to go on without the marker.
+    unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(stateDir, CLUSTER_DIRECTORY));
     setSessionPriority(NICE);
     return createFlotillad(
       { ...ports, exit: () => void ports.clock.setTimeout(() => process.kill(process.pid, "SIGTERM"), EXIT_DELAY_MS) },
       {
-        stateDir: flags["state-dir"],
+        stateDir,
         install: { node: process.execPath, dist: flags["dist-dir"], path: searchPath(process.env.PATH ?? "") },
         cniBinDir: flags["cni-bin-dir"],
         dockerEndpoint: flags["docker-endpoint"],
         dockerConfig: flags["docker-config"] || join(process.env.HOME ?? "/root", ".docker/config.json"),
-        proxies: keptProxies(join(flags["state-dir"], "proxies.json"), process.env),
+        proxies: keptProxies(join(stateDir, "proxies.json"), process.env),
         bindAddress: flags["bind-address"],
         pagePort: flags["page-port"],
         pageUrl: flags["page-url"],
         pageToken: flags["page-token-file"] ? readFileSync(flags["page-token-file"], "utf8").trim() : "",
         switchesDir: flags["switches-dir"],
-        isRoot: process.getuid?.() === 0,
+        isRoot,
         command: [process.execPath, ...process.execArgv, process.argv[1]!, ...withEnvironment(process.argv.slice(2))],
       },
     );

@@ -11,9 +11,10 @@ const ACTIONS: [string, ActRequest_Action, string][] = [
 ];
 
 const TARGETS = `
-A target is a machine (worker1), a component on one (etcd@cp1, kubelet@worker2), or a
-leader (store-leader, scheduler-leader, controller-manager-leader). If there is no
-leader right now, a cluster on one host waits for one for up to 10 seconds.`;
+A target is a machine (worker1), a component on one (etcd@cp1, kubelet@worker2), a pod
+(pod/NAME, pod/NAMESPACE/NAME), or a leader (store-leader, scheduler-leader,
+controller-manager-leader). If there is no leader right now, a cluster on one host
+waits for one for up to 10 seconds.`;
 
 /** Adds the commands that act on machines: kill, pause, resume and restart. */
 export function actCommands(program: Command, context: CommandContext): void {
@@ -21,8 +22,11 @@ export function actCommands(program: Command, context: CommandContext): void {
     common(program.command(`${name} <target>`))
       .summary(summary)
       .description(`${summary}.\n${TARGETS}`)
-      .action((target: string, options) =>
-        context.withCluster(options, async ({ control, settings }) => {
+      .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: that of your kubectl context)")
+      .action((given: string, options) =>
+        context.withCluster(options, async ({ control, settings, meantNamespace }) => {
+          const pod = /^pod\/([^/]+)$/.exec(given)?.[1];
+          const target = pod === undefined ? given : `pod/${await meantNamespace(options.namespace)}/${pod}`;
           const reply = await control.call(ControlService.act, { action, target });
           if (settings.output === "json")
             context.print(`${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`);

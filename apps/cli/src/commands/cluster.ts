@@ -1,13 +1,12 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
+import { ForeignDirectoryError, ownershipOf } from "@flotilla/process/owned-directory.ts";
 import type { Command } from "commander";
-import { display } from "../command-context.ts";
-import { type Context, withControl } from "../context.ts";
-import { addContext, contextFiles } from "../context-files.ts";
-import { clusterExists } from "../daemon.ts";
+import { type Context, meansHostCluster } from "../context.ts";
+import { addContext, removeContexts } from "../context-files.ts";
+import { clusterExists, runRemoval } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
-import { removeContext } from "../kubeconfig-file.ts";
 import { settingsOf } from "../settings.ts";
 import { clustersIn } from "../which-cluster.ts";
 import { common } from "./common.ts";
@@ -20,7 +19,9 @@ export function clusterCommands(program: Command, context: Context): void {
 
   common(program.command("down"))
     .summary("remove a cluster and everything of it")
-    .description("Removes every process, container, namespace and file of a cluster, and its kubeconfig context.")
+    .description(
+      "Removes every process, container, namespace and file of a cluster, and its kubeconfig context. It also works if the cluster is damaged, and refuses a directory that Flotilla has not created.",
+    )
     .action((options) => down(context, options));
 
   powerCommands(program, context, {
@@ -45,17 +46,20 @@ async function down(context: Context, options: any): Promise<void> {
       `there are several clusters (${clusters.join(", ")}); say which one to remove: flotilla down --name ${settings.name}`,
     );
   }
-  const contextName = `flotilla-${settings.name}`;
-  const files = new Set([...settings.kubeconfigFiles, ...contextFiles(settings)]);
-  if (clusterExists(settings)) {
-    await withControl(context, options, ({ control }) => control.follow(ControlService.down, {}, display(context)));
-    await gone(context, settings.controlSocket);
-    context.tell(`Cluster "${settings.name}" is gone.\n`);
-  } else {
-    context.tell(`There is no cluster "${settings.name}"; nothing to do.\n`);
+  if (await meansHostCluster(options, settings)) {
+    throw new UsageError(
+      "this host belongs to a cluster over several hosts, which `flotilla reset` leaves. To delete a local cluster, give its --name",
+    );
   }
-  rmSync(settings.stateDir, { recursive: true, force: true });
-  await removeContext([...files], contextName, context.clock);
+  context.meant.cluster = settings.name;
+  const ownership = ownershipOf(settings.stateDir, CLUSTER_DIRECTORY);
+  if (ownership === "foreign") throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
+  const existed = clusterExists(settings);
+  const warnings = await removeContexts(settings, existed, context.clock);
+  if (existed) context.tell(" • Removing machines, containers and data\n");
+  if (ownership === "owned") warnings.push(...(await runRemoval(settings, context.around)));
+  for (const warning of warnings) context.tell(`Warning: ${warning}\n`);
+  context.tell(existed ? `Cluster "${settings.name}" is gone.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
 }
 
 const GONE_PATIENCE_MS = 5000;

@@ -76,6 +76,6 @@ function nameIn(text: string): string | undefined {
     const name = parse(text)?.name;
     return typeof name === "string" ? name : undefined;
   } catch {
-    return undefined;
+    return undefined; // flotillad parses the file, too, and reports what is wrong with it
   }
 }

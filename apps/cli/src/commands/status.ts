@@ -19,12 +19,13 @@ export function statusCommands(program: Command, context: CommandContext): void 
   common(program.command("logs <component>"))
     .summary("show the log of a component, such as etcd@cp1 or kubelet@worker2")
     .option("-f, --follow", "go on as it grows")
+    .option("-p, --previous", "show the log of the component's previous container, for example after a crash")
     .option("--tail <n>", "only the last n lines", "-1")
     .action((target: string, options) =>
       context.withCluster(options, async ({ control }) => {
         const tailLines = Number(options.tail);
         if (!Number.isInteger(tailLines)) throw new UsageError(`--tail "${options.tail}": use a whole number`);
-        const request = { target, follow: options.follow === true, tailLines };
+        const request = { target, follow: options.follow === true, tailLines, previous: options.previous === true };
         for await (const { data } of control.replies(ControlService.logs, request)) context.print(data.toString("utf8"));
       }),
     );

@@ -4,9 +4,9 @@ import { type Command, Option } from "commander";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";
 import { addContext } from "../context-files.ts";
+import { ControlError } from "../control.ts";
 import { clusterExists } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
-import { DEFAULT_NAME } from "../which-cluster.ts";
 import { common, count } from "./common.ts";
 import { type ConfigFile, componentChanges, componentOptions, readConfigFile } from "./component-options.ts";
 import { nextSteps } from "./next-steps.ts";
@@ -50,10 +50,11 @@ export function upCommand(program: Command, context: Context): void {
       "port on 127.0.0.1 that leads to all Services and Ingresses (default: 7080, or the next free one)",
       count(1, 65535),
     )
+    .option("--no-install", "install no missing system packages, which root otherwise gets with apt-get (or set FLOTILLA_NO_INSTALL=1)")
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((options) => {
       const file = options.config === undefined ? undefined : readConfigFile(options.config);
-      return up(context, { ...options, name: options.name ?? file?.name ?? DEFAULT_NAME }, file);
+      return up(context, { ...options, name: options.name ?? file?.name }, file);
     });
 }
 
@@ -106,7 +107,10 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       const elapsed_s = (context.clock.monotonic() - begun_ms) / 1000;
       // Users may have removed the proxy for Ingresses.
       const ingress = { namespace: "kube-system", name: "ingress", beside: false };
-      const { urls } = await control.call(ControlService.serviceUrl, ingress).catch(() => ({ urls: [] }));
+      const { urls } = await control.call(ControlService.serviceUrl, ingress).catch((error) => {
+        if (!(error instanceof ControlError)) throw error;
+        return { urls: [] };
+      });
       const { url: page, servicesUrl: services } = await control.call(ControlService.page, { once: false });
       if (settings.output === "json") {
         const facts = {

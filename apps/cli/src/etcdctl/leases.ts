@@ -85,7 +85,7 @@ async function lock(session: Session, [name = "", ...command]: string[], { ttl }
   expired.catch(() => {}); // nobody waits for it while a command runs
   const revoke = async () => {
     over.abort();
-    await client.call(LeaseService.leaseRevoke, { ID }).catch(() => {}); // it may have expired
+    await client.call(LeaseService.leaseRevoke, { ID }).catch(() => {}); // it has expired, or will once nobody renews it
   };
   try {
     const taken = client.call(LockService.lock, { name: Buffer.from(name), lease: ID }, { timeout_ms: undefined!, signal: interrupted });

@@ -57,6 +57,7 @@ function unquoted(text: string): string {
   try {
     return JSON.parse(text);
   } catch {
+    // Only a syntax error is possible, and its position adds nothing.
     throw new CtlError(`malformed text: ${text}`, BAD_INPUT);
   }
 }

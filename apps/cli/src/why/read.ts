@@ -3,7 +3,7 @@ import { type Clock, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ClusterSnapshot, missingKinds, NEEDED, type Part, Parts, type PodSocket, PodSockets } from "@flotilla/explain";
 import { ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import type { Control } from "../control.ts";
+import { type Control, ControlError } from "../control.ts";
 
 const TIMEOUT_MS = 10_000;
 /** The pods of a Service usually run the same program, so only a few of them are looked into. */
@@ -55,7 +55,11 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
   const byUid = new Map<string, Pod>(chosen.map((pod) => [pod.metadata.uid!, pod]));
   if (byUid.size === 0) return [];
   const request = { pods: [...byUid].map(([uid, { spec }]) => ({ uid, machine: spec!.nodeName! })) };
-  const { pods } = await control.call(ControlService.listening, request).catch(() => ({ pods: [] }));
+  const { pods } = await control.call(ControlService.listening, request).catch((error) => {
+    // The explanation works without the ports, which clusters over several hosts don't report.
+    if (!(error instanceof ControlError)) throw error;
+    return { pods: [] };
+  });
   return pods.map(({ uid, ports }) => {
     const { name, namespace } = byUid.get(uid)!.metadata;
     return { kind: PodSockets.kind, metadata: { name, namespace }, status: { ports } };

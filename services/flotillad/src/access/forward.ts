@@ -39,6 +39,7 @@ export function forwardServer(forwardSocket: string, targets: () => readonly str
     client.on("error", () => client.destroy());
     void (async () => {
       for (const target of await targets()) {
+        // Whatever is wrong with this target, the next one is tried. If none is left, the client sees its connection closed.
         const inside = await connectInside(forwardSocket, target).catch(() => undefined);
         if (inside) return joinSockets(client, inside);
       }

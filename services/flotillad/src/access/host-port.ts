@@ -1,4 +1,5 @@
 import { createServer, type Server } from "node:net";
+import { ignoreErrorCodes } from "@flotilla/base";
 import type { InheritedDescriptor } from "../processes/index.ts";
 
 const TRIES = 200;
@@ -23,7 +24,7 @@ export interface HeldPort extends InheritedDescriptor {
  */
 export async function choosePort(wanted: number, host: string): Promise<HeldPort> {
   for (let port = wanted; port < wanted + TRIES; port++) {
-    const held = await listeningDescriptor(port, host).catch(() => undefined);
+    const held = await listeningDescriptor(port, host).catch(ignoreErrorCodes("EADDRINUSE", "EACCES"));
     if (held) return { ...held, port };
   }
   throw new Error(`no free port on ${host} from ${wanted} to ${wanted + TRIES - 1}: give one with --api-port`);

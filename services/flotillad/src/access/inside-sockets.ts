@@ -46,7 +46,7 @@ export class InsideSockets {
     const server = this.serverTo(address);
     const socket = { server, path, listening: listenUnix(server, path) };
     this.sockets.set(address, socket);
-    socket.listening.catch(() => this.sockets.delete(address));
+    socket.listening.catch(() => this.sockets.delete(address)); // `open` rejects with the error
     return socket;
   }
 }

@@ -1,6 +1,6 @@
 import type { AddressInfo, Server } from "node:net";
 import { isConditionTrue, isNotFound, Nodes, type Service, Services } from "@flotilla/api";
-import { type Clock, joinHostPort, type Logger } from "@flotilla/base";
+import { type Clock, hasErrorCode, joinHostPort, type Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Forward, ServicePort } from "../config/index.ts";
 import { forwardServer } from "./forward.ts";
@@ -70,7 +70,10 @@ export class ServiceForwards {
     const existing = this.servers.get(key);
     if (existing) return existing.forward.port;
     const server = forwardServer(this.forwardSocket, this.targetsOf(target));
-    const port = await listen(server, wanted).catch(() => listen(server, 0));
+    const port = await listen(server, wanted).catch((error) => {
+      if (!hasErrorCode(error, "EADDRINUSE", "EACCES")) throw error;
+      return listen(server, 0);
+    });
     this.servers.set(key, { server, forward: { port, ...target } });
     return port;
   }
@@ -84,7 +87,9 @@ export class ServiceForwards {
   /** Addresses to try for a connection. Each connection begins with another node; the others follow in case it doesn't answer. */
   private targets(nodePort: number): string[] {
     this.nodes.push(...this.nodes.splice(0, 1));
-    if (this.clock.monotonic() - this.refreshed_ms > REFRESH_MS) void this.refreshNodes().catch(() => {});
+    if (this.clock.monotonic() - this.refreshed_ms > REFRESH_MS) {
+      this.refreshNodes().catch((error) => this.log.debug("could not list the nodes", { error }));
+    }
     return this.nodes.map((address) => joinHostPort(address, nodePort));
   }
 

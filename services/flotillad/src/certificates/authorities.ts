@@ -2,6 +2,8 @@ import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { dirname, join } from "node:path";
 import type { Clock, Random } from "@flotilla/base";
 import { type ClusterAuthorities, createAuthority, createClusterAuthorities, type IssueEnv, issue } from "@flotilla/pki";
+import { syncDirectory } from "@flotilla/process";
+import { DamagedFileError } from "../errors.ts";
 import type { Layout } from "../layout.ts";
 
 /** Reads the cluster's certificate authorities from `<state>/pki`. The first call creates them. */
@@ -18,16 +20,22 @@ function madeOnce<T>(file: string, env: IssueEnv, make: () => T): T {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     const own = `${file}.${Buffer.from(env.random.bytes(8)).toString("hex")}`;
     try {
-      writeFileSync(own, JSON.stringify(make()), { mode: 0o600 });
+      writeFileSync(own, JSON.stringify(make()), { mode: 0o600, flush: true });
       // Containers that share the folder may run this at the same time. Only the first link succeeds; the others read its file.
       linkSync(own, file);
+      syncDirectory(dirname(file));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
     } finally {
       rmSync(own, { force: true });
     }
   }
-  return JSON.parse(readFileSync(file, "utf8"));
+  const text = readFileSync(file, "utf8");
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new DamagedFileError(file, error as Error);
+  }
 }
 
 /** What a client of the store needs: the authority of its members, and a certificate of its own. */

@@ -1,7 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
-import { removeTree } from "@flotilla/process";
 import {
   choosePort,
   cloudToken,
@@ -28,18 +26,16 @@ import {
   type MakerPorts,
   ownContainer,
   type Prepared,
-  removeContainerdTraces,
   removeContainers,
   unmountAll,
   unmountSecrets,
 } from "../machines/index.ts";
 import { HostServices, openAnyway, type WayOut } from "../outside/index.ts";
-import { CRI_PREFIX, removeCgroups, type Supervised } from "../processes/index.ts";
+import { CRI_PREFIX, type Supervised } from "../processes/index.ts";
 import { ServicesPort } from "../services-port/index.ts";
 import type { Leaders } from "../targets.ts";
 import { leaseHolder, StoreLeader } from "./leaders.ts";
 import type { Steps } from "./progress.ts";
-import { removeSharedImages } from "./shared-images.ts";
 
 export interface ClusterPorts extends Omit<MakerPorts, "hosts"> {
   driver: Driver;
@@ -73,6 +69,10 @@ export class Cluster {
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
   private client: ApiClient | undefined;
+  /** The port to which `client` connects. The API moves if another program has taken its port while the cluster was down. */
+  private clientPort: number | undefined;
+  /** False until the first launch has tried to choose the API's port. Until then, the admin kubeconfig may be missing or out of date. */
+  isPrepared = false;
 
   constructor(layout: Layout, state: ClusterState, ports: ClusterPorts) {
     this.layout = layout;
@@ -128,8 +128,17 @@ export class Cluster {
   apiClient(): ApiClient {
     const { clock, random, log } = this.ports;
     const readFile = (path: string) => readFileSync(path, "utf8");
-    this.client ??= createClient({ clock, random, log, readFile }, loadKubeconfig(this.layout.adminKubeconfig, readFile));
+    if (!this.client) {
+      const config = loadKubeconfig(this.layout.adminKubeconfig, readFile);
+      this.client = createClient({ clock, random, log, readFile }, config);
+      this.clientPort = Number(/:(\d+)$/.exec(config.server)?.[1]);
+    }
     return this.client;
+  }
+
+  private closeClient(): void {
+    this.client?.close();
+    this.client = undefined;
   }
 
   /**
@@ -148,8 +157,11 @@ export class Cluster {
       for (const { name } of machinesOf(this.spec))
         for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
       adminKubeconfig(this.layout, this.spec, this.maker.authorities(), { now_ms: clock.now(), random });
+      if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
-    await Promise.allSettled([preparing, hosts]).then(() => preparing); // after an error, nothing may go on creating networks
+    await Promise.allSettled([preparing, hosts]); // after an error, nothing may go on creating networks
+    this.isPrepared = true;
+    await preparing;
     await steps.step("machines", `Starting ${describeSpec(this.spec)}`, async () => {
       await hosts;
       await this.routeIn();
@@ -252,24 +264,6 @@ export class Cluster {
     if (await this.ports.docker.answers()) await removeContainers(this.ports, clusterLabels(this.spec.name, this.layout));
   }
 
-  /** Removes everything that belongs to the cluster: processes, containers, namespaces, mounts and files. */
-  async destroy(): Promise<void> {
-    await this.cloud.stop(0); // first, because it would make machines for its node groups again
-    await Promise.all(this.all().map((machine) => machine.power.kill()));
-    await this.relay.stop(0);
-    this.release();
-    await this.removeContainers();
-    await this.ports.wayOut.close(this.spec.network);
-    await this.ports.driver.destroy();
-    await unmountAll(this.layout.state, this.ports.log);
-    for (const { name } of this.all()) removeContainerdTraces(this.layout.machine(name));
-    await removeCgroups(this.ports.clock, this.layout.cgroup);
-    for (const name of readdirSync(this.layout.state)) {
-      if (name !== "run") await removeTree(join(this.layout.state, name));
-    }
-    await removeSharedImages(this.layout, this.ports.log, this.spec.runtime === "docker" ? this.ports.docker : undefined);
-  }
-
   /** Closes what this process itself has open, before flotillad ends. The cluster goes on running. */
   release(): void {
     for (const machine of this.all()) machine.release();
@@ -281,8 +275,7 @@ export class Cluster {
     this.servicesPort.close();
     this.heldPort?.release();
     this.heldPort = undefined;
-    this.client?.close();
-    this.client = undefined;
+    this.closeClient();
   }
 
   /** Replaces the spec. Machines that are new in it are started by the next `launch`. */

@@ -57,6 +57,7 @@ export class StoreLeader {
     const votes: Vote[] = [];
     const certain = Promise.withResolvers<Vote>();
     const all = this.members.map(async ({ machine, channel }) => {
+      // A member that fails in any way has no vote. That is normal while faults are injected.
       const reply = await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
       if (!reply?.header) return;
       votes.push({ machine: machine.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
@@ -79,6 +80,7 @@ export class StoreLeader {
 /** Who holds a leader lease: the machine and an identifier of the process, such as "cp1_<uuid>". */
 export async function leaseHolder(clock: Clock, client: ApiClient, name: string): Promise<string | undefined> {
   const ask = (signal: AbortSignal) => client.get(Leases, name, { namespace: "kube-system", signal });
+  // If the API is unavailable for any reason, no leader is known.
   const lease = await withTimeout(clock, TIMEOUT_MS, ask).catch(() => undefined);
   return lease?.spec?.holderIdentity || undefined;
 }

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import type { Layout } from "../layout.ts";
 import type { Docker } from "../machines/index.ts";
-import { removeSharedImages } from "./shared-images.ts";
+import { claimSharedImages, removeSharedImages } from "./shared-images.ts";
 
 test("images stay as long as another cluster may use them, also those in Docker", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "flotilla-shared-images-"));
@@ -14,7 +14,8 @@ test("images stay as long as another cluster may use them, also those in Docker"
   const layout = { state: join(home, "a"), imageStore: join(home, ".images") } as Layout;
   const pruned: string[] = [];
   const pruneImages = async (label: string) => void pruned.push(label);
-  for (const folder of ["a", "b", ".images"]) mkdirSync(join(home, folder));
+  for (const folder of ["a", "b"]) mkdirSync(join(home, folder));
+  claimSharedImages(layout);
   writeFileSync(join(home, "b/cluster.json"), "{}");
 
   await removeSharedImages(layout, silentLogger, { pruneImages } as Docker);
@@ -23,4 +24,15 @@ test("images stay as long as another cluster may use them, also those in Docker"
   await removeSharedImages(layout, silentLogger, { pruneImages } as Docker);
   assert.ok(!existsSync(layout.imageStore));
   assert.deepEqual(pruned, ["flotilla.lab"]);
+});
+
+test("a user's own directory named .images is neither used nor deleted", async (t) => {
+  const home = mkdtempSync(join(tmpdir(), "flotilla-shared-images-"));
+  t.after(() => rmSync(home, { recursive: true }));
+  const layout = { state: join(home, "a"), imageStore: join(home, ".images") } as Layout;
+  mkdirSync(layout.imageStore);
+  writeFileSync(join(layout.imageStore, "holiday.jpg"), "");
+  assert.throws(() => claimSharedImages(layout), /is not Flotilla's image store/);
+  await removeSharedImages(layout, silentLogger);
+  assert.ok(existsSync(join(layout.imageStore, "holiday.jpg")));
 });

@@ -1,7 +1,7 @@
-import { existsSync, readdirSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
-import { removeTree } from "@flotilla/process";
+import { claimDirectory, type DirectoryKind, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
 import type { Layout } from "../layout.ts";
 import type { Docker } from "../machines/index.ts";
 
@@ -11,6 +11,20 @@ import type { Docker } from "../machines/index.ts";
  */
 const MADE_BY_LABS = "flotilla.lab";
 
+const IMAGE_STORE: DirectoryKind = {
+  description: "Flotilla's image store",
+  marker: ".flotilla-images",
+  isUnmarked: (names) => names.includes("locks") && names.every((name) => /^(layers|images|uses|partial|locks|load-.*)$/.test(name)),
+};
+
+/** Creates the image store for a new cluster, unless another has done so. @throws ForeignDirectoryError */
+export function claimSharedImages(layout: Layout): void {
+  const isNew = ownershipOf(layout.imageStore, IMAGE_STORE) === "unused";
+  claimDirectory(layout.imageStore, IMAGE_STORE);
+  // Layers may have setuid binaries.
+  if (isNew) chmodSync(layout.imageStore, 0o700);
+}
+
 /**
  * All clusters of a host share pulled images. This removes them together with the last cluster.
  * @param docker the engine that ran the cluster's pods, if there was one
@@ -19,6 +33,10 @@ export async function removeSharedImages(layout: Layout, log: Logger, docker?: D
   const home = dirname(layout.state);
   const others = readdirSync(home).filter((name) => join(home, name) !== layout.state && existsSync(join(home, name, "cluster.json")));
   if (others.length > 0) return;
-  await removeTree(layout.imageStore);
+  try {
+    if (ownershipOf(layout.imageStore, IMAGE_STORE) === "owned") await removeOwnedDirectory(layout.imageStore, IMAGE_STORE);
+  } catch (error) {
+    log.warn("could not remove the image store", { error });
+  }
   await docker?.pruneImages(MADE_BY_LABS).catch((error) => log.warn("could not remove images from Docker", { error }));
 }

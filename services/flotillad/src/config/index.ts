@@ -20,6 +20,7 @@ export {
   rangesOf,
   rangesText,
 } from "./network.ts";
+export { readOptionalJson } from "./optional-file.ts";
 export { exceptFor, keptProxies, type RegistryAccess } from "./registry-access.ts";
 export {
   apiServiceAddress,

@@ -1,8 +1,10 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { hasErrorCode } from "@flotilla/base";
 import { type Proxies, proxiesOf } from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
 import { allRangesOf, type Network } from "./network.ts";
+import { readOptionalJson } from "./optional-file.ts";
 import { DNS_DOMAIN } from "./spec.ts";
 
 /** How this cluster reaches image registries. */
@@ -27,11 +29,12 @@ export function exceptFor(network: Network, proxies: Proxies): Proxies {
 export function keptProxies(file: string, env: Readonly<Record<string, string | undefined>>): Proxies {
   const given = proxiesOf(env);
   try {
-    if (env["HTTPS_PROXY"] === undefined) return JSON.parse(readFileSync(file, "utf8"));
+    if (env["HTTPS_PROXY"] === undefined) return readOptionalJson<Proxies>(file) ?? given;
     mkdirSync(dirname(file), { recursive: true });
     replaceFile(file, JSON.stringify(given), 0o600);
-  } catch {
-    // There is no such file yet, or the disk is full. Neither is a reason not to start.
+  } catch (error) {
+    // A full disk is no reason not to start.
+    if (!hasErrorCode(error, "ENOSPC", "EDQUOT")) throw error;
   }
   return given;
 }

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { replaceFile } from "@flotilla/process";
+import { DamagedFileError } from "../errors.ts";
 import { type ClusterSpec, readSpec } from "./spec.ts";
 
 /** A port of the host that leads to a node port, or to a port of a Service that has none. */
@@ -24,10 +25,16 @@ export interface ClusterState {
   chaos?: boolean;
 }
 
+/** Returns undefined if there is no such file. @throws DamagedFileError */
 export function readState(file: string): ClusterState | undefined {
   if (!existsSync(file)) return undefined;
-  const state = JSON.parse(readFileSync(file, "utf8")) as ClusterState;
-  return { ...state, spec: readSpec(state.spec) };
+  const text = readFileSync(file, "utf8");
+  try {
+    const state = JSON.parse(text) as ClusterState;
+    return { ...state, spec: readSpec(state.spec) };
+  } catch (error) {
+    throw new DamagedFileError(file, error as Error);
+  }
 }
 
 export function writeState(file: string, state: ClusterState): void {

@@ -4,7 +4,7 @@ import { cloudAccess, Steps } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
 import { UsageError } from "../errors.ts";
 import { streamHandler, unaryHandler } from "../handlers.ts";
-import { readLog } from "../processes/index.ts";
+import { previousContainerLog, readLog } from "../processes/index.ts";
 import { isLed, resolveTarget } from "../targets.ts";
 import { cloudMachines, status } from "./status.ts";
 import { accessToStore } from "./store-access.ts";
@@ -17,7 +17,6 @@ export function clusterCalls(daemon: Daemon): Handlers<typeof ControlService> {
       if (!request.config) throw new UsageError("config is missing");
       return daemon.up(request.config, request.timeoutMs, new Steps(clock, send));
     }),
-    down: streamHandler((_request, send) => daemon.down(new Steps(clock, send))),
     stop: streamHandler((request, send) => daemon.stop(request.machine, new Steps(clock, send))),
     start: streamHandler((request, send) => daemon.start(request.machine, request.timeoutMs, new Steps(clock, send))),
     status: unaryHandler(async () => {
@@ -30,8 +29,8 @@ export function clusterCalls(daemon: Daemon): Handlers<typeof ControlService> {
     }),
     kubeconfig: unaryHandler(async () => daemon.kubeconfig()),
     storeAccess: unaryHandler(async () => accessToStore(daemon.cluster(), daemon.ports)),
-    logs: streamHandler(async ({ target, tailLines, follow }, send, signal) => {
-      const file = await logFile(daemon, target);
+    logs: streamHandler(async ({ target, tailLines, follow, previous }, send, signal) => {
+      const file = await logFile(daemon, target, previous);
       for await (const data of readLog(file, tailLines, follow, clock, signal)) send({ data });
     }),
     enter: unaryHandler(async (request) => daemon.enter(request.machine)),
@@ -39,7 +38,7 @@ export function clusterCalls(daemon: Daemon): Handlers<typeof ControlService> {
 }
 
 /** Returns the log of a component. @throws UsageError if the target is no component, or has no log */
-async function logFile(daemon: Daemon, asked: string): Promise<string> {
+async function logFile(daemon: Daemon, asked: string, previous: boolean): Promise<string> {
   const cluster = daemon.cluster();
   const components = await cluster.components();
   const names = cluster.all().map((machine) => machine.name);
@@ -47,7 +46,15 @@ async function logFile(daemon: Daemon, asked: string): Promise<string> {
   const target = resolveTarget(asked, names, components, leaders);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind !== "components") throw new UsageError(`${target.name} is a machine; say which part: kubelet@${target.name}`);
-  const file = cluster.machine(target.components[0]!.machine)?.logFile(target.components[0]!.component);
+  const { component, machine: name } = target.components[0]!;
+  const machine = cluster.machine(name);
+  if (previous) {
+    if (machine?.find(component)) throw new UsageError(`${asked} runs in no container, and its log has all earlier runs; omit --previous`);
+    const earlier = previousContainerLog(cluster.layout.machine(name).podLogs, component);
+    if (!earlier) throw new UsageError(`previous terminated container of ${asked} not found`);
+    return earlier;
+  }
+  const file = machine?.logFile(component);
   if (!file) throw new UsageError(`${asked} has not written a log yet`);
   return file;
 }

@@ -15,7 +15,7 @@ export async function listeningPods(
       try {
         return [{ uid: pod.uid, ports: listeningIn((await holderOf(runtime(pod.machine), pod)).pid) }];
       } catch {
-        return [];
+        return []; // each of those cases fails differently, and the ports are only a hint for `flotilla why`
       }
     }),
   );

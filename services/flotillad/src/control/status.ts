@@ -68,6 +68,7 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
 /** What kube-proxy reports about NetworkPolicies that a node can't enforce. It repeats the events as long as that is so. */
 async function unenforcedPolicies(client: ApiClient): Promise<string[]> {
   const options = { fieldSelector: "reason=NotEnforced,involvedObject.kind=NetworkPolicy", resourceVersion: "0" };
+  // `status` must work while the API is down in any way. It then reports the processes only.
   const list = await client.list(Events, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
   return (list?.items ?? []).map(
     ({ involvedObject, message }) => `NetworkPolicy ${involvedObject.namespace}/${involvedObject.name}: ${message}`,
@@ -77,6 +78,7 @@ async function unenforcedPolicies(client: ApiClient): Promise<string[]> {
 /** Names of control-plane pods that fail their health checks: their process runs, but hangs or can't do its work. */
 async function unreadyPods(client: ApiClient): Promise<Set<string>> {
   const options = { namespace: "kube-system", labelSelector: "tier=control-plane", resourceVersion: "0" };
+  // As above, any failure of the API only means that nothing is added to the status.
   const list = await client.list(Pods, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
   const unready = (list?.items ?? []).filter((pod) => pod.status?.conditions && !isConditionTrue(pod.status.conditions, "Ready"));
   return new Set(unready.map((pod) => pod.metadata.name!));

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Backoff, sleep } from "@flotilla/base";
 import {
@@ -8,7 +8,7 @@ import {
   Progress_State,
 } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { contextName } from "../certificates/index.ts";
-import { Cluster, type ClusterPorts, Steps } from "../cluster/index.ts";
+import { Cluster, type ClusterPorts, claimSharedImages, Steps } from "../cluster/index.ts";
 import {
   type Asked,
   askedOf,
@@ -22,7 +22,7 @@ import {
   validateSpec,
   withMachine,
 } from "../config/index.ts";
-import { UsageError } from "../errors.ts";
+import { DamagedFileError, UsageError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
 import type { Layout } from "../layout.ts";
 import { containerdProblem, dockerProblem, ownManifests } from "../machines/index.ts";
@@ -51,7 +51,7 @@ export class Daemon {
   private current: Cluster | undefined;
   private queue: Promise<unknown> = Promise.resolve();
   private readonly released = new AbortController();
-  /** Aborted when the cluster is to be stopped or removed. A start that still waits for it to work then gives up. */
+  /** Aborted and replaced when the cluster is to be stopped. All starts that were requested until then give up waiting. */
   private starting = new AbortController();
   readonly faults: ClusterFaults;
 
@@ -60,6 +60,8 @@ export class Daemon {
     this.ports = ports;
     const state = readState(layout.clusterFile);
     if (state) this.current = new Cluster(layout, state, ports);
+    // A new cluster must not be created on top of the certificates and the etcd data of an old one.
+    else if (existsSync(join(layout.state, "machines"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = clusterFaults(layout, () => this.cluster(), ports);
   }
 
@@ -91,19 +93,19 @@ export class Daemon {
     return this.current;
   }
 
-  /** The cluster, if there is one that is supposed to run. */
+  /** The cluster, if there is one that is supposed to run and the address of its API is known. */
   running(): Cluster | undefined {
-    return this.current?.state.wanted === "running" ? this.current : undefined;
+    return this.current?.state.wanted === "running" && this.current.isPrepared ? this.current : undefined;
   }
 
   async up(config: ClusterConfig, timeout_ms: number, steps: Steps): Promise<void> {
+    const { signal } = this.starting;
     return this.alone(async () => {
-      this.starting = new AbortController();
       const limit_ms = timeout_ms || TIMEOUT_MS;
       try {
         const asked = askedOf(config);
         const leaving = this.current ? await this.change(this.current, asked, limit_ms, steps) : await this.create(config, asked, steps);
-        await this.bringUp([], leaving, limit_ms, steps);
+        await this.bringUp([], leaving, limit_ms, steps, signal);
       } finally {
         // This flotillad was started for a cluster that can't be made, for example because of a wrong flag.
         if (!this.current) this.ports.exit();
@@ -112,14 +114,14 @@ export class Daemon {
   }
 
   start(machine: string, timeout_ms: number, steps: Steps): Promise<void> {
+    const { signal } = this.starting;
     return this.alone(async () => {
       const cluster = this.cluster();
       const limit_ms = timeout_ms || TIMEOUT_MS;
       if (!machine) {
-        this.starting = new AbortController();
         cluster.state.down = [];
         const all = cluster.all().map(({ name }) => name);
-        return this.bringUp(all, [], limit_ms, steps);
+        return this.bringUp(all, [], limit_ms, steps, signal);
       }
       this.machine(machine);
       cluster.setDown(machine, false);
@@ -129,13 +131,16 @@ export class Daemon {
       return steps.step("start", `Starting ${machine}`, async () => {
         await cluster.launch(aside, [machine]);
         await this.machine(machine).power.start(); // says why, if the machine can't start
-        await settleMachine(cluster, this.ports.clock, machine, limit_ms);
+        await settleMachine(cluster, this.ports.clock, machine, limit_ms, signal);
       });
     });
   }
 
   stop(machine: string, steps: Steps): Promise<void> {
-    if (!machine) this.starting.abort();
+    if (!machine) {
+      this.starting.abort();
+      this.starting = new AbortController();
+    }
     return this.alone(() => (machine ? this.stopMachine(machine, steps) : this.stopAll(steps)));
   }
 
@@ -165,20 +170,6 @@ export class Daemon {
       const { role } = this.machine(name).facts.machine;
       if (role === "control-plane") throw new UsageError(`${name} is a control plane and can't be removed`);
       await this.cluster().remove(name);
-    });
-  }
-
-  async down(steps: Steps): Promise<void> {
-    this.starting.abort();
-    return this.alone(async () => {
-      const cluster = this.current;
-      // Nobody may observe the cluster and write to its folder while that is being removed.
-      if (cluster) cluster.state.wanted = "stopped";
-      await this.ports.watchdog?.stop(0);
-      await this.faults.controller.stop(0);
-      if (cluster) await steps.step("down", "Removing machines, containers and data", () => cluster.destroy());
-      this.current = undefined;
-      this.ports.exit();
     });
   }
 
@@ -255,13 +246,19 @@ export class Daemon {
     return cluster.launch(steps, restore);
   }
 
-  private async bringUp(restore: readonly string[], leaving: readonly string[], limit_ms: number, steps: Steps): Promise<void> {
+  private async bringUp(
+    restore: readonly string[],
+    leaving: readonly string[],
+    limit_ms: number,
+    steps: Steps,
+    ended: AbortSignal,
+  ): Promise<void> {
     const cluster = this.cluster();
     cluster.state.wanted = "running";
     cluster.save();
     await this.launch(cluster, steps, restore);
     await cluster.openPorts();
-    await settle(cluster, { ...this.ports, ended: this.starting.signal }, steps, limit_ms, leaving);
+    await settle(cluster, { ...this.ports, ended }, steps, limit_ms, leaving);
   }
 
   private async create(config: ClusterConfig, asked: Asked, steps: Steps): Promise<string[]> {
@@ -275,6 +272,7 @@ export class Daemon {
     const spec = asked.etcdProgram ? { ...first, etcd: await upstreamEtcd(asked.etcdProgram) } : first;
     validateSpec(spec);
     await checkFlags(spec, this.ports.install);
+    claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Store: etcd ${spec.etcd.version} (${spec.etcd.program})`);
     steps.info(wanted ? `Runtime: ${wanted}` : runtimeSentence(spec, noDocker));
     this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.ports);
@@ -317,7 +315,7 @@ export class Daemon {
 
   private alone<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.queue.then(work);
-    this.queue = turn.catch(() => {});
+    this.queue = turn.catch(() => {}); // the caller gets the error
     return turn;
   }
 }

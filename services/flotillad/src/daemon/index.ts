@@ -3,5 +3,6 @@
  * `up/settle.ts`.
  */
 export { Daemon, type DaemonPorts } from "./daemon.ts";
+export { removeCluster } from "./remove/remove.ts";
 export { becomeSole, soleName } from "./sole.ts";
 export { createWatchdog } from "./watchdog.ts";

@@ -1,12 +1,11 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { replaceFile } from "@flotilla/process";
+import { replaceVolatileFile } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
 import type { HealReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { loadAuthorities, storeAccess } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import { controlPlanesOf } from "../config/index.ts";
+import { controlPlanesOf, readOptionalJson } from "../config/index.ts";
 import { componentEnv, type Install, nodeCommand } from "../install.ts";
 import type { Layout } from "../layout.ts";
 import type { Driver } from "../machines/index.ts";
@@ -45,7 +44,7 @@ export function clusterFaults(
 ): ClusterFaults {
   const { clock, random, log, driver } = ports;
   const file = join(layout.run, "faults.json");
-  const leftovers: SavedFault[] = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : [];
+  const leftovers = readOptionalJson<SavedFault[]>(file) ?? [];
   const openMember = (port: "peer" | "client") => (name: string) => {
     const machine = controlPlanesOf(cluster().spec).find((machine) => machine.name === name)!;
     const authorities = loadAuthorities(layout, { now_ms: clock.now(), random });
@@ -66,7 +65,7 @@ export function clusterFaults(
     log,
     settle: (fault) => settleTarget(fault, (text) => findTarget(cluster(), clock, text)),
     prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, member, store, runtime }, id, fault),
-    save: (faults) => replaceFile(file, JSON.stringify(faults)),
+    save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
   const leases = new FaultLeases(leasePorts, leftovers);
   const controller = new Supervised(

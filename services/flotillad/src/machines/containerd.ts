@@ -1,6 +1,6 @@
 import { accessSync, chmodSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { joinHostPort, shellQuote } from "@flotilla/base";
+import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
 import { lowestOomScoreAdj } from "@flotilla/process";
 import { gatewayOf, type Network } from "../config/index.ts";
 import { type Install, nodeCommand } from "../install.ts";
@@ -39,7 +39,7 @@ export function findProgram(name: Program, path: string): string | undefined {
         accessSync(file, constants.X_OK);
         return true;
       } catch {
-        return false;
+        return false; // the check is the test: any failure means that it can't be run
       }
     });
 }
@@ -134,26 +134,13 @@ export function removeContainerdTraces(folder: MachineLayout): void {
     if (read(file).includes(`"${folder.run}/`)) rmSync(file, { force: true });
   }
   for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
-    try {
-      rmdirSync(shared);
-    } catch {
-      // It isn't there, or somebody else has files in it.
-    }
+    // It may not be there, or somebody else may have files in it.
+    unlessErrorCode([...NOT_OURS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () => rmdirSync(shared));
   }
 }
 
-function listed(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
+/** Why a path can't be one that our containerd has left. */
+const NOT_OURS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM"];
 
-function read(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
-}
+const listed = (folder: string): string[] => unlessErrorCode(NOT_OURS, () => readdirSync(folder)) ?? [];
+const read = (file: string): string => unlessErrorCode(NOT_OURS, () => readFileSync(file, "utf8")) ?? "";

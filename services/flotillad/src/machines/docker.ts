@@ -103,7 +103,10 @@ export async function removeContainers(ports: { clock: Clock; docker: Docker; lo
   const { clock, docker, log } = ports;
   for (const end_ms = clock.monotonic() + REMOVAL_MS; ; ) {
     await eachContainer(ports, labels, (id) => docker.remove(id));
-    const left = await docker.ids(labels).catch(() => []);
+    const left = await docker.ids(labels).catch((error) => {
+      log.warn("could not check whether Docker has removed all containers", { labels, error });
+      return [];
+    });
     if (left.length === 0) return;
     if (clock.monotonic() > end_ms) return log.warn("Docker has not removed all containers", { labels, left: left.length });
     await sleep(clock, 250);

@@ -15,4 +15,4 @@ export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";
 export { dockerProblem, ownContainer } from "./own-container.ts";
 export { ownManifests, type Prepared } from "./prepare.ts";
-export { unmountAll, unmountSecrets } from "./unmount.ts";
+export { unmountAll, unmountForRemoval, unmountSecrets } from "./unmount.ts";

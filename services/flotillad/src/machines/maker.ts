@@ -15,7 +15,7 @@ import type { MachineHosts } from "./driver.ts";
 import { Machine, type MachinePorts } from "./machine.ts";
 import { type Prepared, prepareMachine } from "./prepare.ts";
 import { machineResolvConf } from "./resolv-conf.ts";
-import { unmountAll } from "./unmount.ts";
+import { unmountForRemoval } from "./unmount.ts";
 
 export interface MakerPorts extends MachinePorts {
   hosts: MachineHosts;
@@ -85,7 +85,7 @@ export class MachineMaker {
     const { clock, log } = this.ports;
     const folder = this.layout.machine(name);
     await this.removeContainers(name);
-    await unmountAll(folder.root, log);
+    await unmountForRemoval(folder.root, log);
     removeContainerdTraces(folder);
     await removeCgroups(clock, containerdCgroup(this.layout, name));
     await removeTree(folder.root);

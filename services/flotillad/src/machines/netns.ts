@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type Logger, shellQuote } from "@flotilla/base";
+import { hasErrorCode, type Logger, shellQuote } from "@flotilla/base";
 import { mountPoints } from "@flotilla/cri/mount-table.ts";
-import { hasOtherUsers, isAlive, type ProcessId } from "@flotilla/process/proc.ts";
+import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import { run } from "../command.ts";
 import {
@@ -15,7 +15,7 @@ import {
   type Network,
   rangesOf,
 } from "../config/index.ts";
-import { BELOW_SHELL, readRecord, writeRecord } from "../processes/index.ts";
+import { BELOW_SHELL, readRecord, withOwnerLabel, writeRecord } from "../processes/index.ts";
 import type { CardTo, Driver, View } from "./driver.ts";
 import { masqueradePods } from "./nat.ts";
 import { ProcessNamespaces } from "./process-namespaces.ts";
@@ -66,7 +66,9 @@ export class NetnsDriver implements Driver {
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
       // The kernel removes a namespace's cards only some time later, and a new card can't have the same name until then.
-      await run([...this.enter(undefined), "ip", "link", "delete", `m-${name}`]).catch(() => {}); // it may not have got one
+      await run([...this.enter(undefined), "ip", "link", "delete", `m-${name}`]).catch((error) =>
+        this.log.debug("an incomplete network had no veth pair to delete", { name, error }),
+      );
       await this.unpin(name);
     }
     const pinned = await this.pinned();
@@ -127,7 +129,8 @@ export class NetnsDriver implements Driver {
       // Without root, the namespace is only mounted on this file for the processes in the cluster's mount namespace.
       const root = this.isRoot ? "" : `/proc/${readRecord(this.holderFile)?.pid}/root`;
       return `net:[${statSync(root + this.file(machine.name, "net")).ino}]`;
-    } catch {
+    } catch (error) {
+      if (!hasErrorCode(error, ...PROCESS_GONE_OR_FOREIGN)) throw error;
       return undefined;
     }
   }
@@ -163,7 +166,7 @@ export class NetnsDriver implements Driver {
     const holder = readRecord(this.holderFile);
     for (const name of readdirSync(this.folder)) if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
     if (!this.isRoot) {
-      if (holder && isAlive(holder)) process.kill(holder.pid, "SIGKILL");
+      signal(holder, "SIGKILL");
     } else {
       // The kernel removes the bridge and all network cards once their namespaces are no longer mounted anywhere.
       for (const file of await this.pinned()) await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
@@ -209,7 +212,7 @@ export class NetnsDriver implements Driver {
       `: > ${uts}`,
       `unshare --net=${net} --uts=${uts} hostname ${machine.name}`,
       `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - <<'END'`,
-      `link add ${veth} type veth peer name eth0 netns ${net}`,
+      `link add ${veth} type veth peer name eth0 netns "${this.file(machine.name, "net")}"`, // ip has no escapes in a batch, only quotes
       `link set ${veth} master machines up`,
       "END",
       `nsenter --net=${net} sh -eu <<'OUT'`,
@@ -263,7 +266,7 @@ export class NetnsDriver implements Driver {
   private async ensureHolder(): Promise<void> {
     const before = readRecord(this.holderFile);
     if (before && isAlive(before)) return;
-    const sleep = ["sh", "-c", "exec sleep infinity < /dev/null > /dev/null 2>&1"];
+    const sleep = [...withOwnerLabel(this.holderFile), "sh", "-c", "exec sleep infinity < /dev/null > /dev/null 2>&1"];
     const child = await startMapped(sleep, ["--net", "--mount"], { detached: true }).catch((error) => {
       throw new Error(`could not make a user namespace: run as root, or allow unprivileged user namespaces (${error.message})`);
     });

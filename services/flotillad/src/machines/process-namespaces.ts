@@ -3,7 +3,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { installPause } from "@flotilla/cri/pause.ts";
 import { isAlive, type ProcessId, signal } from "@flotilla/process/proc.ts";
-import { readRecord, writeRecord } from "../processes/index.ts";
+import { readRecord, withOwnerLabel, writeRecord } from "../processes/index.ts";
 
 /** The shell's first child becomes process 1 of the new namespace. The shell itself stays outside, and prints the child's number. */
 const START = '"$@" < /dev/null > /dev/null 2>&1 & echo $!';
@@ -45,7 +45,8 @@ export class ProcessNamespaces {
   private create(machine: string): ProcessId {
     mkdirSync(this.folder, { recursive: true });
     const pause = installPause(join(this.folder, "pause"));
-    const [program, ...args] = [...this.enterNetwork(), "setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", pause];
+    const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", pause];
+    const [program, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(machine)), ...start];
     const { stdout, stderr, error } = spawnSync(program!, args, { encoding: "utf8" });
     const record = Number(stdout) > 0 ? writeRecord(this.file(machine), Number(stdout), 0) : undefined;
     if (!record) throw new Error(`could not make a process namespace for ${machine}: ${error?.message ?? stderr.trim()}`);

@@ -9,6 +9,22 @@ const SECRETS = /\/volumes\/kubernetes\.io~(secret|downward-api|projected)\/[^/]
 /** Unmounts everything below a folder, such as volumes that are left from pods that were killed. */
 export const unmountAll = (folder: string, log: Logger): Promise<void> => unmount(mountsBelow(folder), log);
 
+/**
+ * Unmounts everything below a directory that is about to be deleted. A recursive delete would follow a remaining mount into files that
+ * aren't ours, such as those of a hostPath volume.
+ * @throws Error if a mount remains
+ */
+export async function unmountForRemoval(folder: string, log: Logger): Promise<void> {
+  let mounts = mountsBelow(folder);
+  // A mount can hide others, which can only be unmounted after it.
+  while (mounts.length > 0) {
+    await unmount(mounts, log);
+    const left = mountsBelow(folder);
+    if (left.length >= mounts.length) throw new Error(`${left[0]} could not be unmounted, so ${folder} was not deleted`);
+    mounts = left;
+  }
+}
+
 /** Unmounts the Secrets and tokens of pods that don't run any more. Nearly every pod has one, which would stay in the host's memory. */
 export const unmountSecrets = (folder: string, log: Logger): Promise<void> =>
   unmount(

@@ -19,6 +19,6 @@ export function answerHostName(question: Buffer, address: string): Buffer | unde
     const answers = asked!.type === type ? [{ type, name: asked!.name, ttl: CACHE_S, data: address } as const] : [];
     return encode({ type: "response", id, flags: flags | AUTHORITATIVE_ANSWER, questions, answers });
   } catch {
-    return undefined;
+    return undefined; // the packet is malformed, which the host's name servers will say
   }
 }

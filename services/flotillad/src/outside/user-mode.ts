@@ -75,6 +75,7 @@ export class UserModeNetwork implements WayOut {
   }
 
   async open(network: Network): Promise<string[]> {
+    // The command fails if neither program is installed.
     const found = await run(["sh", "-c", `command -v ${Object.keys(PROGRAMS).join(" || command -v ")}`], { env: this.env }).catch(() => "");
     if (!found) return [ADVICE];
     const mayOpen = await access(TUN, constants.R_OK | constants.W_OK).then(

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
 import type { Random } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
+import { readOptionalJson } from "../config/index.ts";
 
 const FIRST_PORT = 7070;
 const TOKEN_BYTES = 32;
@@ -14,7 +14,8 @@ export interface PageAddress {
 }
 
 export function readAddress(file: string, random: Random): PageAddress {
-  if (existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as PageAddress;
+  const { port, token } = readOptionalJson<Partial<PageAddress>>(file) ?? {};
+  if (typeof port === "number" && typeof token === "string" && token !== "") return { port, token };
   return { port: FIRST_PORT, token: newToken(random) };
 }
 

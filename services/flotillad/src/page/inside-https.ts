@@ -23,7 +23,7 @@ export class ApiServerPages {
     this.socket = join(layout.run, `api-${name}.sock`);
     this.server = forwardServer(layout.forwardSocket, () => [`${address}:${API_PORT}`]);
     this.listening = listenUnix(this.server, this.socket);
-    this.listening.catch(() => {});
+    this.listening.catch(() => {}); // `read` rejects with the error
     this.agent = new https.Agent({ keepAlive: true, maxSockets: 1, ca: tls.ca, cert: tls.cert, key: tls.key, servername: name });
   }
 

@@ -3,6 +3,7 @@ import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
+import { undefinedIfMissing } from "@flotilla/base";
 import type { SegmentFiles } from "@flotilla/recording";
 
 const FILE = /^(\d+)\.jsonl(\.gz)?$/;
@@ -27,7 +28,7 @@ export function segmentFiles(folder: string): SegmentFiles {
     },
     append: (start, text) => appendFileSync(plain(start), text, { mode: 0o600 }),
     async pack(start) {
-      const text = await readFile(plain(start)).catch(() => undefined);
+      const text = await readFile(plain(start)).catch(undefinedIfMissing);
       if (!text) return statSync(packed(start)).size;
       const small = await promisify(gzip)(text);
       // The complete file replaces the plain one in one step. If flotillad dies in between, both exist with the same contents.
@@ -37,7 +38,7 @@ export function segmentFiles(folder: string): SegmentFiles {
       return small.length;
     },
     async read(start) {
-      const text = await readFile(plain(start), "utf8").catch(() => undefined);
+      const text = await readFile(plain(start), "utf8").catch(undefinedIfMissing);
       return text ?? (await promisify(gunzip)(await readFile(packed(start)))).toString("utf8");
     },
     remove(start) {

@@ -50,7 +50,7 @@ export class Tail {
     try {
       this.fd = openSync(this.path, "r");
     } catch {
-      // The program hasn't written anything yet.
+      // Usually the program hasn't written anything yet. Whatever the reason, the next read tries again.
     }
   }
 }

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Clock } from "@flotilla/base";
+import { type Clock, hasErrorCode } from "@flotilla/base";
 import { openCgroups } from "@flotilla/cri/cgroups.ts";
 import { LinuxContainerResources } from "@flotilla/cri/messages.ts";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
@@ -70,8 +70,10 @@ function pidsBelow(folder: string): number[] {
     const inside = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
     const own = readFileSync(join(folder, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
     return [...own, ...inside.flatMap(({ name }) => pidsBelow(join(folder, name)))];
-  } catch {
-    return []; // the cgroup was removed in the meantime, so its processes have ended
+  } catch (error) {
+    // The cgroup was removed in the meantime, belongs to another user, or is a threaded one, whose processes its parent lists.
+    if (hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "ENOTSUP")) return [];
+    throw error;
   }
 }
 
@@ -89,7 +91,8 @@ function removeTree(folder: string): void {
   try {
     for (const entry of readdirSync(folder, { withFileTypes: true })) if (entry.isDirectory()) removeTree(join(folder, entry.name));
     rmdirSync(folder);
-  } catch {
-    // The cgroup belongs to another user, or a process is still in it.
+  } catch (error) {
+    // The cgroup is gone already or belongs to another user, or a process is still in it.
+    if (!hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "EPERM", "EROFS", "EBUSY", "ENOTEMPTY")) throw error;
   }
 }

@@ -38,6 +38,7 @@ export class SystemContainers {
   }
 
   async list(): Promise<SystemContainer[]> {
+    // A paused or killed runtime fails in many ways, and is a normal state here; see above.
     this.last = await this.ask().catch(() => this.last);
     const known = this.last ?? loggedComponents(this.podLogs).map((component) => ({ component, attempt: 0, main: undefined }));
     return known.map(({ component, attempt, main }) => {
@@ -69,6 +70,7 @@ export class SystemContainers {
   /** Returns undefined if the container isn't one of ours or has been removed. */
   private async describe(containerId: string): Promise<Known | undefined> {
     const request = { containerId, verbose: true };
+    // The container may be gone or the runtime may have just been killed. The next call asks again.
     const answer = await this.channel.call(Cri.containerStatus, request, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
     const status = answer?.status;
     if (!status?.image?.image.startsWith("flotilla/")) return undefined;

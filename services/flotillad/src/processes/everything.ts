@@ -1,5 +1,5 @@
-import { readdirSync, readlinkSync } from "node:fs";
 import { namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { allPids, runsBinaryIn } from "./owner.ts";
 
 /**
  * Finds all processes on a machine, whoever has started them: components, containers, and a user's shell. Only the kernel is
@@ -11,25 +11,16 @@ import { namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts
  * @param runtimeFolder the runtime's --root-dir
  */
 export function everyProcess(network: string | undefined, runtimeFolder: string): ProcessId[] {
-  const processes = readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .map((name) => ({ pid: Number(name), network: namespaceOf(Number(name), "net") }));
-  const holders = processes.filter(({ pid }) => programOf(pid)?.startsWith(`${runtimeFolder}/`));
+  const processes = allPids().map((pid) => ({ pid, network: namespaceOf(pid, "net") }));
+  const holders = processes.filter(({ pid }) => runsBinaryIn(pid, runtimeFolder));
   const networks = new Set(holders.map((holder) => holder.network));
+  networks.add(network);
   // If somebody runs such a program by hand, this mustn't end all other processes of the host.
   networks.delete(namespaceOf("self", "net"));
-  networks.add(network);
+  networks.delete(namespaceOf(1, "net"));
   networks.delete(undefined);
   return processes.flatMap(({ pid, network }) => {
     const stat = networks.has(network) ? readStat(pid) : undefined;
     return stat ? [{ pid, start_ticks: stat.start_ticks }] : [];
   });
-}
-
-function programOf(pid: number): string | undefined {
-  try {
-    return readlinkSync(`/proc/${pid}/exe`);
-  } catch {
-    return undefined; // the process has ended, or is one of the kernel's
-  }
 }

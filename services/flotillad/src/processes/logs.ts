@@ -14,6 +14,11 @@ export function containerLogs(podLogs: string, component: string): string[] {
   return files.sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs);
 }
 
+/** Path of the log of the container that ran before a component's newest one. Undefined if there was none. */
+export const previousContainerLog = (podLogs: string, component: string): string | undefined =>
+  // Each container has a file "<restart count>.log". The others are its rotated logs.
+  containerLogs(podLogs, component).filter((path) => /\/\d+\.log$/.test(path))[1];
+
 /** Returns the components that have ever written a log on a machine. @param podLogs the machine's folder with the logs of all pods */
 export function loggedComponents(podLogs: string): string[] {
   if (!existsSync(podLogs)) return [];

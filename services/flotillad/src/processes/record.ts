@@ -1,4 +1,5 @@
 import { closeSync, existsSync, openSync, readFileSync, writeSync } from "node:fs";
+import { unlessErrorCode } from "@flotilla/base";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
 /** Identifies a process in a file, so that the next flotillad finds it again and continues to count its restarts. */
@@ -6,14 +7,23 @@ export interface ProcessRecord extends ProcessId {
   restarts: number;
 }
 
+/** Start times count from the boot, so a process of a later boot can have both the pid and the start time of a record. */
+const bootId = (): string =>
+  unlessErrorCode(["ENOENT", "EACCES"], () => readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()) ?? "";
+
+/** Matches the start time of no process. */
+const NEVER = "";
+
 /**
- * Reads a record. Returns undefined if there is none.
+ * Reads a record. Returns undefined if there is none, or if it is damaged.
  * @throws Node's system error if the file can't be read: nobody knows then whether the process runs, so don't start another
  */
 export function readRecord(file: string): ProcessRecord | undefined {
   try {
-    const { pid, start_ticks, restarts } = JSON.parse(readFileSync(file, "utf8"));
-    return { pid, start_ticks, restarts };
+    const { pid, start_ticks, restarts, boot } = JSON.parse(readFileSync(file, "utf8")) ?? {};
+    if (!Number.isInteger(pid) || pid <= 0) return undefined;
+    const isOfThisBoot = boot === undefined || boot === bootId();
+    return { pid, start_ticks: isOfThisBoot ? start_ticks : NEVER, restarts };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError) return undefined;
     throw error;
@@ -33,7 +43,7 @@ export function writeRecord(file: string, pid: number, restarts: number): Proces
   const record = { pid, start_ticks: stat.start_ticks, restarts };
   const fd = openSync(file, existsSync(file) ? "r+" : "w");
   try {
-    writeSync(fd, JSON.stringify(record).padEnd(RECORD_BYTES), 0);
+    writeSync(fd, JSON.stringify({ ...record, boot: bootId() }).padEnd(RECORD_BYTES), 0);
   } finally {
     closeSync(fd);
   }

@@ -3,6 +3,7 @@ import { closeSync, openSync } from "node:fs";
 import { Backoff, type Clock, type Logger, type Random, type Timer } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { programOf } from "./below-shell.ts";
+import { ownerLabel } from "./owner.ts";
 import { type ProcessRecord, readRecord, writeRecord } from "./record.ts";
 
 export interface ProcessSpec {
@@ -160,7 +161,7 @@ export class Supervised {
       const [command, ...args] = this.spec.argv();
       const child = spawn(command!, args, {
         detached: true,
-        env: this.spec.env,
+        env: { ...this.spec.env, ...ownerLabel(this.spec.recordFile) },
         cwd: "/",
         stdio: ["ignore", log, log, ...(inherited === undefined ? [] : [inherited])],
       });
@@ -204,7 +205,7 @@ function openLog(file: string): number | "ignore" {
   try {
     return openSync(file, "a");
   } catch {
-    return "ignore";
+    return "ignore"; // no problem with the log is a reason not to run
   }
 }
 

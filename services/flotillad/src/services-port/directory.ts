@@ -145,6 +145,7 @@ export class Directory {
     const { metadata } = service;
     const first = async (addresses: readonly string[]): Promise<Socket | undefined> => {
       for (const address of addresses) {
+        // Whatever is wrong with this address, the next one is tried.
         const socket = await connectInside(this.forwardSocket, address).catch(() => undefined);
         if (socket) return socket;
       }
@@ -186,7 +187,7 @@ export class Directory {
     const asked = { namespace, name, port: port.name ?? "", ...(hostname && { hostname }) };
     return this.recent
       .get(`endpoints ${Object.values(asked).join("/")}`, (signal) => endpointsOf(this.client(), asked, signal))
-      .catch(() => []);
+      .catch(() => []); // while the API is down in any way, the visitor gets the page for a Service without ready pods
   }
 }
 

@@ -75,7 +75,8 @@ export function controlHandlers(site: Site): Handlers<typeof ControlService> {
     }),
     listFaults: answer(async () => ({ faults: await faults.leases.list() })),
     leader: answer(async ({ component }) => ({ identity: (await leaderOf(site, component)) ?? "" })),
-    logs({ target: text, tailLines }, replies) {
+    logs({ target: text, tailLines, previous }, replies) {
+      if (previous) return replies.fail(toGrpc(new UsageError("here a component's log has all earlier runs; omit --previous")));
       const target = findTarget(cluster, live, text);
       if (target.kind !== "components") return replies.fail(toGrpc(new UsageError(`say which part is meant, such as kubelet@${text}`)));
       const lines = target.components.flatMap(({ component, machine }) =>

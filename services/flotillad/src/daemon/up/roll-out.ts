@@ -37,7 +37,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
     for (const name of touched) cluster.prepare(name, false);
     for (const machine of running)
       if (commands.get(machine) !== commandOf(machine)) await machine.find("kubelet")!.restart(KUBELET_GRACE_MS);
-    throw new Error(`${(error as Error).message}. What was asked for is taken back`);
+    throw new Error(`${(error as Error).message}. What was asked for is taken back`, { cause: error });
   }
 }
 

@@ -16,13 +16,22 @@ async function hasDns(client: ApiClient): Promise<boolean> {
   return found !== undefined && found.spec?.replicas !== 0;
 }
 
+/** Returns a function that rejects once the cluster is being stopped, or a component keeps crashing. */
+function abortCheck(cluster: Cluster, ended: AbortSignal): () => Promise<void> {
+  const failures = cluster.watchFailures();
+  return async () => {
+    if (ended.aborted) throw new Interrupted();
+    await failures();
+  };
+}
+
 /** Waits until a machine that has just been started belongs to the cluster again. */
-export async function settleMachine(cluster: Cluster, clock: Clock, name: string, timeout_ms: number): Promise<void> {
+export async function settleMachine(cluster: Cluster, clock: Clock, name: string, timeout_ms: number, ended: AbortSignal): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without any control plane there is no API to ask.
   if (controlPlanesOf(spec).every((machine) => state.down.includes(machine.name))) return;
   const deadline_ms = clock.monotonic() + timeout_ms;
-  const hopeless = cluster.watchFailures();
+  const hopeless = abortCheck(cluster, ended);
   const { role, address } = machinesOf(spec).find((machine) => machine.name === name)!;
   if (role === "control-plane") await until(clock, deadline_ms, 100, () => readyInside(layout.forwardSocket, address, ca), hopeless);
   await nodesReady(cluster.apiClient(), clock, [name], deadline_ms, () => {}, hopeless);
@@ -50,11 +59,7 @@ export async function settle(
   const { spec, layout, state } = cluster;
   const deadline_ms = clock.monotonic() + timeout_ms;
   const { ca } = cluster;
-  const failures = cluster.watchFailures();
-  const hopeless = async () => {
-    if (ended.aborted) throw new Interrupted();
-    await failures();
-  };
+  const hopeless = abortCheck(cluster, ended);
   const isDown = (name: string) => state.down.includes(name);
   if (controlPlanesOf(spec).every(({ name }) => isDown(name))) {
     const [first] = controlPlanesOf(spec);

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "@flotilla/process";
+import { readOptionalJson } from "../../config/index.ts";
 
 /** What `put` found or did: the wanted text was there already, was written, or the user has edited or removed the file. */
 export type Outcome = "same" | "written" | "edited" | "removed";
@@ -54,7 +55,8 @@ export class OwnManifests {
   }
 
   private hashes(): Record<string, string> {
-    return existsSync(this.record) ? JSON.parse(readFileSync(this.record, "utf8")) : {};
+    // Without hashes, every manifest that differs counts as edited and is kept.
+    return readOptionalJson<Record<string, string>>(this.record) ?? {};
   }
 
   private remember(hashes: Record<string, string>, name: string, text: string): void {

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
+import { ignoreErrorCodes } from "@flotilla/base";
 
 const TYPES: Record<string, string> = {
   html: "text/html; charset=utf-8",
@@ -28,7 +29,7 @@ export async function sendAsset(folder: string, name: string, request: IncomingM
     vary: "accept-encoding",
   };
   for (const { name: encoding, ending } of [...ENCODINGS.filter((one) => accepted.includes(one.name)), { name: "", ending: "" }]) {
-    const body = await readFile(join(folder, name + ending)).catch(() => undefined);
+    const body = await readFile(join(folder, name + ending)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"));
     if (!body) continue;
     response
       .writeHead(200, encoding ? { ...headers, "content-encoding": encoding } : headers)

@@ -136,7 +136,7 @@ async function readJson(request: IncomingMessage): Promise<unknown> {
   }
   try {
     return JSON.parse(Buffer.concat(chunks).toString("utf8"));
-  } catch {
-    throw new UsageError("the request is not JSON");
+  } catch (cause) {
+    throw new UsageError("the request is not JSON", { cause });
   }
 }

@@ -90,9 +90,6 @@ export interface UpRequest {
 }
 export const UpRequest: MessageCodec<UpRequest> = /* @__PURE__ */ new MessageCodec("config:1 ClusterConfig, timeoutMs:2 int", () => ({ ClusterConfig }));
 
-export interface DownRequest {}
-export const DownRequest: MessageCodec<DownRequest> = /* @__PURE__ */ new MessageCodec("");
-
 export interface StopRequest {
   machine: string;
 }
@@ -458,8 +455,9 @@ export interface LogsRequest {
   target: string;
   follow: boolean;
   tailLines: number;
+  previous: boolean;
 }
-export const LogsRequest: MessageCodec<LogsRequest> = /* @__PURE__ */ new MessageCodec("target:1 string, follow:2 bool, tailLines:3 int");
+export const LogsRequest: MessageCodec<LogsRequest> = /* @__PURE__ */ new MessageCodec("target:1 string, follow:2 bool, tailLines:3 int, previous:4 bool");
 
 export interface LogsReply {
   data: Buffer;
@@ -580,7 +578,6 @@ export const PruneImagesReply: MessageCodec<PruneImagesReply> = /* @__PURE__ */ 
 
 export const ControlService = {
   up: /* @__PURE__ */ serverStream("/flotilla.control.v1.Control/Up", UpRequest, Progress),
-  down: /* @__PURE__ */ serverStream("/flotilla.control.v1.Control/Down", DownRequest, Progress),
   stop: /* @__PURE__ */ serverStream("/flotilla.control.v1.Control/Stop", StopRequest, Progress),
   start: /* @__PURE__ */ serverStream("/flotilla.control.v1.Control/Start", StartRequest, Progress),
   status: /* @__PURE__ */ unary("/flotilla.control.v1.Control/Status", StatusRequest, StatusReply),

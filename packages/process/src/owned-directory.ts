@@ -1,0 +1,66 @@
+import { closeSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
+import { removeTree } from "./remove-tree.ts";
+import { syncDirectory } from "./replace-file.ts";
+
+/** A kind of directory that a program creates and later deletes with everything in it. */
+export interface DirectoryKind {
+  /** For messages: "the state directory of a Flotilla cluster". */
+  description: string;
+  /** The name of the file that proves ownership. The file is empty, so a power failure can't damage it. */
+  marker: string;
+  /** Recognizes a directory of a version that wrote no marker, by the names of all its entries. */
+  isUnmarked(names: readonly string[]): boolean;
+}
+
+/** "unused" means that nothing exists at the path, or an empty directory. */
+export type Ownership = "unused" | "owned" | "foreign";
+
+export class ForeignDirectoryError extends Error {
+  override name = "ForeignDirectoryError";
+
+  constructor(path: string, kind: DirectoryKind) {
+    super(`${path} is not ${kind.description} (it has no file ${kind.marker}), so it was left untouched`);
+  }
+}
+
+/** The root directory of a freshly formatted volume has this entry. It belongs to the file system. */
+const LOST_AND_FOUND = "lost+found";
+
+const entriesOf = (path: string): string[] => readdirSync(path).filter((name) => name !== LOST_AND_FOUND);
+
+/** @throws Node's system error if the directory can't be read */
+export function ownershipOf(path: string, kind: DirectoryKind): Ownership {
+  let names: string[];
+  try {
+    names = entriesOf(path);
+  } catch (error) {
+    if (hasErrorCode(error, "ENOENT")) return "unused";
+    if (hasErrorCode(error, "ENOTDIR")) return "foreign";
+    throw error;
+  }
+  if (names.length === 0) return "unused";
+  return names.includes(kind.marker) || kind.isUnmarked(names) ? "owned" : "foreign";
+}
+
+/** Creates and marks a directory, or marks an empty one. Call it before anything is written there. @throws ForeignDirectoryError */
+export function claimDirectory(path: string, kind: DirectoryKind): void {
+  if (ownershipOf(path, kind) === "foreign") throw new ForeignDirectoryError(path, kind);
+  mkdirSync(path, { recursive: true });
+  const fd = unlessErrorCode(["EEXIST"], () => openSync(join(path, kind.marker), "wx"));
+  if (fd === undefined) return;
+  closeSync(fd);
+  syncDirectory(path);
+}
+
+/** Deletes an owned directory. The marker goes last, so an interrupted call can be repeated. @throws ForeignDirectoryError */
+export async function removeOwnedDirectory(path: string, kind: DirectoryKind): Promise<void> {
+  if (ownershipOf(path, kind) === "unused") return;
+  // A full disk may have no room for the marker of an unmarked directory, and deleting is what makes room.
+  unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(path, kind));
+  for (const name of entriesOf(path)) if (name !== kind.marker) await removeTree(join(path, name));
+  rmSync(join(path, kind.marker), { force: true });
+  // The directory itself stays if it is a mount point, or if this user can't change its parent.
+  unlessErrorCode(["ENOENT", "EBUSY", "ENOTEMPTY", "EACCES", "EPERM", "EROFS"], () => rmdirSync(path));
+}

@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { test } from "node:test";
+import { sleep } from "@flotilla/base";
+import { childrenOf, commandLine, isAlive, readStat, signal } from "./proc.ts";
+import { systemClock } from "./system-clock.ts";
+
+const skip = spawnSync("unshare", ["--pid", "--fork", "true"]).status === 0 ? false : "needs PID namespaces";
+
+test("the killed first process of a PID namespace has exited, even if nobody reaps the others", { skip, timeout: 120_000 }, async (t) => {
+  // Both children are in the new namespace. Their parent is outside of it, and never reaps them.
+  const parent = spawn("unshare", ["--pid", "sh", "-c", "sleep 601 & sleep 602 & exec sleep 600"], { stdio: "ignore" });
+  t.after(() => parent.kill("SIGKILL"));
+  const until = async (condition: () => boolean) => {
+    while (!condition() && !t.signal.aborted) await sleep(systemClock, 10);
+  };
+  const find = () => childrenOf(parent.pid!).find((pid) => commandLine(pid) === "sleep\u0000601\u0000");
+  await until(() => commandLine(parent.pid!) === "sleep\u0000600\u0000" && find() !== undefined);
+  const first = readStat(find()!)!;
+  assert.ok(isAlive(first));
+  signal(first, "SIGKILL");
+  await until(() => !isAlive(first));
+  assert.ok(!isAlive(first));
+});

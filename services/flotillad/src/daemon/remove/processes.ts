@@ -1,0 +1,108 @@
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { isAlive, namespaceOf, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
+import type { Layout } from "../../layout.ts";
+import {
+  allPids,
+  cgroupProcesses,
+  everyProcess,
+  hasOtherRecord,
+  inspect,
+  isLabeled,
+  readRecord,
+  runsBinaryIn,
+  seesDirectory,
+} from "../../processes/index.ts";
+
+const POLL_INTERVAL_MS = 50;
+/** A process that is blocked in the kernel, for example on a dead network file system, doesn't even exit on SIGKILL. */
+const EXIT_TIMEOUT_MS = 120_000;
+
+export const entriesIn = (directory: string): string[] => inspect(() => readdirSync(directory)) ?? [];
+export const machineNames = (layout: Layout): string[] => entriesIn(join(layout.state, "machines"));
+
+/** Kills what `find` returns, until it returns nothing: a process may start another before it is killed. @throws Error if one stays */
+export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<void> {
+  const deadline_ms = clock.monotonic() + EXIT_TIMEOUT_MS;
+  const findOthers = () => find().filter((id) => id.pid !== process.pid && isAlive(id));
+  for (let found = findOthers(); found.length > 0; found = findOthers()) {
+    for (const id of found) signal(id, "SIGKILL");
+    do {
+      if (clock.monotonic() > deadline_ms) throw new Error(`these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`);
+      await sleep(clock, POLL_INTERVAL_MS);
+      found = found.filter(isAlive);
+    } while (found.length > 0);
+  }
+}
+
+/** Finds flotillad with the commands that it is running, and the watchdog that would restart it. */
+export function findDaemon(layout: Layout, log: Logger): ProcessId[] {
+  const pids = allPids();
+  const daemons = new Set(pids.filter((pid) => isDaemon(pid, layout.state)));
+  const all = pids.flatMap((pid) => readStat(pid) ?? []);
+  return [
+    ...recorded([join(layout.run, "watchdog.json")], log),
+    ...all.filter(({ pid, session }) => daemons.has(pid) || daemons.has(session)),
+  ];
+}
+
+function isDaemon(pid: number, state: string): boolean {
+  const argv = inspect(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"))?.split("\0") ?? [];
+  const script = argv.slice(1).find((word) => !word.startsWith("-"));
+  if (script === undefined || basename(script) !== "flotillad.mjs" || argv.includes("--remove")) return false;
+  const path = argv.find((word) => word.startsWith("--state-dir="))?.slice("--state-dir=".length);
+  return path !== undefined && seesDirectory(pid, path, state);
+}
+
+/** Finds the processes that flotillad has started, by their records and by their labels. Either suffices. */
+export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
+  const initDirectory = join(layout.namespaces, "processes");
+  const directories = [layout.run, layout.namespaces, initDirectory, ...machineNames(layout).map((name) => layout.machine(name).run)];
+  const files = directories.flatMap((directory) =>
+    entriesIn(directory)
+      .filter((name) => name.endsWith(".json"))
+      .map((name) => join(directory, name)),
+  );
+  const labeled = allPids().filter((pid) => isLabeled(pid, layout.state) || runsBinaryIn(pid, initDirectory));
+  return [...recorded(files, log), ...labeled.flatMap((pid) => readStat(pid) ?? [])];
+}
+
+function recorded(files: readonly string[], log: Logger): ProcessId[] {
+  return files.flatMap((file) => {
+    try {
+      const record = readRecord(file);
+      return record && !hasOtherRecord(record.pid, file) ? [record] : [];
+    } catch (error) {
+      log.debug("could not read a process record", { file, error });
+      return [];
+    }
+  });
+}
+
+/**
+ * Finds the processes in the cluster's network namespaces and cgroups: containers, and shells on its nodes. Call it before anything
+ * is killed, because a pod's namespace can only be identified while its pause process runs. The result finds them again later.
+ */
+export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[]): () => ProcessId[] {
+  const pods = machineNames(layout).flatMap((name) => everyProcess(undefined, layout.machine(name).cri));
+  // Without root, the namespaces are only mounted in the mount namespace of the cluster's own processes.
+  const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
+  const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
+  const networks = new Set(roots.flatMap((root) => files.flatMap((name) => networkAt(root + join(layout.namespaces, name)) ?? [])));
+  for (const pid of ["self", 1] as const) networks.delete(namespaceOf(pid, "net") ?? "");
+  const inNetworks = () => allPids().flatMap((pid) => (networks.has(namespaceOf(pid, "net") ?? "") && readStat(pid)) || []);
+  // The kernel reuses the number of a namespace that is gone, so these numbers must not be kept for later.
+  const found = [...pods, ...inNetworks()];
+  return () => [
+    ...found,
+    ...machineNames(layout).flatMap((name) => everyProcess(networkAt(join(layout.namespaces, `${name}.net`)), layout.machine(name).cri)),
+    ...cgroupProcesses(layout.cgroup),
+  ];
+}
+
+/** Identifies the network namespace that is mounted on a file. After a reboot it is an ordinary file, and the result is undefined. */
+function networkAt(file: string): string | undefined {
+  const stat = inspect(() => statSync(file));
+  return stat && stat.dev === statSync("/proc/self/ns/net").dev ? `net:[${stat.ino}]` : undefined;
+}

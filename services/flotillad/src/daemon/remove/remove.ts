@@ -1,0 +1,97 @@
+import { basename } from "node:path";
+import { type Clock, ignoreErrorCodes, type Logger, unlessErrorCode } from "@flotilla/base";
+import { removeTree } from "@flotilla/process";
+import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
+import { claimDirectory, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
+import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
+import { removeSharedImages } from "../../cluster/index.ts";
+import { type ClusterSpec, DEFAULT_NETWORK, type Network, readState } from "../../config/index.ts";
+import type { Layout } from "../../layout.ts";
+import { clusterLabels, type Docker, removeContainerdTraces, removeContainers, unmountForRemoval } from "../../machines/index.ts";
+import type { WayOut } from "../../outside/index.ts";
+import { removeCgroups } from "../../processes/index.ts";
+import { becomeSole, soleName } from "../sole.ts";
+import { findDaemon, findInNamespaces, findSupervised, killAll, machineNames } from "./processes.ts";
+
+export interface RemovalDependencies {
+  clock: Clock;
+  log: Logger;
+  /** @param endpoint the one that the cluster was created with, if that is still known */
+  docker: (endpoint: string | undefined) => Docker;
+  /** The cluster's link to the host. Undefined without root. */
+  hostLink: Pick<WayOut, "close"> | undefined;
+}
+
+const LOCK_ATTEMPTS = 5;
+
+/** Firewall rules are found by the name of the cluster's link. Without a spec, those of both IP families are looked for. */
+const ANY_NETWORK: Network = { ...DEFAULT_NETWORK, ipv6: { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" } };
+
+/**
+ * Deletes a cluster: its processes, containers, link and firewall rules, mounts, cgroups and files.
+ *
+ * Invariants:
+ * 1. It needs neither a working flotillad nor the content of any file. Whatever belongs to the cluster carries its path or its ID.
+ * 2. Nothing happens unless the state directory has the marker, and no file is deleted while something is mounted inside of it.
+ * 3. The marker goes last, so a removal that failed or was interrupted can be repeated.
+ * @throws ForeignDirectoryError if the directory is no cluster, or Error if something can't be removed
+ */
+export async function removeCluster(layout: Layout, deps: RemovalDependencies): Promise<void> {
+  const { clock, log } = deps;
+  if (ownershipOf(layout.state, CLUSTER_DIRECTORY) === "unused") return;
+  // This marks the directory of an earlier version, which can't be recognized any more once some of its files are gone.
+  unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(layout.state, CLUSTER_DIRECTORY));
+  const spec = readSpecIfIntact(layout, log);
+  const supervised = () => [...findDaemon(layout, log), ...findSupervised(layout, log)];
+  const inNamespaces = findInNamespaces(layout, supervised());
+  await killAll(clock, supervised);
+  await lockOutDaemons(layout, deps);
+  const docker = await removeDockerContainers(layout, spec, deps);
+  // From here on, no other command takes the directory for a cluster and starts a flotillad for it.
+  await removeTree(layout.clusterFile);
+  await killAll(clock, () => [...supervised(), ...inNamespaces()]);
+  await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
+  await unmountForRemoval(layout.state, log);
+  for (const name of machineNames(layout)) removeContainerdTraces(layout.machine(name));
+  await removeCgroups(clock, layout.cgroup);
+  await removeSharedImages(layout, log, docker);
+  await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);
+}
+
+/** Takes the cluster's singleton lock, so that no flotillad runs until this process exits. */
+async function lockOutDaemons(layout: Layout, { clock, log }: RemovalDependencies): Promise<void> {
+  // If the path is too long for the lock, it is too long for any flotillad.
+  const lock = () => becomeSole(soleName(layout.state), layout.controlSocket, clock).catch(ignoreErrorCodes("EINVAL", "ENAMETOOLONG"));
+  for (let attempts = 0; attempts < LOCK_ATTEMPTS; attempts++) {
+    // Another command may have started a flotillad meanwhile.
+    await killAll(clock, () => findDaemon(layout, log));
+    if (!(await acceptsConnections(layout.controlSocket)) && (await lock()) !== false) return;
+  }
+  throw new Error("the cluster's flotillad runs in another container or as another user; delete the cluster from there");
+}
+
+function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined {
+  try {
+    return readState(layout.clusterFile)?.spec;
+  } catch (error) {
+    log.debug("deleting the cluster without its spec", { error });
+    return undefined;
+  }
+}
+
+/** Resolves to the Docker engine that ran the cluster's pods, if that is known. */
+async function removeDockerContainers(
+  layout: Layout,
+  spec: ClusterSpec | undefined,
+  deps: RemovalDependencies,
+): Promise<Docker | undefined> {
+  if (spec && spec.runtime !== "docker") return undefined;
+  const docker = deps.docker(spec?.dockerEndpoint);
+  const labels = clusterLabels(basename(layout.state), layout);
+  if (await docker.answers()) {
+    await removeContainers({ ...deps, docker }, labels);
+    return spec && docker;
+  }
+  if (spec) deps.log.warn("Docker is not running, so the containers with these labels remain", { labels });
+  return undefined;
+}
