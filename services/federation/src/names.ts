@@ -29,6 +29,8 @@ export const MANAGED = { label: "karmada.io/managed", value: "true" };
 /** On an object in a member: the Work that it comes from. */
 export const WORK_NAMESPACE = "work.karmada.io/namespace";
 export const WORK_NAME = "work.karmada.io/name";
+/** On an object in a member: the federation has created it, rather than adopted it. */
+export const CREATED = "federation.flotilla.dev/created";
 /** On an object in a member: the generation of the object in the federation that it was made from. */
 export const TEMPLATE_GENERATION = "resourcetemplate.karmada.io/generation";
 /** On a ResourceBinding: the policy that it follows. */

@@ -1,5 +1,6 @@
 import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
 import { type Informer, type InformerFactory, objectKey, splitKey } from "@flotilla/client";
+import type { ResourceBinding } from "@flotilla/federation-api";
 import type { Kinds } from "./members/kinds.ts";
 
 type Ref = { apiVersion?: string; kind?: string };
@@ -53,6 +54,12 @@ export class Templates {
     const informer = await this.watch(ref);
     const found = informer?.lister.get(meta.name, meta.namespace);
     return found && { ...found, apiVersion: ref.apiVersion!, kind: ref.kind! };
+  }
+
+  /** Returns the object that a binding refers to. A binding only reaches objects of its own namespace, whoever has written it. */
+  async findByBinding({ metadata, spec: { resource } }: ResourceBinding): Promise<KubeObject | undefined> {
+    const object = await this.find(resource, resource);
+    return object?.metadata.namespace === metadata.namespace ? object : undefined;
   }
 
   typeOf(ref: Ref): Promise<ResourceType<KubeObject> | undefined> {

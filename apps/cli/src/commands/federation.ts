@@ -48,7 +48,7 @@ const memberOptions = (command: Command): Command =>
 /** Adds the commands federation join and federation unjoin. */
 export function federationCommands(program: Command, context: Context): void {
   const { clock, print, tell } = context;
-  const federation = program.command("federation").summary("several clusters under one API (up --federation)");
+  const federation = program.command("federation").summary("several clusters under one API (up --federation; experimental)");
   memberOptions(federation.command("join <cluster>"))
     .summary("add a cluster to the federation")
     .option("--cluster-provider <name>", "who runs the cluster; placements can select it")
@@ -67,7 +67,7 @@ export function federationCommands(program: Command, context: Context): void {
       print(`cluster(${name}) is joined successfully\n`);
     });
   memberOptions(federation.command("unjoin <cluster>"))
-    .summary("take a cluster out of the federation, with everything that it got from there")
+    .summary("take a cluster out of the federation, and delete the objects that the federation created in it")
     .action(async (name: string, options: MemberOptions) => {
       const folder = federationFolder(options, context);
       const gone = await withApi(clock, folder, ({ api }) => unjoin(clock, api, name));

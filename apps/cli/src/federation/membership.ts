@@ -12,7 +12,7 @@ import {
   undefinedIfGone,
 } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
-import { type ApiClient, parseKubeconfig } from "@flotilla/client";
+import { type ApiClient, objectKey, parseKubeconfig } from "@flotilla/client";
 import { type Cluster, Clusters, CREDENTIALS_NAMESPACE } from "@flotilla/federation-api";
 import { UsageError } from "../errors.ts";
 
@@ -27,6 +27,15 @@ export interface JoinOptions {
   zones?: string[];
 }
 
+/** Marks what `join` has created. Nothing else is reused or deleted. */
+const OWNER = { label: "app.kubernetes.io/managed-by", value: "federation.flotilla.dev" };
+
+const isOwned = ({ metadata }: KubeObject): boolean => metadata.labels?.[OWNER.label] === OWNER.value;
+const withOwner = <T extends KubeObject>(object: T): T => ({
+  ...object,
+  metadata: { ...object.metadata, labels: { [OWNER.label]: OWNER.value } },
+});
+
 const accountOf = (name: string): string => `karmada-${name}`;
 const roleOf = (name: string): string => `karmada-controller-manager:${accountOf(name)}`;
 
@@ -36,7 +45,6 @@ function accessObjects(name: string): [ResourceType<KubeObject>, KubeObject][] {
   const namespace = CREDENTIALS_NAMESPACE;
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role };
   const all = [
-    [Namespaces, { metadata: { name: namespace } }],
     [ServiceAccounts, { metadata: { name: account, namespace } }],
     [
       ClusterRoles,
@@ -60,10 +68,28 @@ function accessObjects(name: string): [ResourceType<KubeObject>, KubeObject][] {
   return all as [ResourceType<KubeObject>, KubeObject][];
 }
 
-async function create<T>(api: ApiClient, type: ResourceType<T>, object: T): Promise<void> {
-  await api.create(type, object).catch((error) => {
+async function create<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, object: T): Promise<void> {
+  await api.create(type, withOwner(object)).catch((error) => {
     if (!isAlreadyExists(error)) throw error;
   });
+}
+
+const find = <T extends KubeObject>(api: ApiClient, type: ResourceType<T>, { name, namespace }: KubeObject["metadata"]) =>
+  api.get(type, name!, namespace ? { namespace } : {}).catch(undefinedIfGone);
+
+/** @throws UsageError if the object exists and `join` has not created it */
+async function refuseForeign<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, metadata: KubeObject["metadata"]): Promise<void> {
+  const existing = await find(api, type, metadata);
+  if (!existing || isOwned(existing)) return;
+  throw new UsageError(`${type.kind} ${objectKey(metadata)} already exists and was not created by Flotilla; delete it, or join under another name`);
+}
+
+/** Deletes an object if `join` has created it. */
+async function deleteOwned<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, metadata: KubeObject["metadata"]): Promise<void> {
+  const existing = await find(api, type, metadata);
+  if (!existing || !isOwned(existing)) return;
+  const { name, namespace, uid } = existing.metadata;
+  await api.delete(type, name!, { ...(namespace ? { namespace } : {}), preconditions: { uid: uid! } }).catch(undefinedIfGone);
 }
 
 /** Repeats `look` until it returns something. Returns undefined if the time is up. */
@@ -107,6 +133,10 @@ export async function join(
   const same = known.find(({ metadata, spec }) => spec.id === id || metadata.name === name);
   if (same) throw new UsageError(`the cluster has joined already, as "${same.metadata.name}"`);
   const apiEndpoint = await addressOf(member.api, member.server);
+  const secretRef = { namespace: CREDENTIALS_NAMESPACE, name };
+  await refuseForeign(federation, Secrets, secretRef);
+  for (const [type, { metadata }] of accessObjects(name)) await refuseForeign(member.api, type, metadata);
+  await create(member.api, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
   const access = await wait(clock, async () => {
     const secret = await member.api.get(Secrets, accountOf(name), { namespace: CREDENTIALS_NAMESPACE }).catch(undefinedIfGone);
@@ -115,10 +145,9 @@ export async function join(
   if (!access)
     throw new Error(`the cluster made no token for ${CREDENTIALS_NAMESPACE}/${accountOf(name)}; does its controller manager run?`);
   await create(federation, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
-  const secretRef = { namespace: CREDENTIALS_NAMESPACE, name };
   const data = { token: access["token"]!, caBundle: access["ca.crt"] ?? "" };
-  await federation.delete(Secrets, name, { namespace: CREDENTIALS_NAMESPACE }).catch(undefinedIfGone); // an earlier cluster of this name may have left it
-  await federation.create(Secrets, { metadata: secretRef, data });
+  await deleteOwned(federation, Secrets, secretRef); // an earlier cluster of this name may have left it
+  await federation.create(Secrets, withOwner({ metadata: secretRef, data }));
   await federation.create(Clusters, { metadata: { name }, spec: { id, syncMode: "Push", apiEndpoint, secretRef, ...place } });
   let last = "the federation has not looked at it yet";
   const ready = await wait(clock, async () => {
@@ -129,7 +158,7 @@ export async function join(
   return ready ? undefined : last;
 }
 
-/** Takes a cluster out of a federation. What it got from there is deleted. @returns false if that takes longer */
+/** Takes a cluster out of a federation. The objects that the federation created there are deleted. @returns false if that takes longer */
 export async function unjoin(clock: Clock, federation: ApiClient, name: string): Promise<boolean> {
   const known = await checkFederation(federation);
   if (!known.some(({ metadata }) => metadata.name === name)) {
@@ -138,15 +167,18 @@ export async function unjoin(clock: Clock, federation: ApiClient, name: string):
   }
   await federation.delete(Clusters, name);
   const gone = await wait(clock, async () => ((await federation.get(Clusters, name).catch(undefinedIfGone)) ? undefined : true));
-  if (gone) await federation.delete(Secrets, name, { namespace: CREDENTIALS_NAMESPACE }).catch(undefinedIfGone);
+  if (gone) await deleteOwned(federation, Secrets, { name, namespace: CREDENTIALS_NAMESPACE });
   return gone === true;
 }
 
 /** Removes the account of the federation from a cluster that has left it. */
 export async function removeAccess(member: ApiClient, name: string): Promise<void> {
-  for (const [type, { metadata }] of accessObjects(name).reverse()) {
-    await member.delete(type, metadata.name!, metadata.namespace ? { namespace: metadata.namespace } : {}).catch(undefinedIfGone);
-  }
+  for (const [type, { metadata }] of accessObjects(name).reverse()) await deleteOwned(member, type, metadata);
+  // Another federation may keep its account in the same namespace.
+  const accounts = await member.list(ServiceAccounts, { namespace: CREDENTIALS_NAMESPACE });
+  const secrets = await member.list(Secrets, { namespace: CREDENTIALS_NAMESPACE });
+  const isInUse = secrets.items.length > 0 || accounts.items.some(({ metadata }) => metadata.name !== "default");
+  if (!isInUse) await deleteOwned(member, Namespaces, { name: CREDENTIALS_NAMESPACE });
 }
 
 /** The server's address in a kubeconfig. */

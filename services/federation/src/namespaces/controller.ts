@@ -25,8 +25,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
         const isWanted = found && !metadata.deletionTimestamp;
         if (isWanted && !present) {
           const object: KubeObject = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: labelsOf(found) } };
-          // A namespace that a cluster has already is simply used.
-          const manifest = manifestFor(object, { resource, conflictResolution: "Overwrite" }, metadata.name!, at);
+          const manifest = manifestFor(object, { resource }, metadata.name!, at);
           await client.create(Works, {
             metadata: { ...at, finalizers: [WORK_FINALIZER] },
             spec: { workload: { manifests: [manifest] } },

@@ -12,10 +12,16 @@ export interface Weight {
  * Equal quotients: first the cluster with fewer replicas, then the one whose name comes first.
  */
 export function divideByWeight(replicas: number, weights: readonly Weight[]): TargetCluster[] {
-  const shares = weights.filter(({ weight }) => weight > 0).map((one) => ({ ...one, replicas: 0 }));
-  if (shares.length === 0) return [];
+  const positive = weights.filter(({ weight }) => weight > 0);
+  if (positive.length === 0) return [];
+  const total = positive.reduce((sum, { weight }) => sum + weight, 0);
+  // Rounding moves each share by at most half a replica, so every cluster is certain to get this many. At most three replicas per
+  // cluster are left for the loop.
+  const certain = (weight: number) => Math.max(0, Math.floor(((replicas - positive.length) * weight) / total) - 1);
+  const shares = positive.map((one) => ({ ...one, replicas: certain(one.weight) }));
+  const assigned = shares.reduce((sum, share) => sum + share.replicas, 0);
   const quotient = (share: { weight: number; replicas: number }) => share.weight / (2 * share.replicas + 1);
-  for (let left = replicas; left > 0; left--) {
+  for (let left = replicas - assigned; left > 0; left--) {
     const next = shares.reduce((best, share) => {
       const difference = quotient(share) - quotient(best) || best.replicas - share.replicas;
       return difference > 0 || (difference === 0 && share.name < best.name) ? share : best;

@@ -11,7 +11,7 @@ import {
   Services,
   undefinedIfGone,
 } from "@flotilla/api";
-import { type Informer, objectKey, splitKey } from "@flotilla/client";
+import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type KeysOf, ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { Clusters, type ServiceExport, ServiceExports, type ServiceImport, ServiceImports } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
@@ -21,6 +21,7 @@ import {
   derivedName,
   derivedService,
   IMPORTED_NAME,
+  isImported,
   planService,
   type ServicePlan,
   type ServiceSource,
@@ -79,7 +80,7 @@ export function startServiceExportController(context: FederationContext): Reconc
       const outcomes = await Promise.all(
         current()
           .filter(({ name }) => isReady(name))
-          .map((member) => bring(member, name, namespace, plan, unread.length > 0)),
+          .map((member) => bring(context, member, name, namespace, plan, unread.length > 0)),
       );
       return outcomes.includes("again") ? { requeueAfter_ms: RETRY_MS } : undefined;
     },
@@ -130,9 +131,15 @@ function follow(member: Member, { queue }: Reconciler): void {
 export async function removeImports({ access }: Member): Promise<void> {
   for (const type of [ServiceImports, Services, EndpointSlices] as ResourceType<KubeObject>[]) {
     const { items } = await access.client.list(type, { labelSelector: IMPORTED_NAME });
-    for (const { metadata } of items)
-      await access.client.delete(type, metadata.name!, { namespace: metadata.namespace! }).catch(undefinedIfGone);
+    for (const object of items) await deleteImported(access.client, type, object);
   }
+}
+
+/** Deletes an object if the federation has written it. */
+async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: KubeObject | undefined): Promise<void> {
+  if (!object || !isImported(object) || object.metadata.deletionTimestamp) return;
+  const { name, namespace, uid } = object.metadata;
+  await client.delete(type, name!, { namespace: namespace!, preconditions: { uid: uid! } }).catch(undefinedIfGone);
 }
 
 function sourcesOf(members: readonly Member[], name: string, namespace: string, isReady: (cluster: string) => boolean): ServiceSource[] {
@@ -151,6 +158,7 @@ function sourcesOf(members: readonly Member[], name: string, namespace: string, 
  * @param keepsImport whether a cluster that is down may still export the Service. Its endpoints go then, but its address stays
  */
 async function bring(
+  { log }: FederationContext,
   member: Member,
   name: string,
   namespace: string,
@@ -166,10 +174,6 @@ async function bring(
     const body = { ...wanted, apiVersion: type.group ? `${type.group}/${type.version}` : type.version, kind: type.kind };
     return client.patch(type, wanted.metadata.name!, { type: "apply", body }, { namespace, fieldManager: "federation", force: true });
   };
-  const remove = async (type: ResourceType<unknown>, object: KubeObject | undefined) => {
-    if (!object || object.metadata.deletionTimestamp) return;
-    await client.delete(type, object.metadata.name!, { namespace }).catch(undefinedIfGone);
-  };
   try {
     const exported = exports.lister.get(name, namespace);
     const status = { conditions: conditions.get(member.name) ?? [] };
@@ -177,12 +181,26 @@ async function bring(
       await client.updateStatus(ServiceExports, { ...exported, status });
     const present = slices.lister.byIndex("service", `${namespace}/${derivedName(name)}`);
     const kept = new Set(imported?.slices.map(({ metadata }) => metadata.name));
-    for (const slice of present) if (!kept.has(slice.metadata.name)) await remove(EndpointSlices, slice);
+    for (const slice of present) if (!kept.has(slice.metadata.name)) await deleteImported(client, EndpointSlices, slice);
     if (!imported) {
       if (keepsImport) return "done";
-      await remove(ServiceImports, imports.lister.get(name, namespace));
-      await remove(Services, services.lister.get(derivedName(name), namespace));
+      await deleteImported(client, ServiceImports, imports.lister.get(name, namespace));
+      await deleteImported(client, Services, services.lister.get(derivedName(name), namespace));
       return "done";
+    }
+    const existing = [
+      services.lister.get(derivedName(name), namespace),
+      imports.lister.get(name, namespace),
+      ...imported.slices.map(({ metadata }) => slices.lister.get(metadata.name!, namespace)),
+    ];
+    const foreign = existing.find((object) => object && !isImported(object));
+    if (foreign) {
+      log.warn("a Service is not imported, because the cluster has its own object with that name", {
+        cluster: member.name,
+        service: `${namespace}/${name}`,
+        object: foreign.metadata.name,
+      });
+      return "again";
     }
     const derived = await put(services as Informer<any>, derivedService(name, namespace, imported.ports));
     for (const slice of imported.slices) await put(slices as Informer<any>, slice);

@@ -7,6 +7,10 @@ const SOURCE_CLUSTER = "multicluster.kubernetes.io/source-cluster";
 const SLICE_OF = "kubernetes.io/service-name";
 const SLICE_MANAGER = "endpointslice.kubernetes.io/managed-by";
 const MANAGER = "federation.flotilla.dev";
+const MANAGED_BY = "app.kubernetes.io/managed-by";
+
+/** Whether the federation has written an object for an import. Other implementations of KEP-1645 use the same names and labels. */
+export const isImported = ({ metadata }: KubeObject): boolean => metadata.labels?.[MANAGED_BY] === MANAGER;
 
 /** What one cluster has under a Service's name. */
 export interface ServiceSource {
@@ -91,7 +95,7 @@ export function planService(name: string, namespace: string, sources: readonly S
 
 export const derivedName = (name: string): string => `derived-${name}`;
 
-const labelsFor = (name: string) => ({ [IMPORTED_NAME]: name });
+const labelsFor = (name: string) => ({ [IMPORTED_NAME]: name, [MANAGED_BY]: MANAGER });
 
 /** The endpoints of another cluster. Nodes and pods of these names may exist here, too, so they aren't mentioned. */
 const importedSlice = (

@@ -6,6 +6,7 @@ import { bindingCaches } from "../bindings.ts";
 import type { FederationContext } from "../context.ts";
 import { BINDING_NAME, BINDING_NAMESPACE, bindingName } from "../names.ts";
 import { parseKey } from "../templates.ts";
+import { OverrideError } from "./overrides.ts";
 import { planWorks, type WorkAction } from "./plan.ts";
 
 /** The key of the binding from which a Work comes. Works for namespaces have none. */
@@ -42,14 +43,14 @@ export function startWorkController(context: FederationContext): Reconciler {
         for (const work of left) await act({ kind: "delete", work });
         return;
       }
-      const object = await templates.find(binding.spec.resource, binding.spec.resource);
+      const object = await templates.findByBinding(binding);
       if (!object) return; // the binding goes with its object
       const policies = overrides.flatMap(({ lister }) => lister.list());
       try {
         const facts = { binding, object, clusters: clusters.lister.list(), overrides: policies, works: present };
         for (const action of planWorks(facts)) await act(action);
       } catch (error) {
-        if (!(error instanceof JsonPatchError)) throw error;
+        if (!(error instanceof JsonPatchError || error instanceof OverrideError)) throw error;
         // Only a change of the policy or of the object helps, and both lead here again.
         recorder.event(object, "Warning", "ApplyOverridePolicyFailed", `An override doesn't fit this object: ${error.message}`);
       }

@@ -14,8 +14,9 @@ import { Clusters, type ManifestStatus, type Work, Works } from "@flotilla/feder
 import type { FederationContext } from "../context.ts";
 import { type AnyObject, rulesFor } from "../interpreter/index.ts";
 import type { Member } from "../members/members.ts";
-import { clusterOfWorks, MANAGED, TEMPLATE_GENERATION, WORK_FINALIZER, WORK_NAME, WORK_NAMESPACE } from "../names.ts";
+import { clusterOfWorks, TEMPLATE_GENERATION, WORK_FINALIZER, WORK_NAME, WORK_NAMESPACE } from "../names.ts";
 import { CONFLICT_RESOLUTION } from "./manifest.ts";
+import { belongsTo, isDeletedWithWork, isNamespace, releasePatch, withOrigin } from "./ownership.ts";
 
 /** A cluster that can't be reached isn't asked again before this time. Its return leads here earlier. */
 const RETRY_MS = 10_000;
@@ -40,7 +41,7 @@ export function startExecutionController(context: FederationContext): Reconciler
       if (!work || !cluster) return executor.forget(key);
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
       if (work.metadata.deletionTimestamp)
-        return executor.remove(work, members.get(cluster), { isGivenUp: !isReady && isLeaving(cluster) });
+        return executor.remove(work, members.get(cluster), { isReady, isLeaving: isLeaving(cluster) });
       const member = members.get(cluster);
       if (!member) return undefined; // its connection leads here again
       try {
@@ -124,16 +125,24 @@ class Executor {
     const markOf = (live: KubeObject) => `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
     if (cached && this.applied.get(key) === markOf(cached)) return { live: cached };
     const at = namespace ? { namespace } : {};
-    const existing = cached ?? (await member.access.client.get(type, name, at).catch(undefinedIfGone));
-    const isForeign = existing && existing.metadata.labels?.[MANAGED.label] !== MANAGED.value;
+    const { client } = member.access;
+    // The cache may be stale, and the cluster may have replaced the object with one of its own.
+    const existing = await client.get(type, name, at).catch(undefinedIfGone);
+    const isForeign = existing && !belongsTo(existing, key);
+    // A namespace that the cluster has already is used as it is, and never adopted.
+    if (isForeign && isNamespace(manifest)) return { live: existing };
     if (isForeign && manifest.metadata.annotations?.[CONFLICT_RESOLUTION] !== "overwrite") {
       return {
         refused: `${manifest.kind} ${objectKey(manifest.metadata)} exists in the cluster already; conflictResolution: Overwrite in the policy takes it over`,
       };
     }
-    const patch = { type: "apply", body: { ...manifest, apiVersion: apiVersionOf(type), kind: type.kind } } as const;
+    const body = { ...withOrigin(manifest, existing, key), apiVersion: apiVersionOf(type), kind: type.kind };
     try {
-      const live = await member.access.client.patch(type, name, patch, { ...at, fieldManager: "federation", force: true });
+      // Unlike apply, create fails if somebody else has just created the namespace.
+      const live =
+        !existing && isNamespace(manifest)
+          ? await client.create(type, body)
+          : await client.patch(type, name, { type: "apply", body }, { ...at, fieldManager: "federation", force: true });
       this.applied.set(key, markOf(live));
       return { live };
     } catch (error) {
@@ -152,20 +161,20 @@ class Executor {
   }
 
   /**
-   * Deletes the objects of a Work, and then lets the Work go.
-   * @param isGivenUp whether the cluster leaves the federation and can't be reached. Then the objects stay there
+   * Deletes or releases the objects of a Work, and then removes its finalizer. If the cluster leaves the federation and can't be reached,
+   * the objects stay there.
    */
   async remove(
     work: Work,
     member: Member | undefined,
-    { isGivenUp }: { isGivenUp: boolean },
+    { isReady, isLeaving }: { isReady: boolean; isLeaving: boolean },
   ): Promise<{ requeueAfter_ms: number } | undefined> {
     const { name = "", namespace = "", finalizers = [] } = work.metadata;
     if (!finalizers.includes(WORK_FINALIZER)) return undefined;
-    if (!isGivenUp) {
+    if (isReady || !isLeaving) {
       if (!member) return { requeueAfter_ms: RETRY_MS };
       try {
-        for (const manifest of work.spec.workload.manifests) await deleteFrom(member, manifest, objectKey(work.metadata));
+        for (const manifest of work.spec.workload.manifests) await removeFrom(member, manifest, objectKey(work.metadata), isLeaving);
       } catch (error) {
         if (isApiError(error, "ServiceUnavailable")) return { requeueAfter_ms: RETRY_MS };
         throw error;
@@ -179,16 +188,20 @@ class Executor {
   }
 }
 
-/** Deletes an object from a cluster, unless it belongs to somebody else. */
-async function deleteFrom({ access, kinds }: Member, manifest: KubeObject, work: string): Promise<void> {
+/** Deletes or releases an object in a cluster, unless it belongs to somebody else. */
+async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work: string, isLeaving: boolean): Promise<void> {
   const type = await kinds.find(manifest);
   if (!type) return;
   const { name = "", namespace } = manifest.metadata;
   const at = namespace ? { namespace } : {};
   const live = await access.client.get(type, name, at).catch(undefinedIfGone);
-  const { [WORK_NAMESPACE]: space, [WORK_NAME]: owner } = live?.metadata.annotations ?? {};
-  if (!live || `${space}/${owner}` !== work) return;
-  await access.client.delete(type, name, { ...at, propagationPolicy: "Background" }).catch(undefinedIfGone);
+  if (!live || !belongsTo(live, work)) return;
+  if (isDeletedWithWork(manifest, live, isLeaving)) {
+    const preconditions = { uid: live.metadata.uid! };
+    await access.client.delete(type, name, { ...at, preconditions, propagationPolicy: "Background" }).catch(undefinedIfGone);
+  } else {
+    await access.client.patch(type, name, { type: "merge", body: releasePatch(live) }, at).catch(undefinedIfGone);
+  }
 }
 
 function statusOf(ordinal: number, type: ResourceType<KubeObject>, live: AnyObject): ManifestStatus {

@@ -4,7 +4,7 @@ type Change = Pick<NonNullable<Overriders["imageOverrider"]>[number], "component
 
 /** The parts of "registry.example:5000/team/web:1.2". The last part also includes its ":" or "@", which a digest begins with. */
 function partsOf(image: string): { Registry: string; Repository: string; Tag: string } {
-  const [, path = "", tag = ""] = /^(.*?)((?:@.*|:[^:/@]*(?:@.*)?)?)$/.exec(image) ?? [];
+  const [, path = "", tag = ""] = /^(.*?)((?:@.*|:[^:/@]*(?:@.*)?)?)$/s.exec(image) ?? [];
   const slash = path.indexOf("/");
   const first = path.slice(0, Math.max(0, slash));
   // As in Docker, only a name with a dot or a port, and localhost, is a registry.

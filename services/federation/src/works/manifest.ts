@@ -26,16 +26,21 @@ export function withoutServerFields(object: KubeObject): AnyObject {
   return pruned;
 }
 
-/** Returns the object as one cluster gets it, before overrides. */
+/**
+ * Returns the object as one cluster gets it.
+ * @param override runs before the federation adds its labels and annotations, so that it can't remove or forge them
+ */
 export function manifestFor(
   object: KubeObject,
   spec: ResourceBinding["spec"],
   cluster: string,
   work: { namespace: string; name: string },
+  override: (object: KubeObject) => KubeObject = (unchanged) => unchanged,
 ): KubeObject {
-  const manifest = withoutServerFields(object);
+  const pruned = withoutServerFields(object);
   const target = (spec.clusters ?? []).find(({ name }) => name === cluster);
-  if (isDivided(spec) && target?.replicas !== undefined) rulesFor(object).setReplicas?.(manifest, target.replicas);
+  if (isDivided(spec) && target?.replicas !== undefined) rulesFor(object).setReplicas?.(pruned, target.replicas);
+  const manifest = override(pruned);
   manifest.metadata.labels = { ...manifest.metadata.labels, [MANAGED.label]: MANAGED.value };
   manifest.metadata.annotations = {
     ...manifest.metadata.annotations,

@@ -1,73 +1,115 @@
-import { cloneJson, type KubeObject } from "@flotilla/api";
+import { cloneJson, jsonEqual, type KubeObject } from "@flotilla/api";
 import { applyJsonPatch } from "@flotilla/api/patch/json-patch.ts";
 import type { Cluster, OverridePolicy, Overriders } from "@flotilla/federation-api";
 import { bestPrecision, matchesCluster } from "../placement/select.ts";
 import { overrideImage } from "./image.ts";
 
-type Json = any;
 type Container = { name: string; image?: string; command?: string[]; args?: string[] };
+
+/** An override is not allowed, or doesn't fit the object. Retrying doesn't help. */
+export class OverrideError extends Error {
+  override name = "OverrideError";
+}
+
+/** About the number of characters that the overrides of one object may process. */
+const COST_MAX = 5_000_000;
+/** What it costs to visit one container. */
+const CONTAINER_COST = 20;
+
+/** Bounds the work of overrides, which can otherwise grow with the product of the policy's size and the object's. */
+class Budget {
+  private left = COST_MAX;
+
+  spend(cost: number): void {
+    this.left -= cost;
+    if (this.left < 0) throw new OverrideError("the overrides of this object are too expensive; use fewer or smaller rules");
+  }
+}
+
+const identityOf = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [apiVersion, kind, metadata?.name, metadata?.namespace];
 
 /** The pod of an object: a Pod itself, or the template of a workload. */
 const podPath = ({ kind }: KubeObject): string =>
   kind === "Pod" ? "/spec" : kind === "CronJob" ? "/spec/jobTemplate/spec/template/spec" : "/spec/template/spec";
 
-const at = (object: Json, path: string): Json =>
-  path
-    .split("/")
-    .slice(1)
-    .reduce((value, part) => value?.[part.replaceAll("~1", "/").replaceAll("~0", "~")], object);
-
-function set(object: Json, path: string, value: unknown): void {
-  const cut = path.lastIndexOf("/");
-  const parent = at(object, path.slice(0, cut));
-  if (parent) parent[path.slice(cut + 1)] = value;
+/** Returns the value at a JSON pointer. It follows only own properties, so it never reaches a prototype. */
+function valueAt(object: unknown, path: string): unknown {
+  let value = object;
+  for (const part of path.split("/").slice(1)) {
+    const key = part.replaceAll("~1", "/").replaceAll("~0", "~");
+    if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
+    value = (value as Record<string, unknown>)[key];
+  }
+  return value;
 }
 
-function overrideList(containers: Container[], field: "command" | "args", rules: NonNullable<Overriders["argsOverrider"]>): void {
-  for (const { containerName, operator, value = [] } of rules) {
-    for (const container of containers.filter(({ name }) => name === containerName)) {
-      const before = container[field] ?? [];
-      container[field] = operator === "add" ? [...before, ...value] : before.filter((each) => !value.includes(each));
+function containersOf(object: KubeObject, field: "containers" | "initContainers"): Container[] {
+  const containers = valueAt(object, `${podPath(object)}/${field}`);
+  return Array.isArray(containers) ? containers : [];
+}
+
+function overrideImages(object: KubeObject, rules: Overriders["imageOverrider"], budget: Budget): void {
+  for (const { predicate, ...change } of rules ?? []) {
+    const override = (image: string) => {
+      budget.spend(CONTAINER_COST + image.length + (change.value?.length ?? 0));
+      return overrideImage(image, change);
+    };
+    if (predicate) {
+      const image = valueAt(object, predicate.path);
+      if (typeof image !== "string") throw new OverrideError(`there is no image at ${predicate.path}`);
+      applyJsonPatch(object, [{ op: "replace", path: predicate.path, value: override(image) }]);
+      continue;
+    }
+    for (const container of [...containersOf(object, "initContainers"), ...containersOf(object, "containers")]) {
+      container.image = override(container.image ?? "");
     }
   }
 }
 
-function overrideMap(object: KubeObject, field: "labels" | "annotations", rules: NonNullable<Overriders["labelsOverrider"]>): void {
-  for (const { operator, value } of rules) {
-    const map: Record<string, string> = { ...object.metadata[field] };
+function overrideList(object: KubeObject, field: "command" | "args", rules: Overriders["argsOverrider"], budget: Budget): void {
+  for (const { containerName, operator, value = [] } of rules ?? []) {
+    const values = new Set(value);
+    for (const container of containersOf(object, "containers")) {
+      budget.spend(CONTAINER_COST);
+      if (container.name !== containerName) continue;
+      const before = container[field] ?? [];
+      budget.spend(before.length + JSON.stringify(value).length);
+      container[field] = operator === "add" ? [...before, ...value] : before.filter((each) => !values.has(each));
+    }
+  }
+}
+
+function overrideMap(object: KubeObject, field: "labels" | "annotations", rules: Overriders["labelsOverrider"]): void {
+  for (const { operator, value } of rules ?? []) {
+    object.metadata[field] ??= {};
+    const map = object.metadata[field];
     for (const [key, text] of Object.entries(value)) {
       if (operator === "remove") delete map[key];
-      else if (operator === "add" || key in map) map[key] = text;
+      else if (operator === "add" || Object.hasOwn(map, key)) map[key] = text;
     }
-    object.metadata[field] = map;
   }
 }
 
-function applyOverriders(object: KubeObject, rules: Overriders): KubeObject {
-  const pod = at(object, podPath(object)) as { containers?: Container[]; initContainers?: Container[] } | undefined;
-  const containers = pod?.containers ?? [];
-  for (const { predicate, ...change } of rules.imageOverrider ?? []) {
-    if (predicate) set(object, predicate.path, overrideImage(String(at(object, predicate.path) ?? ""), change));
-    else
-      for (const container of [...(pod?.initContainers ?? []), ...containers])
-        container.image = overrideImage(container.image ?? "", change);
-  }
-  overrideList(containers, "command", rules.commandOverrider ?? []);
-  overrideList(containers, "args", rules.argsOverrider ?? []);
-  overrideMap(object, "labels", rules.labelsOverrider ?? []);
-  overrideMap(object, "annotations", rules.annotationsOverrider ?? []);
+/** Modifies the object in place. */
+function applyOverriders(object: KubeObject, rules: Overriders, budget: Budget): void {
+  overrideImages(object, rules.imageOverrider, budget);
+  overrideList(object, "command", rules.commandOverrider, budget);
+  overrideList(object, "args", rules.argsOverrider, budget);
+  overrideMap(object, "labels", rules.labelsOverrider);
+  overrideMap(object, "annotations", rules.annotationsOverrider);
   const operations = (rules.plaintext ?? []).map(({ operator, path, value }) => ({
     op: operator,
     path,
-    ...(operator === "remove" ? {} : { value }),
+    // Later operations may modify the value, which belongs to the informer's cache.
+    ...(operator === "remove" ? {} : { value: cloneJson(value) }),
   }));
-  return applyJsonPatch(object, operations) as KubeObject;
+  applyJsonPatch(object, operations);
 }
 
 /**
  * Changes an object for one cluster, as the policies say. Those of the whole federation come first, so those of the namespace have the
  * last word. Among these, a selector that names the object more precisely comes later, and then the alphabet counts.
- * @throws JsonPatchError if an operation doesn't fit the object
+ * @throws JsonPatchError if an operation doesn't fit the object, OverrideError if it isn't allowed
  */
 export function withOverrides(object: KubeObject, policies: readonly OverridePolicy[], cluster: Cluster): KubeObject {
   const ranked = policies
@@ -87,5 +129,14 @@ export function withOverrides(object: KubeObject, policies: readonly OverridePol
   const rules = ranked
     .flatMap(({ policy }) => policy.spec.overrideRules)
     .filter(({ targetCluster }) => matchesCluster(cluster, targetCluster));
-  return rules.reduce((changed, { overriders }) => applyOverriders(changed, overriders), cloneJson(object));
+  const changed = cloneJson(object);
+  const budget = new Budget();
+  for (const { overriders } of rules) {
+    applyOverriders(changed, overriders, budget);
+    // The federation is an administrator of its members. With another identity, a policy could write any object there.
+    if (!jsonEqual(identityOf(changed), identityOf(object))) {
+      throw new OverrideError("an override must not change apiVersion, kind, metadata.name or metadata.namespace");
+    }
+  }
+  return changed;
 }

@@ -18,14 +18,14 @@ export interface WorkFacts {
 /**
  * Decides which Works an object needs: one for each of its clusters. A cluster that has to give up the object gracefully keeps its Work
  * unchanged until the eviction is complete. Pure.
- * @throws JsonPatchError if an override doesn't fit the object
+ * @throws JsonPatchError if an override doesn't fit the object, OverrideError if it isn't allowed
  */
 export function planWorks({ binding, object, clusters, overrides, works }: WorkFacts): WorkAction[] {
   const { spec, metadata } = binding;
   const targets = (spec.clusters ?? []).flatMap(({ name }) => clusters.find((cluster) => cluster.metadata.name === name) ?? []);
   const wanted = targets.map((cluster): WorkAction[] => {
     const at = { namespace: worksNamespace(cluster.metadata.name!), name: workName(spec.resource) };
-    const manifest = withOverrides(manifestFor(object, spec, cluster.metadata.name!, at), overrides, cluster);
+    const manifest = manifestFor(object, spec, cluster.metadata.name!, at, (plain) => withOverrides(plain, overrides, cluster));
     const annotations = { [BINDING_NAME]: metadata.name!, ...(metadata.namespace ? { [BINDING_NAMESPACE]: metadata.namespace } : {}) };
     const before = works.find((work) => work.metadata.namespace === at.namespace);
     const next = { workload: { manifests: [manifest] } };

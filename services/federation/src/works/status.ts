@@ -74,7 +74,7 @@ export function startStatusController(context: FederationContext): Reconciler {
       if (!binding || binding.metadata.deletionTimestamp) return;
       const status = withAggregated(binding, works.lister.byIndex("binding", key), clock.now());
       if (!jsonEqual(binding.status, status)) await client.updateStatus(bindingType(binding.metadata.namespace), { ...binding, status });
-      const object = await templates.find(binding.spec.resource, binding.spec.resource);
+      const object = await templates.findByBinding(binding);
       const wanted = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
       if (!object || !wanted || jsonEqual(object["status"] ?? {}, wanted)) return;
       const type = await templates.typeOf(binding.spec.resource);

@@ -82,3 +82,40 @@ test("what the federation's API server has added stays there", () => {
     spec: { ports: [{ port: 80 }] },
   });
 });
+
+test("an override can't change which object is written", () => {
+  for (const path of ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace", "/metadata"]) {
+    for (const operator of ["replace", "remove"] as const) {
+      const policy = override("x", { plaintext: [{ path, operator, value: "other" }] });
+      assert.throws(() => withOverrides(web(), [policy], madrid), /must not change/, `${operator} ${path}`);
+    }
+  }
+  const predicate = { path: "/metadata/namespace" };
+  const policy = override("x", { imageOverrider: [{ predicate, component: "Repository", operator: "replace", value: "kube-system" }] });
+  assert.throws(() => withOverrides(web(), [policy], madrid), /must not change/);
+});
+
+test("an image override only follows the object's own fields", () => {
+  const change = (path: string) =>
+    withOverrides(web(), [override("x", { imageOverrider: [{ predicate: { path }, component: "Tag", operator: "replace", value: "2" }] })], madrid);
+  assert.match(JSON.stringify(change("/spec/template/spec/containers/0/image")), /"web:2"/);
+  for (const path of ["/__proto__/polluted", "/constructor/name", "/spec/replicas"]) assert.throws(() => change(path), /no image at/);
+});
+
+test("overrides don't modify the cached policy", () => {
+  const policy = override("x", {
+    plaintext: [
+      { path: "/spec/list", operator: "add", value: [] },
+      { path: "/spec/list/-", operator: "add", value: 1 },
+    ],
+  });
+  const before = structuredClone(policy);
+  withOverrides(web(), [policy], madrid);
+  assert.deepEqual(policy, before);
+});
+
+test("overrides whose cost grows quadratically are refused", () => {
+  const append = { component: "Repository", operator: "add", value: "x".repeat(100) } as const;
+  const policy = override("x", { imageOverrider: Array.from({ length: 1000 }, () => append) });
+  assert.throws(() => withOverrides(web(), [policy], madrid), /too expensive/);
+});
