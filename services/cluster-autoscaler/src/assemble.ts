@@ -2,6 +2,7 @@ import { isApiError, isNotFound, type Node, Nodes, type Pod, Pods } from "@floti
 import { type ApiClient, createEventRecorder, createInformerFactory, type EventRecorder, type Informer } from "@flotilla/client";
 import { Reconciler } from "@flotilla/controller";
 import type { BasePorts } from "@flotilla/process";
+import { createListers } from "./listers.ts";
 import type { Provider } from "./provider.ts";
 import { staysWithNode, unneededNodes } from "./scale-down.ts";
 import { planScaleUp } from "./scale-up.ts";
@@ -57,11 +58,12 @@ export class Autoscaler {
     const informers = createInformerFactory(this.ports);
     this.nodes = informers.informer(Nodes);
     this.pods = informers.informer(Pods);
+    const filterInputs = createListers(informers);
     this.rounds = new Reconciler(this.ports, {
       name: "cluster-autoscaler",
-      reads: [this.nodes, this.pods],
+      reads: [this.nodes, this.pods, ...filterInputs.informers],
       reconcile: async () => {
-        await this.round();
+        await this.round(filterInputs.listers);
         return { requeueAfter_ms: this.config.scanInterval_ms };
       },
     });
@@ -75,8 +77,13 @@ export class Autoscaler {
 
   fault = (): string | undefined => this.rounds?.fault();
 
-  private async round(): Promise<void> {
-    const view: View = { nodes: this.nodes!.lister.list(), pods: this.pods!.lister.list(), groups: await this.ports.provider.groups() };
+  private async round(listers: View["listers"]): Promise<void> {
+    const view: View = {
+      nodes: this.nodes!.lister.list(),
+      pods: this.pods!.lister.list(),
+      groups: await this.ports.provider.groups(),
+      listers,
+    };
     await this.scaleUp(view);
     if (!this.config.scaleDownEnabled) return;
     for (const node of view.nodes.filter(isLeaving)) await this.empty(node, view);

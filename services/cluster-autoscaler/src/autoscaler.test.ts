@@ -2,66 +2,52 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Events, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
+import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { Autoscaler, defaultConfig } from "./assemble.ts";
+import { createListers } from "./listers.ts";
 import { canMove } from "./scale-down.ts";
 import { planScaleUp } from "./scale-up.ts";
-import type { Group } from "./view.ts";
+import { group, node, pod } from "./testing/objects.ts";
+import type { Group, View } from "./view.ts";
 
 const AT_ONCE = { namespace: "d", gracePeriodSeconds: 0 };
-const ready = [{ type: "Ready", status: "True" }];
-const node = (name: string, cpu = "1", more: Partial<Node["spec"]> = {}): Node =>
-  ({
-    metadata: { name, labels: { "kubernetes.io/hostname": name } },
-    spec: { providerID: `cloud://${name}`, ...more },
-    status: { allocatable: { cpu, memory: "1Gi", pods: "10" }, conditions: ready },
-  }) as Node;
-const pod = (name: string, cpu: string, nodeName?: string, more: object = {}): Pod =>
-  ({
-    metadata: {
-      name,
-      namespace: "d",
-      labels: { app: "web" },
-      ownerReferences: [{ kind: "ReplicaSet", name: "r", uid: "r", controller: true, apiVersion: "apps/v1" }],
-    },
-    spec: { containers: [{ name: "c", resources: { requests: { cpu } } }], ...(nodeName ? { nodeName } : {}), ...more },
-    status: nodeName
-      ? { phase: "Running" }
-      : { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
-  }) as Pod;
-const group = (id: string, target: number, max: number, cpu = "1"): Group => ({
-  ...{ id, min: 0, max, target, template: node(`${id}-template`, cpu) },
-  instances: Array.from({ length: target }, (_, i) => `cloud://${id}${i}`),
-});
+
+/** Plans for a cluster without volumes. */
+function plan(view: Omit<View, "listers">) {
+  const clock = new FakeClock();
+  const informers = createInformerFactory({ clock, random: seededRandom(1), log: silentLogger, client: new FakeApiClient(clock) });
+  return planScaleUp({ ...view, listers: createListers(informers).listers });
+}
 
 test("the group that takes the most pods with the fewest nodes grows", () => {
   const pods = [pod("a", "800m"), pod("b", "800m"), pod("c", "800m")];
-  const { scaleUp, hopeless } = planScaleUp({
+  const { scaleUp, hopeless } = plan({
     nodes: [],
     pods,
     groups: [group("small", 0, 5), group("large", 0, 5, "4"), group("full", 1, 1, "8")],
   });
   // The node that "full" should have doesn't exist yet. All three pods fit on it.
   assert.deepEqual([scaleUp, hopeless], [undefined, []]);
-  const without = planScaleUp({ nodes: [], pods, groups: [group("small", 0, 5), group("large", 0, 5, "4")] }).scaleUp!;
+  const without = plan({ nodes: [], pods, groups: [group("small", 0, 5), group("large", 0, 5, "4")] }).scaleUp!;
   assert.deepEqual([without.group.id, without.delta, without.pods.length], ["large", 1, 3]);
 });
 
 test("pods that fit on a node that exists or is being made wait for it", () => {
   const groups = [group("pool", 1, 5)];
-  assert.equal(planScaleUp({ nodes: [node("pool0")], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
-  assert.equal(planScaleUp({ nodes: [], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
-  assert.equal(planScaleUp({ nodes: [node("pool0")], pods: [pod("a", "800m"), pod("b", "800m", "pool0")], groups }).scaleUp!.delta, 1);
+  assert.equal(plan({ nodes: [node("pool0")], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
+  assert.equal(plan({ nodes: [], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
+  assert.equal(plan({ nodes: [node("pool0")], pods: [pod("a", "800m"), pod("b", "800m", "pool0")], groups }).scaleUp!.delta, 1);
 });
 
 test("a pod that no group can take is told why", () => {
-  const tooLarge = planScaleUp({ nodes: [], pods: [pod("a", "3")], groups: [group("pool", 0, 5)] });
+  const tooLarge = plan({ nodes: [], pods: [pod("a", "3")], groups: [group("pool", 0, 5)] });
   assert.deepEqual(
     tooLarge.hopeless.map(({ why }) => why),
     ["no node group has nodes on which it would fit"],
   );
-  const full = planScaleUp({
+  const full = plan({
     nodes: [node("pool0"), node("x")],
     pods: [pod("a", "900m"), pod("b", "900m", "pool0"), pod("c", "900m", "x")],
     groups: [group("pool", 1, 1)],
@@ -83,7 +69,7 @@ test("pods that must not share a node get one each", () => {
     },
   };
   const pods = ["a", "b", "c"].map((name) => pod(name, "10m", undefined, apart));
-  assert.equal(planScaleUp({ nodes: [], pods, groups: [group("pool", 0, 5)] }).scaleUp!.delta, 3);
+  assert.equal(plan({ nodes: [], pods, groups: [group("pool", 0, 5)] }).scaleUp!.delta, 3);
 });
 
 test("what would be lost keeps a pod where it is", () => {

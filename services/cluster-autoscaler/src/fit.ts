@@ -1,61 +1,92 @@
+import { isConditionTrue, isPodTerminal, type Node, type Pod } from "@flotilla/api";
 import {
-  findUntoleratedTaint,
-  isConditionTrue,
-  isPodTerminal,
-  matchesLabelSelector,
-  matchesNodeAffinity,
-  type Node,
-  type Pod,
-  podRequests,
-  quantityMilliValue,
-} from "@flotilla/api";
+  filterResources,
+  interPodAffinity,
+  type Listers,
+  NodeInfo,
+  nodeAffinity,
+  nodePorts,
+  nodeUnschedulable,
+  nodeVolumeLimits,
+  type Plugin,
+  podAmounts,
+  podTopologySpread,
+  taintToleration,
+  volumeBinding,
+  volumeRestrictions,
+  volumeZone,
+} from "@flotilla/api/scheduling.ts";
+import { type Group, isLeaving, type View } from "./view.ts";
 
-/** A node, or one that could be made, with the pods that run there or would. */
-export interface Bin {
-  node: Node;
-  pods: Pod[];
-  /** Thousandths of each resource that are left, and the number of further pods as "pods". */
-  free: Map<string, number>;
-}
-
-const HOSTNAME = "kubernetes.io/hostname";
-
-export function binOf(node: Node, pods: readonly Pod[]): Bin {
-  const free = new Map(Object.entries(node.status?.allocatable ?? {}).map(([name, amount]) => [name, quantityMilliValue(amount)]));
-  const bin: Bin = { node, pods: [], free };
-  for (const pod of pods) if (!isPodTerminal(pod)) put(pod, bin);
-  return bin;
-}
-
-/** Whether the scheduler would place a pod there. Affinity between pods only counts if it keeps pods of the same node apart. */
-export function fits(pod: Pod, { node, pods, free }: Bin): boolean {
-  const { spec, metadata } = pod;
-  if (!matchesNodeAffinity(spec!, node)) return false;
-  if (findUntoleratedTaint(node.spec?.taints, spec!.tolerations, ["NoSchedule", "NoExecute"])) return false;
-  const requests = Object.entries({ ...podRequests(spec!), pods: "1" });
-  if (requests.some(([name, amount]) => quantityMilliValue(amount) > (free.get(name) ?? 0))) return false;
-  const rules = spec!.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return !rules.some(
-    ({ topologyKey, labelSelector }) =>
-      topologyKey === HOSTNAME &&
-      pods.some((other) => other.metadata.namespace === metadata.namespace && matchesLabelSelector(labelSelector, other.metadata.labels)),
-  );
-}
-
-export function put(pod: Pod, { pods, free }: Bin): void {
-  pods.push(pod);
-  for (const [name, amount] of Object.entries({ ...podRequests(pod.spec!), pods: "1" })) {
-    free.set(name, (free.get(name) ?? 0) - quantityMilliValue(amount));
-  }
-}
-
-/** Puts each pod into the first bin in which it fits. Returns those that fit in none. */
-export function pack(pods: readonly Pod[], bins: readonly Bin[]): Pod[] {
-  return pods.filter((pod) => {
-    const bin = bins.find((each) => fits(pod, each));
-    if (bin) put(pod, bin);
-    return !bin;
-  });
-}
+/** The scheduler's filters, except for those about devices and declared features, which a node group's template doesn't describe. */
+const FILTERS: readonly Plugin[] = [
+  nodeUnschedulable,
+  taintToleration,
+  nodeAffinity,
+  nodePorts,
+  volumeRestrictions,
+  nodeVolumeLimits,
+  volumeBinding,
+  volumeZone,
+  podTopologySpread,
+  interPodAffinity,
+];
 
 export const isReady = ({ status }: Node): boolean => isConditionTrue(status?.conditions, "Ready");
+
+export const acceptsPods = (node: Node): boolean => isReady(node) && !node.spec?.unschedulable && !isLeaving(node);
+
+/** A copy of the cluster in which nodes can be added and removed, and pods placed as the scheduler would. */
+export class Simulation {
+  /** Includes nodes that accept no pods, because their pods still count for affinity and topology spread. */
+  readonly nodes: NodeInfo[];
+  private readonly listers: Listers;
+
+  private constructor(nodes: NodeInfo[], listers: Listers) {
+    this.nodes = nodes;
+    this.listers = listers;
+  }
+
+  static of({ nodes, pods, listers }: View): Simulation {
+    const byName = new Map(nodes.map((node) => [node.metadata.name, new NodeInfo(node)]));
+    for (const pod of pods) if (!isPodTerminal(pod)) byName.get(pod.spec?.nodeName)?.add(pod);
+    return new Simulation([...byName.values()], listers);
+  }
+
+  /** Returns an independent copy. @param without a node to leave out, with its pods */
+  fork(without?: NodeInfo): Simulation {
+    const nodes = this.nodes.filter((node) => node !== without).map((node) => node.without([]));
+    return new Simulation(nodes, this.listers);
+  }
+
+  /** Adds an empty node like the group's template, with a name and host name of its own. */
+  addNode({ template }: Group): NodeInfo {
+    const name = `${template.metadata.name}-${this.nodes.length}`;
+    const labels = { ...template.metadata.labels, "kubernetes.io/hostname": name };
+    const node = new NodeInfo({ ...template, metadata: { ...template.metadata, name, labels } });
+    this.nodes.push(node);
+    return node;
+  }
+
+  /** Adds a node if the pod fits on it, and places the pod there. */
+  placeOnNewNode(pod: Pod, group: Group): NodeInfo | undefined {
+    const node = this.addNode(group);
+    if (this.place(pod, [node])) return node;
+    this.nodes.pop();
+    return undefined;
+  }
+
+  /** Places a pod on the first candidate that passes all filters. Returns false if there is none. */
+  place(pod: Pod, candidates: readonly NodeInfo[]): boolean {
+    const amounts = podAmounts(pod);
+    const requested = [...amounts.requested];
+    const withRoom = candidates.filter((node) => !filterResources(node, requested, () => false));
+    if (withRoom.length === 0) return false;
+    const instances = FILTERS.map((plugin) => plugin.begin({ pod, amounts, nodes: this.nodes, listers: this.listers }));
+    const found = withRoom.find((node) =>
+      instances.every(({ refusal, nodeNames, filter }) => refusal === undefined && nodeNames?.has(node.name) !== false && !filter?.(node)),
+    );
+    found?.add({ ...pod, spec: { ...pod.spec!, nodeName: found.name } });
+    return found !== undefined;
+  }
+}

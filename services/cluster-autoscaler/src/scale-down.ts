@@ -1,6 +1,6 @@
 import { controllerOf, isMirrorPod, isPodTerminal, type Node, type Pod, podRequests, quantityMilliValue } from "@flotilla/api";
-import { binOf, isReady, pack } from "./fit.ts";
-import { type Group, groupOf, isLeaving, type View } from "./view.ts";
+import { acceptsPods, Simulation } from "./fit.ts";
+import { type Group, groupOf, type View } from "./view.ts";
 
 const DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
@@ -30,18 +30,18 @@ export function utilization(node: Node, pods: readonly Pod[]): number {
  * @param threshold nodes of which a larger share is used are needed
  */
 export function unneededNodes(view: View, threshold: number): { node: Node; group: Group }[] {
-  const { nodes, groups } = view;
-  const active = view.pods.filter((pod) => !isPodTerminal(pod));
-  const podsOf = ({ metadata }: Node) => active.filter(({ spec }) => spec?.nodeName === metadata.name);
-  const usable = nodes.filter((node) => isReady(node) && !isLeaving(node) && !node.spec?.unschedulable);
-  return usable.flatMap((node) => {
-    const group = groupOf(node, groups);
+  const simulation = Simulation.of(view);
+  const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
+  return usable.flatMap((info) => {
+    const { node } = info;
+    const group = groupOf(node, view.groups);
     if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true") return [];
-    const pods = podsOf(node);
+    const pods = [...info.pods.values()].map(({ pod }) => pod);
     if (utilization(node, pods) >= threshold) return [];
     const moving = pods.filter((pod) => !staysWithNode(pod));
     if (!moving.every(canMove)) return [];
-    const others = usable.filter((other) => other !== node).map((other) => binOf(other, podsOf(other)));
-    return pack(moving, others).length === 0 ? [{ node, group }] : [];
+    const rest = simulation.fork(info);
+    const others = rest.nodes.filter((other) => acceptsPods(other.node));
+    return moving.every((pod) => rest.place(pod, others)) ? [{ node, group }] : [];
   });
 }

@@ -1,5 +1,6 @@
 import { controllerOf, findCondition, type Pod } from "@flotilla/api";
-import { type Bin, binOf, fits, isReady, pack, put } from "./fit.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import { acceptsPods, isReady, Simulation } from "./fit.ts";
 import { type Group, groupOf, isLeaving, type View } from "./view.ts";
 
 export interface ScaleUp {
@@ -29,20 +30,16 @@ const isUnschedulable = (pod: Pod): boolean =>
  */
 export function planScaleUp(view: View): ScaleUpPlan {
   const { nodes, pods, groups } = view;
-  const usable = nodes.filter((node) => isReady(node) && !node.spec?.unschedulable && !isLeaving(node));
-  const bins = usable.map((node) =>
-    binOf(
-      node,
-      pods.filter(({ spec }) => spec?.nodeName === node.metadata.name),
-    ),
-  );
+  const simulation = Simulation.of(view);
+  const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
   const coming = groups.flatMap((group) => {
     const there = nodes.filter((node) => groupOf(node, [group]) && (isReady(node) || isLeaving(node))).length;
-    return Array.from({ length: Math.max(0, group.target - there) }, () => binOf(group.template, []));
+    return Array.from({ length: Math.max(0, group.target - there) }, () => simulation.addNode(group));
   });
-  const waiting = pack(pods.filter(isUnschedulable), [...bins, ...coming]);
+  const candidates = [...usable, ...coming];
+  const waiting = pods.filter(isUnschedulable).filter((pod) => !simulation.place(pod, candidates));
   if (waiting.length === 0) return { scaleUp: undefined, hopeless: [] };
-  const options = groups.flatMap((group) => optionOf(group, waiting) ?? []);
+  const options = groups.flatMap((group) => optionOf(group, waiting, simulation.fork()) ?? []);
   const [scaleUp] = options.sort((a, b) => b.pods.length - a.pods.length || a.delta - b.delta);
   const full = groups.filter(({ target, max }) => target >= max).length;
   const why = full > 0 ? `${full} max node group size reached` : "no node group has nodes on which it would fit";
@@ -50,15 +47,14 @@ export function planScaleUp(view: View): ScaleUpPlan {
 }
 
 /** How many nodes a group needs for as many of these pods as it can take. Undefined if it can take none. */
-function optionOf(group: Group, waiting: readonly Pod[]): ScaleUp | undefined {
-  const added: Bin[] = [];
+function optionOf(group: Group, waiting: readonly Pod[], simulation: Simulation): ScaleUp | undefined {
+  const added: NodeInfo[] = [];
   const taken = waiting.filter((pod) => {
-    const found = added.find((bin) => fits(pod, bin));
-    const fresh = found ? undefined : binOf(group.template, []);
-    if (fresh && (group.target + added.length >= group.max || !fits(pod, fresh))) return false;
-    if (fresh) added.push(fresh);
-    put(pod, found ?? fresh!);
-    return true;
+    if (simulation.place(pod, added)) return true;
+    if (group.target + added.length >= group.max) return false;
+    const node = simulation.placeOnNewNode(pod, group);
+    if (node) added.push(node);
+    return node !== undefined;
   });
   return taken.length > 0 ? { group, delta: added.length, pods: taken } : undefined;
 }

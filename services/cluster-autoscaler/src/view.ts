@@ -1,4 +1,5 @@
 import type { Node, Pod } from "@flotilla/api";
+import type { Listers } from "@flotilla/api/scheduling.ts";
 
 /** A node group as the cloud describes it. */
 export interface Group {
@@ -17,6 +18,7 @@ export interface View {
   nodes: readonly Node[];
   pods: readonly Pod[];
   groups: readonly Group[];
+  listers: Listers;
 }
 
 /** A node with this taint is being emptied and then removed. Load balancers and the scheduler leave it out, too. */

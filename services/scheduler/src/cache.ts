@@ -1,6 +1,6 @@
 import type { Node, Pod } from "@flotilla/api";
-import { NodeInfo, podKey } from "./node-info.ts";
-import type { Amounts } from "./resources.ts";
+import type { Amounts } from "@flotilla/api/scheduling.ts";
+import { NodeInfo, podKey } from "@flotilla/api/scheduling.ts";
 import { alternatingZones, zoneOf } from "./zones.ts";
 
 /**

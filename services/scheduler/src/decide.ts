@@ -1,7 +1,6 @@
+import type { NodeInfo, Reservation } from "@flotilla/api/scheduling.ts";
 import { type Random, randomInt } from "@flotilla/base";
-import type { NodeInfo } from "./node-info.ts";
 import { type Cycle, FilterError, type Instance, type Plugin, type Rejection, reject } from "./plugin.ts";
-import type { Reservation } from "./reservation.ts";
 
 export type Decision =
   | { kind: "node"; node: NodeInfo; evaluated: number; feasible: readonly NodeInfo[]; reserve(): ReservedBy[] }

@@ -1,7 +1,6 @@
 import type { Pod } from "@flotilla/api";
+import { allOf, podKey, type Reservation } from "@flotilla/api/scheduling.ts";
 import type { ReservedBy } from "./decide.ts";
-import { podKey } from "./node-info.ts";
-import { allOf, type Reservation } from "./reservation.ts";
 
 /**
  * Owns the pods whose reservations are being completed, which upstream calls PreBind. Such a pod has its room only in the scheduler's

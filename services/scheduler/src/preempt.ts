@@ -1,6 +1,6 @@
 import { findCondition, isPodTerminating, matchesLabelSelector, type Pod, type PodDisruptionBudget } from "@flotilla/api";
+import { type NodeInfo, podKey } from "@flotilla/api/scheduling.ts";
 import { type Framework, rejectionOn } from "./decide.ts";
-import { type NodeInfo, podKey } from "./node-info.ts";
 import type { Cycle, Listers, Rejection } from "./plugin.ts";
 
 export interface Preemption {

@@ -1,7 +1,7 @@
 import { isPodTerminating, type Pod } from "@flotilla/api";
+import { podKey } from "@flotilla/api/scheduling.ts";
 import { Backoff, type Clock, type Random } from "@flotilla/base";
 import BTreeModule from "sorted-btree";
-import { podKey } from "./node-info.ts";
 import type { ClusterEvent } from "./plugin.ts";
 
 // sorted-btree is a CommonJS package with a default export, which Node nests one level deeper than bundlers do.

@@ -1,4 +1,5 @@
 import { findCondition, isNotFound, isPodTerminating, type Pod } from "@flotilla/api";
+import { type NodeInfo, podAmounts, podKey } from "@flotilla/api/scheduling.ts";
 import type { Timer } from "@flotilla/base";
 import type { Cache } from "./cache.ts";
 import { type Decision, decide, type Framework, type ReservedBy } from "./decide.ts";
@@ -7,14 +8,12 @@ import { consult } from "./extenders/consult.ts";
 import type { Extender } from "./extenders/extender.ts";
 import { fitError, NO_NODES, remedies } from "./fit-error.ts";
 import type { SchedulerMetrics } from "./metrics.ts";
-import { type NodeInfo, podKey } from "./node-info.ts";
 import type { Nominations } from "./nominations.ts";
 import { bind, evict, nominate, type OutcomePorts, reportPreemptedInMemory, reportSkipped, reportUnscheduled } from "./outcome.ts";
 import type { Cycle, Listers, Plugin } from "./plugin.ts";
 import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, preempt } from "./preempt.ts";
 import type { Queue } from "./queue.ts";
-import { podAmounts } from "./resources.ts";
 import { schedulerOf } from "./scheduler-name.ts";
 
 /** Maximum number of concurrent binds. */

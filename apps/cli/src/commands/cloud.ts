@@ -50,7 +50,7 @@ type Ask = <T extends object>(options: object, work: (client: CloudClient) => Pr
 
 /** Adds the commands cloud ls, create, stop, start, delete and scale. */
 export function cloudCommands(program: Command, context: Context): void {
-  const cloud = program.command("cloud").summary("the pretended cloud of a cluster (up --cloud)");
+  const cloud = program.command("cloud").summary("the pretended cloud of a cluster (up --cloud; experimental)");
   const ask: Ask = (options, work, print) =>
     withControl(context, options, async ({ control, settings }) => {
       const { socket, token } = await control.call(ControlService.cloudAccess, {});

@@ -41,9 +41,9 @@ export function upCommand(program: Command, context: Context): void {
     .option("--etcd-program <file>", "upstream's etcd, which then runs in place of Flotilla's store", (file: string) => resolve(file))
     .option(
       "--cloud [zones]",
-      "run in a pretended cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
+      "experimental: run in a pretended cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
     )
-    .option("--federation", "run no pods here, and distribute objects to other clusters (see `federation join`)")
+    .option("--federation", "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)")
     .option("--api-port <port>", "port of the API on 127.0.0.1 (default: 6443, or the next free one)", count(1, 65535))
     .option(
       "--services-port <port>",

@@ -79,7 +79,12 @@ const CLOUD: Grant[] = [
     subject: account("cluster-autoscaler"),
     rules: [
       { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "watch", "patch", "update"] },
-      { apiGroups: [""], resources: ["pods"], verbs: LOOK },
+      { apiGroups: [""], resources: ["pods", "namespaces", "persistentvolumeclaims", "persistentvolumes"], verbs: LOOK },
+      {
+        apiGroups: ["storage.k8s.io"],
+        resources: ["storageclasses", "csinodes", "csidrivers", "csistoragecapacities", "volumeattachments"],
+        verbs: LOOK,
+      },
       { apiGroups: [""], resources: ["pods/eviction"], verbs: ["create"] },
       { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] },
       EVENTS,

@@ -10,10 +10,9 @@ import {
   ResourceClaims,
   type ResourceSlice,
 } from "@flotilla/api";
+import type { Amounts, Reservation } from "@flotilla/api/scheduling.ts";
 import { type Random, rfc3339, uuid } from "@flotilla/base";
 import type { Lister } from "@flotilla/client";
-import type { Reservation } from "../reservation.ts";
-import type { Amounts } from "../resources.ts";
 import { allocate, type DeviceWorld } from "./allocate.ts";
 import { classOffering, type DeviceNeeds, extendedClaim, isExtendedClaimOf } from "./extended-resources.ts";
 import { poolsOf, selects } from "./pools.ts";

@@ -1,5 +1,5 @@
+import type { NodeInfo } from "@flotilla/api/scheduling.ts";
 import type { Logger } from "@flotilla/base";
-import type { NodeInfo } from "../node-info.ts";
 import type { Cycle, Plugin, Rejection } from "../plugin.ts";
 import type { Extender } from "./extender.ts";
 

@@ -1,6 +1,6 @@
 import type { Node, Pod } from "@flotilla/api";
+import type { NodeInfo } from "@flotilla/api/scheduling.ts";
 import type { ExtenderDocument } from "../configuration/document.ts";
-import type { NodeInfo } from "../node-info.ts";
 import type { Rejection } from "../plugin.ts";
 import type { Preemption } from "../preempt.ts";
 

@@ -1,12 +1,12 @@
 import { controllerOf, type Node, type Pod, type ResourceClaim } from "@flotilla/api";
+import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import { allOf, type Reservation } from "@flotilla/api/scheduling.ts";
 import type { DeviceWorld } from "../devices/allocate.ts";
 import type { DeviceBook } from "../devices/device-book.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
 import { poolsOn } from "../devices/pools.ts";
 import type { Allocation } from "../devices/usage.ts";
-import type { NodeInfo } from "../node-info.ts";
 import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from "../plugin.ts";
-import { allOf, type Reservation } from "../reservation.ts";
 
 /**
  * Returns the names of the pod's claims. A name is undefined if the claim has not been created from its template yet. Claims that the pod's

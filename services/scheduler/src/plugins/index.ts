@@ -1,19 +1,21 @@
+import {
+  interPodAffinity,
+  nodeAffinity,
+  nodePorts,
+  nodeUnschedulable,
+  nodeVolumeLimits,
+  podTopologySpread,
+  taintToleration,
+  volumeBinding,
+  volumeRestrictions,
+  volumeZone,
+} from "@flotilla/api/scheduling.ts";
 import type { Plugin } from "../plugin.ts";
 import { dynamicResources } from "./dynamic-resources.ts";
 import { imageLocality } from "./image-locality.ts";
-import { interPodAffinity } from "./inter-pod-affinity.ts";
-import { nodeAffinity } from "./node-affinity.ts";
 import { nodeDeclaredFeatures } from "./node-declared-features.ts";
 import { nodeName } from "./node-name.ts";
-import { nodePorts } from "./node-ports.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
-import { nodeUnschedulable } from "./node-unschedulable.ts";
-import { nodeVolumeLimits } from "./node-volume-limits.ts";
-import { podTopologySpread } from "./pod-topology-spread.ts";
-import { taintToleration } from "./taint-toleration.ts";
-import { volumeBinding } from "./volume-binding.ts";
-import { volumeRestrictions } from "./volume-restrictions.ts";
-import { volumeZone } from "./volume-zone.ts";
 
 /**
  * The default plug-ins with upstream's order and weights. For each node, the filters run in this order until one rejects it. The

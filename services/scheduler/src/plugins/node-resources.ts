@@ -1,5 +1,5 @@
 import { isExtendedResourceName } from "@flotilla/api";
-import type { NodeInfo } from "../node-info.ts";
+import { filterResources, type NodeInfo } from "@flotilla/api/scheduling.ts";
 import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 
@@ -18,21 +18,10 @@ function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [
   const isListed = (name: string) => ignoredResources.includes(name) || ignoredResourceGroups.includes(name.split("/")[0]!);
   const counts = (name: string) => !isExtendedResourceName(name) || !isListed(name);
   return (cycle) => {
-    const requested = [...cycle.amounts.requested].filter(([name, amount]) => amount > 0 && counts(name));
+    const requested = [...cycle.amounts.requested].filter(([name]) => counts(name));
     const offered = cycle.listers.devices.offered(cycle.amounts.requested);
     return {
-      filter(node) {
-        const free = (name: string) => {
-          const total = node.allocatable.get(name) ?? 0;
-          // The plug-in DynamicResources looks for devices of a class if the node itself has no such resource.
-          return total === 0 && offered.has(name) ? Number.POSITIVE_INFINITY : total - (node.requested.get(name) ?? 0);
-        };
-        const short = requested.filter(([name, amount]) => amount > free(name));
-        const reasons = short.map(([name]) => `Insufficient ${name}`);
-        if (node.pods.size + 1 > (node.allocatable.get("pods") ?? 0)) reasons.unshift("Too many pods");
-        if (reasons.length === 0) return undefined;
-        return { reasons, unresolvable: short.some(([name, amount]) => amount > (node.allocatable.get(name) ?? 0)) };
-      },
+      filter: (node) => filterResources(node, requested, (name) => offered.has(name)),
       score: scoreOf(scoringStrategy, cycle),
     };
   };

@@ -1,7 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling.ts";
 import type { DeviceWorld } from "../devices/allocate.ts";
 import { type Stock, stockOf } from "../devices/extended-resources.ts";
-import type { NodeInfo } from "../node-info.ts";
 import { type Cycle, MAX_SCORE } from "../plugin.ts";
 
 export interface ScoringStrategy {

@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod, PodSpec } from "@flotilla/api";
-import { NodeInfo } from "../node-info.ts";
+import { interPodAffinity, NodeInfo, podAmounts, podTopologySpread } from "@flotilla/api/scheduling.ts";
 import type { Cycle, Listers } from "../plugin.ts";
-import { podAmounts } from "../resources.ts";
 import { imageLocality } from "./image-locality.ts";
-import { interPodAffinity } from "./inter-pod-affinity.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
-import { podTopologySpread } from "./pod-topology-spread.ts";
 import { LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 
 const podWith = (requests: Record<string, string>, spec: Partial<PodSpec> = {}): Pod => ({

@@ -1,54 +1,27 @@
 import {
-  BIND_COMPLETED,
-  type CSIDriver,
-  type CSINode,
-  type CSIStorageCapacity,
-  compareQuantity,
   isReachableFrom,
-  matchesLabelSelector,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
   PersistentVolumes,
   type Pod,
-  parseQuantity,
   reserveFor,
   SELECTED_NODE,
-  type StorageClass,
-  type VolumeAttachment,
 } from "@flotilla/api";
+import type { NodeInfo, Reservation } from "@flotilla/api/scheduling.ts";
+import { isBound, type StorageListers, VolumeCatalog, type VolumeChoice } from "@flotilla/api/scheduling.ts";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, Lister } from "@flotilla/client";
-import type { NodeInfo } from "../node-info.ts";
-import type { Reservation } from "../reservation.ts";
 
 /** Upstream's default of --bind-timeout-seconds. Creating a disk in a cloud can take several minutes. */
 const BIND_LIMIT_MS = 600_000;
 const LOOK_AGAIN_MS = 1_000;
 
-/** The volumes that the pod's claims will get on the chosen node. */
-export interface VolumeChoice {
-  /** Claims, each with the free volume that it will get. */
-  bindings: readonly { claim: PersistentVolumeClaim; volume: PersistentVolume }[];
-  /** Claims for which a volume must be created on this node. */
-  provisions: readonly PersistentVolumeClaim[];
-}
-
-export interface VolumeListers {
+export interface VolumeListers extends StorageListers {
   pods: Lister<Pod>;
   nodes: Lister<Node>;
-  claims: Lister<PersistentVolumeClaim>;
-  volumes: Lister<PersistentVolume>;
-  classes: Lister<StorageClass>;
-  csiNodes: Lister<CSINode>;
-  csiDrivers: Lister<CSIDriver>;
-  capacities: Lister<CSIStorageCapacity>;
-  attachments: Lister<VolumeAttachment>;
 }
-
-export const isBound = ({ metadata, spec }: PersistentVolumeClaim): boolean =>
-  Boolean(spec?.volumeName) && metadata.annotations?.[BIND_COMPLETED] !== undefined;
 
 const claimKey = ({ metadata }: PersistentVolumeClaim): string => metadata.uid ?? `${metadata.namespace}/${metadata.name}`;
 
@@ -56,53 +29,30 @@ const claimKey = ({ metadata }: PersistentVolumeClaim): string => metadata.uid ?
  * Gives access to claims and volumes, including reservations of earlier decisions whose bindings are still being written.
  * Invariant: until `commit` has ended, a volume is reserved for one claim, and a claim for one node.
  */
-export class VolumeBook {
+export class VolumeBook extends VolumeCatalog {
   /** Maps the name of each reserved volume to the key of its claim. */
   private readonly taken = new Map<string, string>();
   private readonly nodes = new Map<string, string>();
   private readonly ports: { client: ApiClient; clock: Clock };
-  private readonly listers: VolumeListers;
+  protected override readonly listers: VolumeListers;
   private waiting: AbortController[] = [];
 
   constructor(ports: { client: ApiClient; clock: Clock }, listers: VolumeListers) {
+    super(listers);
     this.ports = ports;
     this.listers = listers;
   }
 
-  claim = (namespace: string, name: string): PersistentVolumeClaim | undefined => this.listers.claims.get(name, namespace);
-  volume = (name: string): PersistentVolume | undefined => this.listers.volumes.get(name);
-  storageClass = (name: string): StorageClass | undefined => this.listers.classes.get(name);
-  csiNode = (name: string): CSINode | undefined => this.listers.csiNodes.get(name);
-  attachments = (): VolumeAttachment[] => this.listers.attachments.list();
-
-  /**
-   * Whether the driver can create a volume of this size for the node. Most drivers don't report their capacity, in which case the
-   * answer is true.
-   */
-  hasRoom(storageClass: StorageClass, size: string, node: Node): boolean {
-    if (!this.listers.csiDrivers.get(storageClass.provisioner)?.spec?.storageCapacity) return true;
-    const fits = (most: string | undefined) => most !== undefined && compareQuantity(parseQuantity(most), parseQuantity(size)) >= 0;
-    return this.listers.capacities
-      .list()
-      .some(
-        ({ storageClassName, nodeTopology, capacity, maximumVolumeSize }) =>
-          storageClassName === storageClass.metadata.name &&
-          nodeTopology !== undefined &&
-          matchesLabelSelector(nodeTopology, node.metadata.labels) &&
-          fits(maximumVolumeSize ?? capacity),
-      );
-  }
-
   /** Returns the volumes that the claim may get. If another pod with this claim has reserved one, it is the only one. */
-  volumesFor(claim: PersistentVolumeClaim): PersistentVolume[] {
-    const all = this.listers.volumes.list();
+  override volumesFor(claim: PersistentVolumeClaim): PersistentVolume[] {
+    const all = super.volumesFor(claim);
     const own = all.find(({ metadata }) => this.taken.get(metadata.name!) === claimKey(claim));
     return own ? [own] : all.filter(({ metadata }) => !this.taken.has(metadata.name!));
   }
 
   /** Returns the node for which the claim's volume is being created. */
-  nodeOf(claim: PersistentVolumeClaim): string | undefined {
-    return this.nodes.get(claimKey(claim)) ?? claim.metadata.annotations?.[SELECTED_NODE];
+  override nodeOf(claim: PersistentVolumeClaim): string | undefined {
+    return this.nodes.get(claimKey(claim)) ?? super.nodeOf(claim);
   }
 
   /** Must be called after a claim or volume has changed, so that commits in progress check their claims again. */
@@ -113,7 +63,7 @@ export class VolumeBook {
   }
 
   /** Reserves the volumes for the node. `commit` then writes the bindings, or releases the reservation and rejects. */
-  reserve(choice: VolumeChoice, pod: Pod, node: NodeInfo): Reservation {
+  override reserve(choice: VolumeChoice, pod: Pod, node: NodeInfo): Reservation {
     for (const { claim, volume } of choice.bindings) this.taken.set(volume.metadata.name!, claimKey(claim));
     for (const claim of choice.provisions) this.nodes.set(claimKey(claim), node.name);
     const release = () => {

@@ -1,8 +1,8 @@
-import { type Pod, storageClassOf } from "@flotilla/api";
+import { type Pod, storageClassOf } from "../../index.ts";
+import { claimNamesOf } from "../claims.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Plugin, reject } from "../plugin.ts";
-import { claimNamesOf } from "../volumes/claims.ts";
-import type { VolumeBook } from "../volumes/volume-book.ts";
+import type { VolumeCatalog } from "../volume-catalog.ts";
 
 /** Rejects nodes that cannot attach more volumes. Each storage driver has a limit, which the node's CSINode contains. */
 export const nodeVolumeLimits: Plugin = {
@@ -32,7 +32,7 @@ export const nodeVolumeLimits: Plugin = {
 };
 
 /** Returns the attached volumes of each node. A volume keeps its place after its pod has gone, until the driver has detached it. */
-function attachedByNode(book: VolumeBook): Map<string, { driver: string; handle: string }[]> {
+function attachedByNode(book: VolumeCatalog): Map<string, { driver: string; handle: string }[]> {
   const found = new Map<string, { driver: string; handle: string }[]>();
   for (const { spec } of book.attachments()) {
     const handle = book.volume(spec.source.persistentVolumeName ?? "")?.spec?.csi?.volumeHandle;
@@ -49,7 +49,7 @@ const podsOn = (node: NodeInfo): Pod[] => [...node.pods.values()].map(({ pod }) 
  * Returns the volumes of the pods by driver. A volume that several pods share is counted once, and one that doesn't exist yet is
  * identified by its claim.
  */
-function volumesByDriver(pods: readonly Pod[], book: VolumeBook): Map<string, Set<string>> {
+function volumesByDriver(pods: readonly Pod[], book: VolumeCatalog): Map<string, Set<string>> {
   const found = new Map<string, Set<string>>();
   const add = (driver: string, volume: string) => found.set(driver, (found.get(driver) ?? new Set()).add(volume));
   for (const pod of pods) {

@@ -9,11 +9,11 @@ import {
   type StorageClass,
   storageClassOf,
   storageRequest,
-} from "@flotilla/api";
+} from "../../index.ts";
+import { claimsOf } from "../claims.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Plugin, type Rejection, reject } from "../plugin.ts";
-import { claimsOf } from "../volumes/claims.ts";
-import type { VolumeBook, VolumeChoice } from "../volumes/volume-book.ts";
+import type { VolumeCatalog, VolumeChoice } from "../volume-catalog.ts";
 
 const NO_VOLUME = "node(s) didn't find available persistent volumes to bind";
 const OUT_OF_REACH = "node(s) didn't match PersistentVolume's node affinity";
@@ -39,14 +39,14 @@ export const volumeBinding: Plugin = {
       },
       reserve(node) {
         const choice = choose(waiting, node, book);
-        return "reasons" in choice || waiting.length === 0 ? undefined : book.reserve(choice, pod, node);
+        return "reasons" in choice || waiting.length === 0 ? undefined : book.reserve?.(choice, pod, node);
       },
     };
   },
 };
 
 /** Tells why the node cannot use the volumes of bound claims. As upstream, only the first such claim gives a reason. */
-function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeBook): string[] {
+function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeCatalog): string[] {
   for (const claim of claims) {
     const volume = book.volume(claim.spec!.volumeName!);
     if (!volume) return [MISSING];
@@ -59,7 +59,7 @@ function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, 
  * Chooses existing volumes for the claims on this node, smallest claim first. For the remaining claims, new volumes must be
  * created.
  */
-function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeBook): VolumeChoice | Rejection {
+function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeCatalog): VolumeChoice | Rejection {
   const taken = new Set<string>();
   const choice = { bindings: [] as VolumeChoice["bindings"][number][], provisions: [] as PersistentVolumeClaim[] };
   const bySize = (a: PersistentVolumeClaim, b: PersistentVolumeClaim) =>

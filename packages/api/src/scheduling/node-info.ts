@@ -1,4 +1,4 @@
-import type { Node, Pod } from "@flotilla/api";
+import type { Node, Pod } from "../index.ts";
 import { type Amounts, addInto, allocatableOf, type PodAmounts, podAmounts } from "./resources.ts";
 
 /** A pod on a node, with its resource amounts, so that they are computed only once. */

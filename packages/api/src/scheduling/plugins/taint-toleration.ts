@@ -1,4 +1,4 @@
-import { findUntoleratedTaint, toleratesTaint } from "@flotilla/api";
+import { findUntoleratedTaint, toleratesTaint } from "../../index.ts";
 import { normalizeByMax, type Plugin, reject } from "../plugin.ts";
 
 export const taintToleration: Plugin = {

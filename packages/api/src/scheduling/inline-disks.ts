@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod } from "../index.ts";
 
 /** A disk that a pod names in its own spec, without a claim. */
 export interface InlineDisk {

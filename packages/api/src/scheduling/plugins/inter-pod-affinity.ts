@@ -1,4 +1,4 @@
-import { type LabelMatcher, labelSelectorMatcher, type Pod } from "@flotilla/api";
+import { type LabelMatcher, labelSelectorMatcher, type Pod } from "../../index.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Cycle, type Instance, type Listers, MAX_SCORE, type Plugin, reject } from "../plugin.ts";
 

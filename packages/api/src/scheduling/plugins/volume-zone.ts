@@ -1,5 +1,5 @@
+import { claimNamesOf } from "../claims.ts";
 import { type Plugin, reject } from "../plugin.ts";
-import { claimNamesOf } from "../volumes/claims.ts";
 
 const LABELS = [
   "topology.kubernetes.io/zone",

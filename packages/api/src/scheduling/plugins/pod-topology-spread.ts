@@ -7,7 +7,7 @@ import {
   labelSelectorMatcher,
   matchesNodeAffinity,
   type Pod,
-} from "@flotilla/api";
+} from "../../index.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Cycle, type Instance, MAX_SCORE, type Plugin, reject } from "../plugin.ts";
 

@@ -1,4 +1,4 @@
-import { toleratesTaint } from "@flotilla/api";
+import { toleratesTaint } from "../../index.ts";
 import { type Plugin, reject } from "../plugin.ts";
 
 const TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };

@@ -8,7 +8,7 @@ import {
   quantityValue,
   type ResourceList,
   withHeldRequests,
-} from "@flotilla/api";
+} from "../index.ts";
 
 /** Maps the name of each resource to its amount: cpu in millicores, everything else in its own unit (bytes or a count). */
 export type Amounts = Map<string, number>;

@@ -1,6 +1,6 @@
+import { claimNamesOf } from "../claims.ts";
+import { conflictsWith, inlineDisksOf } from "../inline-disks.ts";
 import { type Cycle, type Plugin, reject } from "../plugin.ts";
-import { claimNamesOf } from "../volumes/claims.ts";
-import { conflictsWith, inlineDisksOf } from "../volumes/inline-disks.ts";
 
 const NO_DISK = "node(s) had no available disk";
 const IN_USE = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";

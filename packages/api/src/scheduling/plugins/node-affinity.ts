@@ -1,4 +1,4 @@
-import { matchesNodeAffinity, matchesNodeSelectorTerm, type Pod } from "@flotilla/api";
+import { matchesNodeAffinity, matchesNodeSelectorTerm, type Pod } from "../../index.ts";
 import { type Instance, normalizeByMax, type Plugin, reject } from "../plugin.ts";
 
 type Affinity = NonNullable<NonNullable<NonNullable<Pod["spec"]>["affinity"]>["nodeAffinity"]>;

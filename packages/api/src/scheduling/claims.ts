@@ -1,5 +1,5 @@
-import { type PersistentVolumeClaim, type Pod, storageClassOf } from "@flotilla/api";
-import { isBound, type VolumeBook } from "./volume-book.ts";
+import { type PersistentVolumeClaim, type Pod, storageClassOf } from "../index.ts";
+import { isBound, type VolumeCatalog } from "./volume-catalog.ts";
 
 interface ClaimName {
   name: string;
@@ -21,7 +21,7 @@ export interface PodClaims {
 }
 
 /** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
-export function claimsOf(pod: Pod, book: VolumeBook): PodClaims | string {
+export function claimsOf(pod: Pod, book: VolumeCatalog): PodClaims | string {
   const claims: PodClaims = { bound: [], waiting: [] };
   let immediate = false;
   for (const { name, ephemeral } of claimNamesOf(pod)) {
@@ -46,7 +46,7 @@ export function claimsOf(pod: Pod, book: VolumeBook): PodClaims | string {
   return immediate ? "pod has unbound immediate PersistentVolumeClaims" : claims;
 }
 
-function waitsForPod(claim: PersistentVolumeClaim, book: VolumeBook): boolean {
+function waitsForPod(claim: PersistentVolumeClaim, book: VolumeCatalog): boolean {
   const name = storageClassOf(claim);
   return name !== undefined && book.storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
 }

@@ -1,0 +1,97 @@
+import type { JsonSchema } from "../custom/structural.ts";
+import type { Namespace, Pod, ReplicaSet, ReplicationController, Service, StatefulSet } from "../index.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { Reservation } from "./reservation.ts";
+import type { PodAmounts } from "./resources.ts";
+import type { VolumeCatalog } from "./volume-catalog.ts";
+
+/** Changes in the cluster after which a rejected pod may fit. */
+export type ClusterEvent =
+  | "node-added"
+  | "node-changed"
+  | "node-removed"
+  | "pod-added"
+  | "pod-changed"
+  | "pod-removed"
+  | "service-changed"
+  | "volumes-changed"
+  | "claims-changed"
+  | "device-classes-changed";
+
+/** Gives plug-ins access to other objects than nodes and pods. */
+export interface Listers {
+  services(namespace: string): Service[];
+  replicaSet(namespace: string, name: string): ReplicaSet | undefined;
+  statefulSet(namespace: string, name: string): StatefulSet | undefined;
+  replicationController(namespace: string, name: string): ReplicationController | undefined;
+  namespace(name: string): Namespace | undefined;
+  volumes: VolumeCatalog;
+}
+
+/** The input for one scheduling decision. It doesn't change while the plug-ins run. */
+export interface Cycle<L extends Listers = Listers> {
+  pod: Pod;
+  amounts: PodAmounts;
+  nodes: readonly NodeInfo[];
+  listers: L;
+}
+
+export interface Rejection {
+  /** Reasons with the same text as upstream's, since they are counted and shown to users. */
+  reasons: string[];
+  /** True if removing pods from the node would not help, so that preemption can skip it. */
+  unresolvable: boolean;
+}
+
+/**
+ * What a filter throws if something is wrong with the pod's request itself, such as a broken expression. The pod then gets no node, not
+ * even one that would accept it, because that would hide the mistake. It is tried again later.
+ */
+export class FilterError extends Error {}
+
+/** The part of a plug-in that examines one pod. All fields are optional. */
+export interface Instance {
+  /** Set if the pod cannot run on any node, with the reason. */
+  refusal?: string;
+  /** Set if the pod can only run on nodes with these names. The others are rejected before any filter sees them. */
+  nodeNames?: ReadonlySet<string> | undefined;
+  /** @throws FilterError */
+  filter?(node: NodeInfo): Rejection | undefined;
+  /**
+   * Called when no node fits, before preemption. It may give up something that keeps the pod from nodes, and then resolves to the text
+   * that tells users so. It returns undefined if there is nothing to do.
+   */
+  postFilter?(): Promise<string> | undefined;
+  /** Called once before `score` with all nodes that will be scored. It isn't called if at most one node fits. */
+  beforeScores?(feasible: readonly NodeInfo[]): void;
+  /** Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the scores of all nodes to it. */
+  score?(node: NodeInfo): number;
+  normalize?(scores: Map<NodeInfo, number>): void;
+  /** Called when the node has been chosen. Reserves what the pod needs there, so that the next decision takes it into account. */
+  reserve?(node: NodeInfo): Reservation | undefined;
+}
+
+type Begin<L extends Listers> = (cycle: Cycle<L>) => Instance;
+
+/** The interface of all plug-ins. Their order and weights are in the scheduler's plugins/index.ts. */
+export interface Plugin<L extends Listers = Listers> {
+  name: string;
+  /** Events after which a pod that this plug-in has rejected is tried again. */
+  retryOn: readonly ClusterEvent[];
+  begin: Begin<L>;
+  /** Arguments that `pluginConfig` can set. They are validated against the schema and then passed to `apply`. */
+  settings?: { schema: JsonSchema; apply(args: any): Begin<L> };
+}
+
+export const MAX_SCORE = 100;
+
+export const reject = (reason: string, unresolvable = false): Rejection => ({ reasons: [reason], unresolvable });
+
+/** Scales the scores so that the highest becomes 100. With `reverse`, the highest becomes 0 instead. */
+export function normalizeByMax(scores: Map<NodeInfo, number>, reverse = false): void {
+  const max = Math.max(0, ...scores.values());
+  for (const [node, score] of scores) {
+    const scaled = max === 0 ? 0 : Math.floor((score * MAX_SCORE) / max);
+    scores.set(node, reverse ? MAX_SCORE - scaled : scaled);
+  }
+}
