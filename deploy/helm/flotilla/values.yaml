@@ -62,6 +62,7 @@ ingress:
 # A Secret whose key `token` opens the live page. Without it, Flotilla makes a token, which `flotilla open --print` shows.
 pageTokenSecret: ""
 
+# Experimental.
 # Installs no cluster, but the controller that makes one for each student of a Classroom (docs/kubernetes.md). The values above then
 # apply to the clusters of all students, and those of `ingress` to the entrance to their pages.
 classroom:

@@ -12,7 +12,8 @@ export interface ClassroomConfig {
   namespace: string;
   template: ClusterTemplate;
   key: string;
-  address: string;
+  /** Undefined: all addresses, IPv4 and IPv6. */
+  address: string | undefined;
   port: number;
 }
 
@@ -29,13 +30,13 @@ export async function createClassroomService(ports: BasePorts & { client: ApiCli
   const informers = createInformerFactory(ports);
   const recorder = createEventRecorder({ client, clock, log }, { component: "flotilla-classroom" });
   const controller = startClassroomController({ ...ports, informers, recorder, namespace, template, key });
-  const places = new Places(informers, namespace);
+  const places = new Places(informers, namespace, key);
   const ask = askLabs.bind(undefined, clock);
   const collector = new ResultsCollector({ clock, log, client, informers, places, ask }, namespace, key);
   informers.start(stopped.signal);
   controller.start(stopped.signal);
   const collecting = collector.run(stopped.signal);
-  const door = await new Door(places, new Usage({ client, clock, log }, namespace)).listen(config.address, config.port);
+  const door = await new Door(places, new Usage({ client, clock, log }, namespace), log).listen(config.address, config.port);
   return {
     checks: [{ name: "classroom", check: () => controller.fault() }],
     async stop() {

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ConfigMaps, Events, Secrets, type StatefulSet, StatefulSets } from "@flotilla/api";
+import { ConfigMaps, Events, Secrets, Services, type StatefulSet, StatefulSets } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { clusterMaker, pageToken } from "./plan/template.ts";
+import { pageToken, tokenOf } from "./links.ts";
+import { clusterMaker } from "./plan/template.ts";
 import { PROGRESS } from "./results/progress.ts";
 import { classroom, KEY, NAMESPACE, startWithClassroom, TEMPLATE } from "./testing/classroom.ts";
-import { LAST_USED } from "./types.ts";
+import { Classrooms, LAST_USED } from "./types.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -68,5 +69,37 @@ test("the status counts the labs of the classroom that a student has completed",
   c.api.seed(ConfigMaps, { metadata: { name: "math-ana-results", namespace: NAMESPACE }, data: { [PROGRESS]: JSON.stringify(rows) } });
   await c.run(1000);
   assert.equal(c.found().status!.clusters[0]!.labsDone, 1);
+  c.stop.abort();
+});
+
+test("objects of somebody else are neither overwritten nor deleted", async () => {
+  const c = startWithClassroom(classroom(["ana", "ben"]));
+  const at = { namespace: NAMESPACE };
+  c.api.seed(Secrets, { metadata: { name: "math-ana", ...at }, data: { password: "eA==" } });
+  // The template has no Service, so this one doesn't keep the cluster from being created.
+  c.api.seed(Services, { metadata: { name: "math-ben", ...at } });
+  const secret = await c.api.get(Secrets, "math-ana", at);
+  await c.run(2000);
+  assert.deepEqual([...c.sets().keys()], ["math-ben"]);
+  assert.ok(c.api.all(Events).some(({ message }) => message?.includes("the Secret math-ana already exists")));
+  await c.api.patch(Classrooms, "math", { type: "merge", body: { spec: { students: ["eva"] } } }, at);
+  await c.run(2000);
+  assert.deepEqual([...c.sets().keys()], ["math-eva"]);
+  assert.deepEqual(await c.api.get(Secrets, "math-ana", at), secret);
+  assert.equal(c.api.all(Services).length, 1);
+  c.stop.abort();
+});
+
+test("a new link version replaces the token and the pod of that student only", async () => {
+  const c = startWithClassroom(classroom(["ana", "ben"]));
+  const tokens = () => c.api.all(Secrets).map((secret) => secret.stringData?.["token"] ?? atob(secret.data!["token"]!));
+  const templates = () => [...c.sets().values()].map(({ spec }) => JSON.stringify(spec!.template));
+  await c.run(1000);
+  const before = [...tokens(), ...templates()];
+  await c.api.patch(Classrooms, "math", { type: "merge", body: { spec: { linkVersions: { ana: 1 } } } }, { namespace: NAMESPACE });
+  await c.run(1000);
+  const changed = [...tokens(), ...templates()].map((value, i) => value !== before[i]);
+  assert.deepEqual(changed, [true, false, true, false]);
+  assert.equal(tokenOf(KEY, c.sets().get("math-ana")!), tokens()[0]);
   c.stop.abort();
 });

@@ -1,4 +1,13 @@
-import { ConfigMaps, type KubeObject, type ResourceType, Secrets, Services, StatefulSets, undefinedIfGone } from "@flotilla/api";
+import {
+  ConfigMaps,
+  controllerOf,
+  type KubeObject,
+  type ResourceType,
+  Secrets,
+  Services,
+  StatefulSets,
+  undefinedIfGone,
+} from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
 import { controllerKey, ownKey, Reconciler, semanticEqual } from "@flotilla/controller";
@@ -6,7 +15,7 @@ import { parseDuration } from "@flotilla/process";
 import { type ClassroomPlan, type ClusterWrite, planClassroom } from "./plan/plan.ts";
 import { type ClusterTemplate, clusterMaker } from "./plan/template.ts";
 import { labsDone } from "./results/progress.ts";
-import { type Classroom, Classrooms, clusterName } from "./types.ts";
+import { type Classroom, Classrooms, clusterName, STUDENT } from "./types.ts";
 
 export interface ClassroomContext {
   clock: Clock;
@@ -69,7 +78,7 @@ async function carryOut(context: ClassroomContext, classroom: Classroom, plan: C
   const errors: unknown[] = [];
   for (const cluster of plan.write) {
     try {
-      await write(context, cluster);
+      await write(context, classroom, cluster);
       if (cluster.event) recorder.event(classroom, "Normal", cluster.event.reason, cluster.event.message);
     } catch (error) {
       recorder.event(classroom, "Warning", "FailedWrite", `Could not write the cluster ${cluster.name}: ${(error as Error).message}`);
@@ -77,16 +86,35 @@ async function carryOut(context: ClassroomContext, classroom: Classroom, plan: C
     }
   }
   for (const name of plan.remove) {
-    for (const type of KINDS) await client.delete(type, name, { namespace }).catch(undefinedIfGone);
+    for (const type of KINDS) {
+      const object = await client.get(type, name, { namespace }).catch(undefinedIfGone);
+      if (!object || !isPartOfCluster(object, classroom)) continue;
+      await client.delete(type, name, { namespace, preconditions: { uid: object.metadata.uid } }).catch(undefinedIfGone);
+    }
     recorder.event(classroom, "Normal", "Removed", `Removed the cluster ${name}`);
   }
   if (errors.length > 0) throw errors[0];
 }
 
-async function write({ client, namespace }: ClassroomContext, cluster: ClusterWrite): Promise<void> {
-  for (const object of objectsToApply(cluster)) {
+/** Whether the controller has created an object for a student's cluster. The results of "ana" aren't part of the cluster of "ana-results". */
+function isPartOfCluster(object: KubeObject, { metadata }: Classroom): boolean {
+  const student = object.metadata.labels?.[STUDENT] ?? "";
+  return controllerOf(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name!, student);
+}
+
+async function write({ client, namespace }: ClassroomContext, classroom: Classroom, cluster: ClusterWrite): Promise<void> {
+  const writes = objectsToApply(cluster).map((object) => {
     const type = KINDS.find(({ kind }) => kind === object.kind);
     if (!type) throw new Error(`the template of clusters has a ${object.kind}, which a Classroom can't make`);
+    return { type, object };
+  });
+  for (const { type, object } of writes) {
+    const existing = await client.get(type, object.metadata.name!, { namespace }).catch(undefinedIfGone);
+    if (existing && !isPartOfCluster(existing, classroom)) {
+      throw new Error(`the ${type.kind} ${object.metadata.name} already exists; rename the classroom or the student`);
+    }
+  }
+  for (const { type, object } of writes) {
     const options = { namespace, fieldManager: FIELD_MANAGER, force: true };
     await client.patch(type, object.metadata.name!, { type: "apply", body: object }, options);
   }

@@ -12,40 +12,46 @@ const FLAGS = {
   namespace: { type: "string", default: "default", help: "the namespace of the Classrooms and of all clusters" },
   template: { type: "string", default: "", isFile: true, help: "file with the objects of one cluster, from the Helm chart" },
   "key-file": { type: "string", default: "", isFile: true, help: "file with the secret from which the links of all students follow" },
-  "bind-address": { type: "string", default: "0.0.0.0", help: "address to listen on" },
+  "bind-address": { type: "string", default: "", help: "address to listen on; empty: all, IPv4 and IPv6" },
   port: { type: "int", default: 8080, help: "port that leads to the live pages" },
   "healthz-port": { type: "int", default: 8081, help: "port of /healthz" },
 } satisfies FlagSpecs;
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("classroom", "Gives each student of a Classroom a cluster, which runs while it is used.", FLAGS, async (flags, ports) => {
-  const access = flags.kubeconfig
-    ? loadKubeconfig(flags.kubeconfig, readFile)
-    : inClusterConfig(
-        { readFile },
-        { server: flags.kubernetes, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
-      );
-  const client = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla-classroom" });
-  const service = await createClassroomService(
-    { ...ports, client },
-    {
-      namespace: flags.namespace,
-      template: readTemplate(readFile(flags.template)),
-      key: readFile(flags["key-file"]).trim(),
-      address: flags["bind-address"],
-      port: flags.port,
-    },
-  );
-  const checks = [eventLoopCheck(ports.clock), ...service.checks];
-  const pages = await servePages(flags["bind-address"], flags["healthz-port"], async (path) =>
-    path === "/healthz" ? healthPage(path, checks, new URLSearchParams()) : undefined,
-  );
-  return {
-    async stop() {
-      pages.close();
-      await service.stop();
-      client.close();
-    },
-  };
-});
+await runMain(
+  "classroom",
+  "Experimental. Gives each student of a Classroom a cluster, which runs while it is used.",
+  FLAGS,
+  async (flags, ports) => {
+    const access = flags.kubeconfig
+      ? loadKubeconfig(flags.kubeconfig, readFile)
+      : inClusterConfig(
+          { readFile },
+          { server: flags.kubernetes, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
+        );
+    const client = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla-classroom" });
+    const address = flags["bind-address"] || undefined;
+    const service = await createClassroomService(
+      { ...ports, client },
+      {
+        namespace: flags.namespace,
+        template: readTemplate(readFile(flags.template)),
+        key: readFile(flags["key-file"]).trim(),
+        address,
+        port: flags.port,
+      },
+    );
+    const checks = [eventLoopCheck(ports.clock), ...service.checks];
+    const pages = await servePages(address, flags["healthz-port"], async (path) =>
+      path === "/healthz" ? healthPage(path, checks, new URLSearchParams()) : undefined,
+    );
+    return {
+      async stop() {
+        pages.close();
+        await service.stop();
+        client.close();
+      },
+    };
+  },
+);

@@ -9,6 +9,8 @@ export interface Classroom extends KubeObject {
     workers: number;
     /** Numbers or names of the labs that the students have to do. Empty: all count. */
     labs?: string[];
+    /** By student; 0 if missing. Changing it revokes the student's link. */
+    linkVersions?: Record<string, number>;
     /** A duration such as "30m". */
     idleTimeout: string;
     /** Pauses all clusters, also those in use. */
@@ -45,6 +47,8 @@ export const STUDENT = "flotilla.dev/student";
 export const LAST_USED = "flotilla.dev/last-used";
 /** Annotation of a StatefulSet: identifies what its cluster was made from. */
 export const MADE_FROM = "flotilla.dev/made-from";
+/** Annotation of a pod template: the version of the student's link. A change restarts the pod, which reads its token only once. */
+export const LINK_VERSION = "flotilla.dev/link-version";
 
 /** Returns the name of a student's cluster. It is also the first part of the host name of the live page. */
 export const clusterName = (classroom: string, student: string): string => `${classroom}-${student}`;

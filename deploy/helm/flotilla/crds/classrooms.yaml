@@ -19,7 +19,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A cluster of Flotilla for each student of a class. A cluster runs only while its student uses it.
+          description: Experimental. A cluster of Flotilla for each student of a class. A cluster runs only while its student uses it.
           required: [spec]
           x-kubernetes-validations:
             - rule: "!self.metadata.name.contains('.')"
@@ -54,6 +54,11 @@ spec:
                   maxItems: 100
                   x-kubernetes-list-type: set
                   items: { type: string, minLength: 1, maxLength: 63 }
+                linkVersions:
+                  type: object
+                  description: The version of each student's link, 0 by default. Raising it revokes the link and creates a new one.
+                  maxProperties: 1000
+                  additionalProperties: { type: integer, minimum: 0, maximum: 1000000 }
                 idleTimeout:
                   type: string
                   description: A cluster is paused after this time without any action of its student, such as "45m" or "2h".

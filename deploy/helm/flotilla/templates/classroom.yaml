@@ -41,7 +41,8 @@ rules:
   - { apiGroups: [flotilla.dev], resources: [classrooms/finalizers], verbs: [update] }
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get, list, watch, create, patch, delete] }
   - { apiGroups: [""], resources: [configmaps], verbs: [get, list, watch, create, patch, delete] }
-  - { apiGroups: [""], resources: [services, secrets], verbs: [create, patch, delete] }
+  # It reads them to check that it owns them.
+  - { apiGroups: [""], resources: [services, secrets], verbs: [get, create, patch, delete] }
   - { apiGroups: [""], resources: [pods], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [events], verbs: [create, patch] }
 ---
@@ -117,4 +118,22 @@ spec:
   type: {{ .Values.service.type }}
   selector: {{- include "flotilla.selector" . | nindent 4 }}
   ports: [{ name: page, port: 80, targetPort: page }]
+---
+# Students have root in their pods. Only the controller's proxy may connect to these pods, so no student reaches another's cluster.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $name }}-students
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "flotilla.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchExpressions: [{ key: flotilla.dev/student, operator: Exists }]
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{- include "flotilla.selector" . | nindent 14 }}
+            matchExpressions: [{ key: flotilla.dev/student, operator: DoesNotExist }]
+      ports: [{ port: 7069, protocol: TCP }]
 {{- end }}

@@ -6,6 +6,7 @@ import { after, before, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { helm, kubectl } from "@flotilla/testing/clients.ts";
+import { parseAllDocuments } from "yaml";
 import { Harness } from "./harness.ts";
 
 const run = promisify(execFile);
@@ -68,6 +69,19 @@ describe("Helm 4", () => {
     assert.match(said[2]!, /3 worker\(s\) named many-flotilla-worker-N/);
     assert.match(said[1]!, /-o go-template='\{\{range \.items}}.*\{\{"\\n"}}\{\{end}}'$/m);
     assert.doesNotMatch(said.join(""), /warning|deprecated/i);
+  });
+
+  test("only the classroom's controller may connect to the pods of students", async () => {
+    const rendered = await helmSays("template", "class", join(ROOT, "deploy/helm/flotilla"), ...CLASS);
+    const objects = parseAllDocuments(rendered).map((document) => document.toJS());
+    const specOf = (kind: string) => objects.find((object) => object?.kind === kind)?.spec;
+    const student = (operator: string) => [{ key: "flotilla.dev/student", operator }];
+    const controller = { matchLabels: specOf("Deployment").template.metadata.labels, matchExpressions: student("DoesNotExist") };
+    assert.deepEqual(specOf("NetworkPolicy"), {
+      podSelector: { matchExpressions: student("Exists") },
+      policyTypes: ["Ingress"],
+      ingress: [{ from: [{ podSelector: controller }], ports: [{ port: 7069, protocol: "TCP" }] }],
+    });
   });
 
   test("deploy/kubernetes.yaml is what the chart renders", async () => {

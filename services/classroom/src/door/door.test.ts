@@ -1,18 +1,23 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { createServer, request as httpRequest, type IncomingHttpHeaders, type Server } from "node:http";
+import { networkInterfaces } from "node:os";
 import { after, before, beforeEach, test } from "node:test";
+import { silentLogger } from "@flotilla/base";
 import { type Listening, listenOn } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
+import { sessionOf } from "../links.ts";
 import { Door } from "./door.ts";
-import type { Places } from "./places.ts";
 
 const HTML = { accept: "text/html" };
-const COOKIE = { cookie: "flotilla=x" };
+const COOKIE = { cookie: `flotilla=${sessionOf("x")}` };
 let page: Server;
 let pageAt: Listening;
 let door: Listening;
 let isRunning = true;
+let token = "x";
+let address = "127.0.0.1";
 let used: string[] = [];
 
 before(async () => {
@@ -27,10 +32,10 @@ before(async () => {
   });
   pageAt = await listenOn(page, "127.0.0.1", 0);
   const places = {
-    exists: (cluster: string) => cluster === "math-ana",
-    serverOf: () => (isRunning ? `127.0.0.1:${pageAt.port}` : undefined),
+    tokenOf: (cluster: string) => (cluster === "math-ana" ? token : undefined),
+    serverOf: () => (isRunning ? `${address}:${pageAt.port}` : undefined),
   };
-  door = await new Door(places as unknown as Places, { note: (cluster) => void used.push(cluster) }).listen("127.0.0.1", 0);
+  door = await new Door(places, { note: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
 });
 after(() => {
   door.close();
@@ -38,8 +43,13 @@ after(() => {
 });
 beforeEach(() => {
   isRunning = true;
+  token = "x";
+  address = "127.0.0.1";
   used = [];
 });
+
+const open = (path: string) =>
+  new WebSocket(`ws://127.0.0.1:${door.port}${path}`, { headers: { ...COOKIE, host: "math-ana.class.example.com" } });
 
 function ask(path: string, headers: object = {}, method = "GET", host = "math-ana.class.example.com") {
   return new Promise<{ code: number; headers: IncomingHttpHeaders; body: string }>((resolve, reject) => {
@@ -53,7 +63,7 @@ function ask(path: string, headers: object = {}, method = "GET", host = "math-an
 }
 
 test("requests reach the page of the student's cluster with the name that the browser used", async () => {
-  const { code, headers, body } = await ask("/secret/table?at=1");
+  const { code, headers, body } = await ask("/secret/table?at=1", COOKIE);
   assert.deepEqual([code, headers["x-host"], body], [201, "math-ana.class.example.com", "GET /secret/table?at=1"]);
   assert.equal((await ask("/", {}, "GET", "other.class.example.com")).code, 404);
 });
@@ -85,7 +95,6 @@ test("while the cluster sleeps, a visitor gets a page that asks again, and wakes
 });
 
 test("WebSockets pass, and keys in a terminal count as use", async () => {
-  const open = (path: string) => new WebSocket(`ws://127.0.0.1:${door.port}${path}`, { headers: { host: "math-ana.class.example.com" } });
   const heard: string[] = [];
   for (const path of ["/secret/stream", "/secret/terminal?columns=80"]) {
     const socket = open(path);
@@ -93,7 +102,35 @@ test("WebSockets pass, and keys in a terminal count as use", async () => {
     socket.on("open", () => socket.send(path));
     await eventually("the answer", () => heard.includes(`heard ${path}`));
     socket.close();
+    await once(socket, "close");
     if (path.endsWith("stream")) assert.deepEqual(used, []);
   }
   assert.ok(used.length > 0);
+});
+
+test("a wrong token or cookie neither wakes a cluster nor reaches it", async () => {
+  assert.equal((await ask("/?token=wrong", HTML)).code, 401);
+  assert.equal((await ask("/secret/", { ...HTML, cookie: "flotilla=wrong" })).code, 401);
+  assert.deepEqual(used, []);
+});
+
+test("a revoked link stops working at once, also on open WebSockets", async () => {
+  const socket = open("/secret/terminal");
+  const heard: string[] = [];
+  socket.on("message", (text) => heard.push(String(text)));
+  await once(socket, "message");
+  token = "y";
+  socket.send("ls");
+  await once(socket, "close");
+  assert.deepEqual([heard, used], [["hello"], []]);
+  assert.equal((await ask("/?token=x", HTML)).code, 401);
+  assert.equal((await ask("/secret/", COOKIE)).code, 401);
+  assert.match((await once(open("/secret/terminal"), "error"))[0].message, /401/);
+  assert.equal((await ask("/?token=y", HTML)).code, 201);
+});
+
+test("pods with an IPv6 address are reached", async (t) => {
+  if (!Object.values(networkInterfaces()).some((list) => list?.some(({ family }) => family === "IPv6"))) return t.skip("no IPv6");
+  address = "[::ffff:127.0.0.1]";
+  assert.equal((await ask("/secret/table", COOKIE)).code, 201);
 });

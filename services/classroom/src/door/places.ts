@@ -1,5 +1,7 @@
 import { isPodTerminal, Pods, StatefulSets } from "@flotilla/api";
+import { familyOf, joinHostPort } from "@flotilla/base";
 import type { InformerFactory } from "@flotilla/client";
+import { tokenOf } from "../links.ts";
 import { STUDENT } from "../types.ts";
 
 const PAGE_PORT = 7069;
@@ -8,24 +10,29 @@ const PAGE_PORT = 7069;
 export class Places {
   private readonly informers: InformerFactory;
   private readonly namespace: string;
+  private readonly key: string;
 
-  constructor(informers: InformerFactory, namespace: string) {
+  constructor(informers: InformerFactory, namespace: string, key: string) {
     this.informers = informers;
     this.namespace = namespace;
+    this.key = key;
     this.sets();
     this.pods();
   }
 
-  /** Whether there is a student's cluster with this name, also if it is paused. */
-  exists(cluster: string): boolean {
-    return this.sets().lister.get(cluster, this.namespace)?.metadata.labels?.[STUDENT] !== undefined;
+  /** Returns the current token of a student's cluster, also if it is paused. Undefined if there is no such cluster. */
+  tokenOf(cluster: string): string | undefined {
+    const set = this.sets().lister.get(cluster, this.namespace);
+    return set?.metadata.labels?.[STUDENT] === undefined ? undefined : tokenOf(this.key, set);
   }
 
   /** Returns host:port of the live page, or undefined while the cluster is paused or its pod has not started. */
   serverOf(cluster: string): string | undefined {
     const pod = this.pods().lister.get(`${cluster}-0`, this.namespace);
-    const isThere = pod?.status?.podIP && !pod.metadata.deletionTimestamp && !isPodTerminal(pod);
-    return isThere ? `${pod.status!.podIP}:${PAGE_PORT}` : undefined;
+    if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
+    // By default the dashboard listens on IPv4 only, also in a dual-stack pod whose primary address is IPv6.
+    const ipv4 = pod.status.podIPs?.find(({ ip }) => familyOf(ip) === "IPv4")?.ip;
+    return joinHostPort(ipv4 ?? pod.status.podIP, PAGE_PORT);
   }
 
   private sets() {

@@ -11,15 +11,8 @@ const PRECISION_MS = 60_000;
 export const isVisit = ({ method, headers }: IncomingMessage): boolean =>
   method === "GET" && (headers.accept?.includes("text/html") ?? false);
 
-/**
- * Whether a request shows that somebody works with the cluster. A page that is merely open doesn't: it reads all the time.
- * Requests without the link's token or the page's cookie don't count either, or else robots would wake all clusters.
- * The live page itself decides who may use it.
- */
-export function isUse(request: IncomingMessage): boolean {
-  const mayKnowPage = /[?&]token=./.test(request.url ?? "") || /(^|; )flotilla=/.test(request.headers.cookie ?? "");
-  return mayKnowPage && (isVisit(request) || request.method === "POST");
-}
+/** Whether a request shows that somebody works with the cluster. A page that is merely open doesn't: it reads all the time. */
+export const isUse = (request: IncomingMessage): boolean => isVisit(request) || request.method === "POST";
 
 /** Writes down when each cluster was last used. The controller wakes and pauses clusters by that. */
 export class Usage {

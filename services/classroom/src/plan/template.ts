@@ -1,8 +1,9 @@
-import { createHash, createHmac } from "node:crypto";
+import { createHash } from "node:crypto";
 import type { ConfigMap, KubeObject } from "@flotilla/api";
 import { controllerRef } from "@flotilla/controller";
 import { parse, parseAllDocuments, stringify } from "yaml";
-import { CLASSROOM, type Classroom, Classrooms, clusterName, MADE_FROM, STUDENT } from "../types.ts";
+import { pageToken } from "../links.ts";
+import { CLASSROOM, type Classroom, Classrooms, clusterName, LINK_VERSION, MADE_FROM, STUDENT } from "../types.ts";
 
 /** Words in the template that stand for the name of a cluster, and for the token that opens its live page. */
 const NAME = "CLUSTER-NAME";
@@ -15,9 +16,6 @@ export interface ClusterObjects {
   /** Differs if anything in the objects does, except for whether the cluster runs. */
   madeFrom: string;
 }
-
-/** Returns the token of a cluster's live page. It follows from the key, so nobody has to read Secrets to know it. */
-export const pageToken = (key: string, cluster: string): string => createHmac("sha256", key).update(cluster).digest("base64url");
 
 /** The objects of one cluster as the Helm chart has rendered them, with words in place of its name and its token. */
 export type ClusterTemplate = readonly KubeObject[];
@@ -36,18 +34,20 @@ export const readTemplate = (text: string): ClusterTemplate =>
 export function clusterMaker(template: ClusterTemplate, key: string, classroom: Classroom): (student: string) => ClusterObjects {
   // All clusters of a classroom have the same size. Names and tokens have no characters that JSON writes differently.
   const text = JSON.stringify(template.map((object) => withMachines(object, classroom)));
+  const versions = new Map(Object.entries(classroom.spec.linkVersions ?? {}));
   return (student) => {
     const name = clusterName(classroom.metadata.name!, student);
     const labels = { [CLASSROOM]: classroom.metadata.name!, [STUDENT]: student };
-    const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, pageToken(key, name)));
-    const objects = own.map((object) => prepare(object, classroom, labels));
+    const version = versions.get(student) ?? 0;
+    const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, pageToken(key, name, version)));
+    const objects = own.map((object) => prepare(object, classroom, labels, version));
     const madeFrom = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
     for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [MADE_FROM]: madeFrom };
     return { name, objects, madeFrom };
   };
 }
 
-function prepare(object: KubeObject, classroom: Classroom, labels: Record<string, string>): KubeObject {
+function prepare(object: KubeObject, classroom: Classroom, labels: Record<string, string>, linkVersion: number): KubeObject {
   const { metadata, ...rest } = object;
   const made: any = {
     ...rest,
@@ -58,7 +58,11 @@ function prepare(object: KubeObject, classroom: Classroom, labels: Record<string
       ownerReferences: [controllerRef(Classrooms, classroom)],
     },
   };
-  if (made.kind === "StatefulSet") made.spec.template.metadata.labels = { ...made.spec.template.metadata.labels, ...labels };
+  if (made.kind === "StatefulSet") {
+    const pod = made.spec.template.metadata;
+    pod.labels = { ...pod.labels, ...labels };
+    if (linkVersion !== 0) pod.annotations = { ...pod.annotations, [LINK_VERSION]: String(linkVersion) };
+  }
   return made;
 }
 

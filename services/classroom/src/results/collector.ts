@@ -3,7 +3,7 @@ import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, InformerFactory } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
 import type { Places } from "../door/places.ts";
-import { pageToken } from "../plan/template.ts";
+import { tokenOf } from "../links.ts";
 import { CLASSROOM, STUDENT } from "../types.ts";
 import type { LabNews } from "./page-labs.ts";
 import { PROGRESS, progressOf, RESULTS } from "./progress.ts";
@@ -54,17 +54,20 @@ export class ResultsCollector {
   }
 
   /** Asks one cluster. If it doesn't answer, it is asked again in the next round. */
-  private async collect({ metadata }: StatefulSet, server: string): Promise<void> {
+  private async collect(set: StatefulSet, server: string): Promise<void> {
     const { client, clock, informers, log } = this.ports;
-    const { name, labels, ownerReferences } = metadata;
+    const { name, labels, ownerReferences } = set.metadata;
     try {
-      const { classroom, results } = await this.ports.ask(server, pageToken(this.key, name!), labels![STUDENT]!);
+      const { classroom, results } = await this.ports.ask(server, tokenOf(this.key, set), labels![STUDENT]!);
       this.answered.set(server, clock.now());
       if (results === undefined) return;
       const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(progressOf(classroom.labs)) };
       const target = `${name}-results`;
       const { namespace } = this;
       const before = informers.informer(ConfigMaps, { namespace }).lister.get(target, namespace);
+      if (before && [CLASSROOM, STUDENT].some((label) => before.metadata.labels?.[label] !== labels![label])) {
+        return log.warn("results are not saved, because another ConfigMap has their name", { cluster: name, configMap: target });
+      }
       if (semanticEqual(before?.data, data)) return;
       const own = { [CLASSROOM]: labels![CLASSROOM], [STUDENT]: labels![STUDENT] };
       const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: target, labels: own, ownerReferences }, data };

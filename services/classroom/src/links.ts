@@ -1,0 +1,31 @@
+// The tokens in the students' links, and how requests prove that they know one.
+import { createHmac, timingSafeEqual } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import type { StatefulSet } from "@flotilla/api";
+import { LINK_VERSION } from "./types.ts";
+
+const hmac = (key: string, text: string): string => createHmac("sha256", key).update(text).digest("base64url");
+
+/** Returns the token of a cluster's dashboard. Each version gives another one, which revokes the earlier links. */
+export const pageToken = (key: string, cluster: string, version = 0): string =>
+  hmac(key, version === 0 ? cluster : `${cluster}/${version}`);
+
+export const tokenOf = (key: string, { metadata, spec }: StatefulSet): string =>
+  pageToken(key, metadata.name!, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
+
+/** The cookie that the dashboard sets for a token (`Access` in flotillad). */
+export const sessionOf = (token: string): string => hmac(token, "cookie");
+
+function isEqual(given: string, wanted: string): boolean {
+  const givenBytes = Buffer.from(given);
+  const wantedBytes = Buffer.from(wanted);
+  return givenBytes.length === wantedBytes.length && timingSafeEqual(givenBytes, wantedBytes);
+}
+
+/** Whether a request has this token in its URL, or the session cookie for it. */
+export function isAuthenticated({ url = "", headers }: Pick<IncomingMessage, "url" | "headers">, token: string): boolean {
+  const query = new URLSearchParams(url.split("?")[1]);
+  if (isEqual(query.get("token") ?? "", token)) return true;
+  const session = `flotilla=${sessionOf(token)}`;
+  return (headers.cookie ?? "").split("; ").some((cookie) => isEqual(cookie, session));
+}
