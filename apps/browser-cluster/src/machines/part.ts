@@ -37,19 +37,25 @@ export function processPart(place: Place, process: Supervised): Part {
 }
 
 /** How often somebody looks whether a member of the store has ended and must be started again. */
-const LOOK_MS = 700;
+export const POLL_INTERVAL_MS = 700;
+/**
+ * A killed member stays down at least this long, as a real one does until its kubelet notices. A leader that is back before the others
+ * have seen its connections refused can win the election again.
+ */
+const RESTART_DELAY_MS = 1000;
 
 export function storePart(machine: string, member: SimMember, simulator: Simulator): Part {
   let isOn = true;
   let starts = 0;
+  let restartAt_ms = 0;
   const start = () => {
     if (!isOn || member.kind !== "down") return;
     starts++;
     member.start();
   };
   const look = () => {
-    start();
-    simulator.after(LOOK_MS, look);
+    if (simulator.now_ms >= restartAt_ms) start();
+    simulator.after(POLL_INTERVAL_MS, look);
   };
   simulator.after(0, look);
   return {
@@ -62,7 +68,10 @@ export function storePart(machine: string, member: SimMember, simulator: Simulat
     get starts() {
       return starts;
     },
-    kill: () => member.stop("killed", false),
+    kill() {
+      restartAt_ms = simulator.now_ms + RESTART_DELAY_MS;
+      member.stop("killed", false);
+    },
     pause: () => member.pause(),
     resume: () => member.resume(),
     switchOff() {

@@ -11,6 +11,8 @@ export interface Witness {
 }
 
 const START_MS = [50, 1500] as const;
+/** The addresses of pods end in 1 to this number. */
+const ADDRESSES = 250;
 const KILLED: End = { exitCode: 137, reason: "Error" };
 const TERMINATED: End = { exitCode: 143, reason: "Error" };
 
@@ -58,7 +60,7 @@ export class HollowRuntime {
     const observed = this.records.get(uid)?.observed ?? emptyObservation(uid, pod.metadata.name, pod.metadata.namespace);
     const record: Record = { pod, observed, isStopping: false };
     this.records.set(uid, record);
-    const ips = [`${this.subnet}.${1 + (this.serial % 250)}`];
+    const ips = [this.freeAddress()];
     record.observed.sandboxes.unshift({ id, attempt, ready: true, createdAt_ms: this.now_ms, ips });
     return id;
   }
@@ -142,6 +144,17 @@ export class HollowRuntime {
       for (const container of record.observed.containers) this.exit(record.pod, container, KILLED);
       this.endSandboxes(record);
     }
+  }
+
+  /** Returns an address that no running sandbox has. Addresses are used in turn, so one that was just released isn't reused at once. */
+  private freeAddress(): string {
+    const sandboxes = [...this.records.values()].flatMap(({ observed }) => observed.sandboxes);
+    const used = new Set(sandboxes.flatMap(({ ready, ips }) => (ready ? ips : [])));
+    for (let offset = 0; offset < ADDRESSES; offset++) {
+      const address = `${this.subnet}.${1 + ((this.serial + offset) % ADDRESSES)}`;
+      if (!used.has(address)) return address;
+    }
+    throw new Error(`no IP addresses available in ${this.subnet}.0/24`);
   }
 
   private get now_ms(): number {
