@@ -15,6 +15,9 @@ const PAUSE_MS = 100;
 /** The runtime of machines that only exist in a browser's tab. */
 const PRETENDED = "pretended";
 
+/** Marks the namespaces that labs have created. No others are deleted. */
+const MANAGED_BY = { label: "app.kubernetes.io/managed-by", value: "flotilla-lab" };
+
 export const namespaceOf = (lab: string): string => `lab-${lab}`;
 
 /** @throws TutorError if no lab is going on */
@@ -41,7 +44,7 @@ async function prepare(desk: Desk, found: FoundLab, archive: Archive, tell: (tex
   await endCurrent(desk, true);
   const flagsBefore = (await control.status()).config?.flags ?? [];
   const namespace = namespaceOf(name);
-  await removeNamespace(desk, namespace, true);
+  if ((await removeNamespace(desk, namespace, true)) === "foreign") throw new TutorError((words) => words.namespaceTaken(namespace));
   const values = valuesFor(name, spec, student);
   const scripts = desk.scripts(namespace, values);
   await desk.makeImages(spec.images, scripts, tell);
@@ -88,7 +91,7 @@ async function checkSize(desk: Desk, { lab }: FoundLab): Promise<void> {
 
 /** Creates a namespace, and waits for its service account. Without it, the lab's pods would be refused. */
 async function createNamespace({ api, ports }: Desk, name: string): Promise<void> {
-  await api.create(Namespaces, { metadata: { name } });
+  await api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } });
   const end_ms = ports.clock.monotonic() + LIMIT_MS;
   for (;;) {
     try {
@@ -101,12 +104,14 @@ async function createNamespace({ api, ports }: Desk, name: string): Promise<void
   }
 }
 
-async function removeNamespace({ api, ports }: Desk, name: string, wait: boolean): Promise<void> {
+/** Deletes the namespace of a lab. "foreign": it exists, but no lab has created it, so it stays. */
+async function removeNamespace({ api, ports }: Desk, name: string, wait: boolean): Promise<"removed" | "foreign"> {
   const gone = (error: unknown) => {
     if (!isNotFound(error)) throw error;
   };
   const exists = await api.get(Namespaces, name).catch(gone);
-  if (!exists) return;
+  if (!exists) return "removed";
+  if (exists.metadata.labels?.[MANAGED_BY.label] !== MANAGED_BY.value) return "foreign";
   // Without a grace period, so that nobody has to wait for programs that ignore SIGTERM.
   await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }).catch(gone);
   await api.delete(Namespaces, name).catch(gone);
@@ -115,4 +120,5 @@ async function removeNamespace({ api, ports }: Desk, name: string, wait: boolean
     if (ports.clock.monotonic() > end_ms) throw new TutorError((words) => words.namespaceStays(name));
     await sleep(ports.clock, PAUSE_MS);
   }
+  return "removed";
 }

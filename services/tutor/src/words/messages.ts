@@ -36,6 +36,7 @@ export interface Messages {
   notPrepared: string;
   needsMachines: (controlPlanes: number, workers: number) => string;
   needsRealMachines: string;
+  namespaceTaken: (name: string) => string;
   namespaceStays: (name: string) => string;
   needsProgram: (name: string, debianPackage: string) => string;
 }
@@ -93,6 +94,8 @@ export const MESSAGES: Record<Language, Messages> = {
     needsMachines: (controlPlanes, workers) =>
       `this lab needs ${controlPlanes} control planes and ${workers} workers; make a cluster with: ${upWith(controlPlanes, workers)}`,
     needsRealMachines: "this lab needs real machines; on your own computer, this starts a cluster with them: npm start",
+    namespaceTaken: (name) =>
+      `the namespace ${name} was not created by a lab, and this lab needs its name; if you no longer need it: kubectl delete namespace ${name}`,
     namespaceStays: (name) => `the namespace ${name} stays; see why with: flotilla why namespace/${name}`,
     needsProgram: (name, debianPackage) =>
       `labs need the program ${name}; install it (on Debian and Ubuntu: apt-get install ${debianPackage})`,
@@ -146,6 +149,8 @@ export const MESSAGES: Record<Language, Messages> = {
     needsMachines: (controlPlanes, workers) =>
       `esta práctica necesita ${controlPlanes} planos de control y ${workers} workers; crea un clúster con: ${upWith(controlPlanes, workers)}`,
     needsRealMachines: "esta práctica necesita máquinas de verdad; en tu ordenador, esta orden arranca un clúster con ellas: npm start",
+    namespaceTaken: (name) =>
+      `el namespace ${name} no lo creó una práctica, y esta necesita su nombre; si ya no lo necesitas: kubectl delete namespace ${name}`,
     namespaceStays: (name) => `el namespace ${name} no desaparece; mira por qué con: flotilla why namespace/${name}`,
     needsProgram: (name, debianPackage) =>
       `las prácticas necesitan el programa ${name}; instálalo (en Debian y Ubuntu: apt-get install ${debianPackage})`,

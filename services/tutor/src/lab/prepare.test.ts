@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Namespaces } from "@flotilla/api";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { FakeClock } from "@flotilla/testing";
+import type { FoundLab } from "./catalog.ts";
+import type { Desk } from "./desk.ts";
+import { begin } from "./prepare.ts";
+
+test("a lab doesn't delete a namespace of the user that has its name", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  api.seed(Namespaces, { metadata: { name: "lab-parts" } });
+  api.react("deletecollection", "pods", () => assert.fail("the pods are deleted"));
+  const desk = {
+    api,
+    ports: { clock },
+    control: { status: async () => ({ machines: [] }) },
+    ongoing: () => undefined,
+    alone: (work: () => Promise<unknown>) => work(),
+  } as unknown as Desk;
+  const found = { lab: { name: "parts", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
+  await assert.rejects(begin(desk, found, desk.archive, assert.fail), /the namespace lab-parts was not created by a lab/);
+  assert.deepEqual(api.writes(), []);
+});
