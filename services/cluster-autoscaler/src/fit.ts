@@ -15,7 +15,7 @@ import {
   volumeBinding,
   volumeRestrictions,
   volumeZone,
-} from "@flotilla/api/scheduling.ts";
+} from "@flotilla/api/scheduling/index.ts";
 import { type Group, isLeaving, type View } from "./view.ts";
 
 /** The scheduler's filters, except for those about devices and declared features, which a node group's template doesn't describe. */

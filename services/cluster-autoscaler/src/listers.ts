@@ -10,7 +10,7 @@ import {
   StorageClasses,
   VolumeAttachments,
 } from "@flotilla/api";
-import { type Listers, VolumeCatalog } from "@flotilla/api/scheduling.ts";
+import { type Listers, VolumeCatalog } from "@flotilla/api/scheduling/index.ts";
 import type { Informer, InformerFactory } from "@flotilla/client";
 
 /** Returns what the scheduler's filters read besides nodes and pods, and the informers that must have synced first. */

@@ -1,5 +1,5 @@
 import { controllerOf, findCondition, type Pod } from "@flotilla/api";
-import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { acceptsPods, isReady, Simulation } from "./fit.ts";
 import { type Group, groupOf, isLeaving, type View } from "./view.ts";
 

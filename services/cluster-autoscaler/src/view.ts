@@ -1,5 +1,5 @@
 import type { Node, Pod } from "@flotilla/api";
-import type { Listers } from "@flotilla/api/scheduling.ts";
+import type { Listers } from "@flotilla/api/scheduling/index.ts";
 
 /** A node group as the cloud describes it. */
 export interface Group {

@@ -1,6 +1,6 @@
 import type { Node, Pod } from "@flotilla/api";
-import type { Amounts } from "@flotilla/api/scheduling.ts";
-import { NodeInfo, podKey } from "@flotilla/api/scheduling.ts";
+import type { Amounts } from "@flotilla/api/scheduling/index.ts";
+import { NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
 import { alternatingZones, zoneOf } from "./zones.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { NodeInfo, Reservation } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo, Reservation } from "@flotilla/api/scheduling/index.ts";
 import { type Random, randomInt } from "@flotilla/base";
 import { type Cycle, FilterError, type Instance, type Plugin, type Rejection, reject } from "./plugin.ts";
 

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { type NodeInfo, podKey } from "@flotilla/api/scheduling.ts";
+import { type NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
 
 /**
  * Owns the nominations of preemption. Until a nominated pod is bound or deleted, pods of the same or lower priority must leave

@@ -1,6 +1,6 @@
 // The plugin interface as the scheduler uses it: with devices, disruption budgets, and volumes that can be reserved.
 import type { PodDisruptionBudget } from "@flotilla/api";
-import type * as scheduling from "@flotilla/api/scheduling.ts";
+import type * as scheduling from "@flotilla/api/scheduling/index.ts";
 import type { DeviceBook } from "./devices/device-book.ts";
 import type { VolumeBook } from "./volumes/volume-book.ts";
 
@@ -12,7 +12,7 @@ export {
   normalizeByMax,
   type Rejection,
   reject,
-} from "@flotilla/api/scheduling.ts";
+} from "@flotilla/api/scheduling/index.ts";
 
 export interface Listers extends scheduling.Listers {
   budgets(namespace: string): PodDisruptionBudget[];

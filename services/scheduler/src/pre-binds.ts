@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { allOf, podKey, type Reservation } from "@flotilla/api/scheduling.ts";
+import { allOf, podKey, type Reservation } from "@flotilla/api/scheduling/index.ts";
 import type { ReservedBy } from "./decide.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { findCondition, isPodTerminating, matchesLabelSelector, type Pod, type PodDisruptionBudget } from "@flotilla/api";
-import { type NodeInfo, podKey } from "@flotilla/api/scheduling.ts";
+import { type NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
 import { type Framework, rejectionOn } from "./decide.ts";
 import type { Cycle, Listers, Rejection } from "./plugin.ts";
 

@@ -1,5 +1,5 @@
 import { isPodTerminating, type Pod } from "@flotilla/api";
-import { podKey } from "@flotilla/api/scheduling.ts";
+import { podKey } from "@flotilla/api/scheduling/index.ts";
 import { Backoff, type Clock, type Random } from "@flotilla/base";
 import BTreeModule from "sorted-btree";
 import type { ClusterEvent } from "./plugin.ts";

@@ -1,5 +1,5 @@
 import { findCondition, isNotFound, isPodTerminating, type Pod } from "@flotilla/api";
-import { type NodeInfo, podAmounts, podKey } from "@flotilla/api/scheduling.ts";
+import { type NodeInfo, podAmounts, podKey } from "@flotilla/api/scheduling/index.ts";
 import type { Timer } from "@flotilla/base";
 import type { Cache } from "./cache.ts";
 import { type Decision, decide, type Framework, type ReservedBy } from "./decide.ts";

@@ -1,5 +1,5 @@
 import type { Node } from "@flotilla/api";
-import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 
 /** Returns a text that is the same for all nodes of a zone. Zones of different regions may have the same name. */
 export function zoneOf({ metadata: { labels = {} } }: Node): string {

@@ -81,7 +81,9 @@ const find = <T extends KubeObject>(api: ApiClient, type: ResourceType<T>, { nam
 async function refuseForeign<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, metadata: KubeObject["metadata"]): Promise<void> {
   const existing = await find(api, type, metadata);
   if (!existing || isOwned(existing)) return;
-  throw new UsageError(`${type.kind} ${objectKey(metadata)} already exists and was not created by Flotilla; delete it, or join under another name`);
+  throw new UsageError(
+    `${type.kind} ${objectKey(metadata)} already exists and was not created by Flotilla; delete it, or join under another name`,
+  );
 }
 
 /** Deletes an object if `join` has created it. */

@@ -40,8 +40,7 @@ export function startExecutionController(context: FederationContext): Reconciler
       const cluster = clusterOfWorks(namespace);
       if (!work || !cluster) return executor.forget(key);
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
-      if (work.metadata.deletionTimestamp)
-        return executor.remove(work, members.get(cluster), { isReady, isLeaving: isLeaving(cluster) });
+      if (work.metadata.deletionTimestamp) return executor.remove(work, members.get(cluster), { isReady, isLeaving: isLeaving(cluster) });
       const member = members.get(cluster);
       if (!member) return undefined; // its connection leads here again
       try {

@@ -97,7 +97,11 @@ test("an override can't change which object is written", () => {
 
 test("an image override only follows the object's own fields", () => {
   const change = (path: string) =>
-    withOverrides(web(), [override("x", { imageOverrider: [{ predicate: { path }, component: "Tag", operator: "replace", value: "2" }] })], madrid);
+    withOverrides(
+      web(),
+      [override("x", { imageOverrider: [{ predicate: { path }, component: "Tag", operator: "replace", value: "2" }] })],
+      madrid,
+    );
   assert.match(JSON.stringify(change("/spec/template/spec/containers/0/image")), /"web:2"/);
   for (const path of ["/__proto__/polluted", "/constructor/name", "/spec/replicas"]) assert.throws(() => change(path), /no image at/);
 });

@@ -10,7 +10,7 @@ import {
   ResourceClaims,
   type ResourceSlice,
 } from "@flotilla/api";
-import type { Amounts, Reservation } from "@flotilla/api/scheduling.ts";
+import type { Amounts, Reservation } from "@flotilla/api/scheduling/index.ts";
 import { type Random, rfc3339, uuid } from "@flotilla/base";
 import type { Lister } from "@flotilla/client";
 import { allocate, type DeviceWorld } from "./allocate.ts";

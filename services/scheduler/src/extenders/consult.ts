@@ -1,4 +1,4 @@
-import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import type { Logger } from "@flotilla/base";
 import type { Cycle, Plugin, Rejection } from "../plugin.ts";
 import type { Extender } from "./extender.ts";

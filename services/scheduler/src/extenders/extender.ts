@@ -1,5 +1,5 @@
 import type { Node, Pod } from "@flotilla/api";
-import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import type { ExtenderDocument } from "../configuration/document.ts";
 import type { Rejection } from "../plugin.ts";
 import type { Preemption } from "../preempt.ts";

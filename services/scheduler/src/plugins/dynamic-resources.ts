@@ -1,6 +1,6 @@
 import { controllerOf, type Node, type Pod, type ResourceClaim } from "@flotilla/api";
-import type { NodeInfo } from "@flotilla/api/scheduling.ts";
-import { allOf, type Reservation } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
+import { allOf, type Reservation } from "@flotilla/api/scheduling/index.ts";
 import type { DeviceWorld } from "../devices/allocate.ts";
 import type { DeviceBook } from "../devices/device-book.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";

@@ -9,7 +9,7 @@ import {
   volumeBinding,
   volumeRestrictions,
   volumeZone,
-} from "@flotilla/api/scheduling.ts";
+} from "@flotilla/api/scheduling/index.ts";
 import type { Plugin } from "../plugin.ts";
 import { dynamicResources } from "./dynamic-resources.ts";
 import { imageLocality } from "./image-locality.ts";

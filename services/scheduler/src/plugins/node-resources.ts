@@ -1,5 +1,5 @@
 import { isExtendedResourceName } from "@flotilla/api";
-import { filterResources, type NodeInfo } from "@flotilla/api/scheduling.ts";
+import { filterResources, type NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 

@@ -1,5 +1,5 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
-import type { NodeInfo } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import type { DeviceWorld } from "../devices/allocate.ts";
 import { type Stock, stockOf } from "../devices/extended-resources.ts";
 import { type Cycle, MAX_SCORE } from "../plugin.ts";

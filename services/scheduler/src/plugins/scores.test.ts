@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod, PodSpec } from "@flotilla/api";
-import { interPodAffinity, NodeInfo, podAmounts, podTopologySpread } from "@flotilla/api/scheduling.ts";
+import { interPodAffinity, NodeInfo, podAmounts, podTopologySpread } from "@flotilla/api/scheduling/index.ts";
 import type { Cycle, Listers } from "../plugin.ts";
 import { imageLocality } from "./image-locality.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";

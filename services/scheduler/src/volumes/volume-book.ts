@@ -9,8 +9,8 @@ import {
   reserveFor,
   SELECTED_NODE,
 } from "@flotilla/api";
-import type { NodeInfo, Reservation } from "@flotilla/api/scheduling.ts";
-import { isBound, type StorageListers, VolumeCatalog, type VolumeChoice } from "@flotilla/api/scheduling.ts";
+import type { NodeInfo, Reservation } from "@flotilla/api/scheduling/index.ts";
+import { isBound, type StorageListers, VolumeCatalog, type VolumeChoice } from "@flotilla/api/scheduling/index.ts";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, Lister } from "@flotilla/client";
 
