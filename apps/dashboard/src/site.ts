@@ -31,6 +31,7 @@ showPage(document.body, {
 });
 // From the second visit on, the site also opens without a network. Its files are loaded when the cluster has started, which would
 // otherwise take longer.
+// If the browser refuses service workers, the site still works online.
 if (!isPart) browser.after(STARTED_MS, () => void navigator.serviceWorker?.register("offline.js").catch(() => {}));
 if (isPart)
   // Somebody may have many clusters on one page. Those that nobody sees wait.

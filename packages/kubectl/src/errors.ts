@@ -5,8 +5,8 @@ export class CommandError extends Error {
   override name = "CommandError";
   readonly code: number;
 
-  constructor(message: string, code = 1) {
-    super(message);
+  constructor(message: string, code = 1, options?: ErrorOptions) {
+    super(message, options);
     this.code = code;
   }
 }

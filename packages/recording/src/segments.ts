@@ -70,6 +70,7 @@ export class Segments {
       const end = this.known[at + 1]?.start ?? Number.POSITIVE_INFINITY;
       if (end < from) return;
       // The file may have been removed in the meantime, because newer ones needed its space.
+      // One that is damaged is skipped too, so that the rest of the recording stays readable.
       yield linesOf(await this.files.read(segment.start).catch(() => ""));
     }
   }
@@ -109,6 +110,7 @@ export class Segments {
   }
 
   private async pack(segment: Segment): Promise<void> {
+    // Compression is optional: if it fails, such as on a full disk, the file stays as it is, and the next start tries again.
     segment.bytes = await this.files.pack(segment.start).catch(() => segment.bytes);
     this.limit();
   }

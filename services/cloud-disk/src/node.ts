@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdir, readlink, rm, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { undefinedIfMissing } from "@flotilla/base";
 import { devicePath } from "@flotilla/cloud-api";
 import { Code, type Handlers, RpcError } from "@flotilla/rpc";
 import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/gen/csi/v1/csi.ts";
@@ -36,7 +37,7 @@ export function nodeHandlers({ nodeName, machineRoot }: Machine): Handlers<typeo
           "a disk can't be published read-only: set readOnly on the volumeMounts of the containers",
         );
       }
-      const folder = await readlink(join(machineRoot, devicePath(volumeId))).catch(() => undefined);
+      const folder = await readlink(join(machineRoot, devicePath(volumeId))).catch(undefinedIfMissing);
       if (!folder) throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
       const group = volumeCapability?.accessType?.$case === "mount" ? volumeCapability.accessType.value.volumeMountGroup : "";
       if (group) {

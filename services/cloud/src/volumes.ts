@@ -37,7 +37,7 @@ export class Volumes {
   list = (): Volume[] => Object.values(this.ports.store.records.volumes);
 
   find(id: string): Volume {
-    const volume = this.ports.store.records.volumes[id];
+    const volume = this.list().find((each) => each.id === id);
     if (!volume) throw new CloudError("NotFound", `there is no volume "${id}"`);
     return volume;
   }

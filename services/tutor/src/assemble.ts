@@ -28,7 +28,7 @@ export async function createTutor(ports: TutorPorts, config: TutorConfig): Promi
   return {
     async stop() {
       stopped.abort();
-      await running.catch(() => {});
+      await running.catch(() => {}); // reported above
     },
   };
 }

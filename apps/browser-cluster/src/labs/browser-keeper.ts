@@ -41,7 +41,7 @@ export function browserKeeper(factory: DatabaseFactory): Keeper {
     try {
       return await use((await opened).transaction(NAME, "readwrite").objectStore(NAME));
     } catch {
-      return otherwise;
+      return otherwise; // browsers refuse storage in many ways (private mode, quota, embedded frames), and labs work without it
     }
   };
   return {

@@ -24,7 +24,7 @@ export class Classroom {
   /** Does one thing after the other. */
   alone<T>(work: () => Promise<T>): Promise<T> {
     const next = this.last.then(work);
-    this.last = next.catch(() => {});
+    this.last = next.catch(() => {}); // the caller gets the error from `next`
     return next;
   }
 }

@@ -75,7 +75,7 @@ export function createPast(given: { ports: Ports; requests: Requests; events: Ev
           const frame = await requests.table(wanted);
           if (moment.peek() !== undefined) table.value = applyFrame(new Map(), frame);
         } catch {
-          failed = true;
+          failed = true; // the page already shows that the server is unreachable, so this only retries
           await new Promise<void>((resolve) => ports.after(RETRY_MS, resolve));
         }
         asking = false;

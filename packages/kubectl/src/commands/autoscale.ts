@@ -82,8 +82,8 @@ function targetOf(given: string, resource: string, unit: string): object {
   const amount = /^[-+]?(\d+\.?\d*|\.\d+)$/.test(value) ? `${Number(value)}${unit}` : value;
   try {
     parseQuantity(amount);
-  } catch {
-    throw new CommandError(`invalid resource ${resource} value: ${value}`);
+  } catch (cause) {
+    throw new CommandError(`invalid resource ${resource} value: ${value}`, 1, { cause });
   }
   return { type: "AverageValue", averageValue: amount };
 }

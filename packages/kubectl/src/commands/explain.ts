@@ -5,7 +5,7 @@ import { explainedAsBefore } from "../explain/old-format.ts";
 import { explained } from "../explain/print.ts";
 import type { Document } from "../explain/schema.ts";
 import { bool, text } from "../flags/flag.ts";
-import type { Kind } from "../server/kinds.ts";
+import type { Kind, Kinds } from "../server/kinds.ts";
 
 const SEE = 'Use "kubectl api-resources" for a complete list of supported resources.';
 
@@ -28,7 +28,7 @@ export const explain = command({
   async run({ args, flags, kinds, server, print }) {
     if (args.length === 0) throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
     if (args.length > 1) throw new CommandError("We accept only this format: explain RESOURCE\n");
-    const { kind, path } = await find((name) => kinds.named(name), args[0]!).catch((error) => {
+    const { kind, path } = await find(kinds, args[0]!).catch((error) => {
       throw error instanceof CommandError ? new PlainError(error.message) : error;
     });
     const [version, group = ""] = (flags["api-version"] || [kind.group, kind.version].filter(Boolean).join("/")).split("/").reverse();
@@ -57,11 +57,11 @@ export const explain = command({
 });
 
 /** The name of a kind may contain dots, as in "widgets.example.com.spec". So the longest name that fits is taken. */
-async function find(named: (name: string) => Promise<Kind>, text: string): Promise<{ kind: Kind; path: string[] }> {
+async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: string[] }> {
   const parts = text.split(".");
   for (let length = parts.length; length > 1; length--) {
-    const kind = await named(parts.slice(0, length).join(".")).catch(() => undefined);
+    const kind = await kinds.find(parts.slice(0, length).join("."));
     if (kind) return { kind, path: parts.slice(length) };
   }
-  return { kind: await named(parts[0]!), path: parts.slice(1) };
+  return { kind: await kinds.named(parts[0]!), path: parts.slice(1) };
 }

@@ -8,8 +8,8 @@ function matches(pattern: string | undefined, text = ""): boolean {
   if (!pattern) return true;
   try {
     return new RegExp(`^(?:${pattern})$`).test(text);
-  } catch {
-    throw new CommandError(`error parsing regexp: ${JSON.stringify(pattern)} is no regular expression`);
+  } catch (cause) {
+    throw new CommandError(`error parsing regexp: ${JSON.stringify(pattern)} is no regular expression`, 1, { cause });
   }
 }
 

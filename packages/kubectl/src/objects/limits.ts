@@ -9,7 +9,7 @@ function limitOf(statement: string): [string, string] {
   if (value === undefined || more.length > 0) throw new CommandError(`Invalid argument syntax ${statement}, expected <resource>=<value>`);
   try {
     return [key, canonicalQuantity(value)];
-  } catch {
-    throw new CommandError("quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'");
+  } catch (cause) {
+    throw new CommandError("quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'", 1, { cause });
   }
 }

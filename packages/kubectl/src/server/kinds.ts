@@ -35,9 +35,14 @@ export class Kinds {
 
   /** Returns the kind with this name, such as "deploy", "deployments.apps" or "deployments.v1.apps". @throws CommandError */
   async named(name: string): Promise<Kind> {
-    const found = await this.search((kinds) => findNamed(kinds, name));
+    const found = await this.find(name);
     if (!found) throw new CommandError(`the server doesn't have a resource type ${JSON.stringify(name.split(".")[0])}`);
     return found;
+  }
+
+  /** Like `named`, but returns undefined if the server has no such kind. */
+  find(name: string): Promise<Kind | undefined> {
+    return this.search((kinds) => findNamed(kinds, name));
   }
 
   /** Returns the kind of an object in a file. */

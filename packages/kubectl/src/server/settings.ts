@@ -31,9 +31,11 @@ export function headersOf({ user }: Pick<Chosen, "user">, flags: Identity): Head
 export function timeoutOf(text: string): number {
   try {
     return /^\d+$/.test(text) ? Number(text) * 1000 : durationOf(text);
-  } catch {
+  } catch (cause) {
     throw new CommandError(
       "Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed by a corresponding time unit (e.g. 1s | 2m | 3h)",
+      1,
+      { cause },
     );
   }
 }

@@ -22,7 +22,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
       if (action.kind === "delete") {
         const message = `Deleting node ${name} because it does not exist in the cloud provider`;
         recorder.event(node, "Normal", "DeletingNode", message);
-        await tolerateGone(client.delete(Nodes, name));
+        await tolerateGone(client.delete(Nodes, name, { preconditions: { uid: node.metadata.uid } }));
         return undefined;
       }
       if (action.kind === "taint") {

@@ -38,7 +38,7 @@ export class ProbeRun {
       try {
         this.succeeded(await attempt());
       } catch {
-        this.failed++;
+        this.failed++; // the probe measures failures, whatever their cause
       }
       changed();
     };
@@ -75,7 +75,7 @@ function rates(first: string, last: string, seconds: number): Record<string, num
     try {
       return JSON.parse(text) as Record<string, unknown>;
     } catch {
-      return {};
+      return {}; // not JSON, so there are no counters
     }
   }) as [Record<string, unknown>, Record<string, unknown>];
   const grown = Object.entries(b ?? {}).filter(([name, value]) => typeof value === "number" && typeof a?.[name] === "number");

@@ -34,7 +34,7 @@ export function isIntact(lines: readonly string[], publicKey: string): boolean {
       const { after, entry, signature } = JSON.parse(text) as Line;
       if (!known.has(after) || !isSigned(signedText(after, entry), signature, publicKey)) return false;
     } catch {
-      return false;
+      return false; // a malformed line is an edited one
     }
     before = next(before, text);
     known.add(before);

@@ -62,7 +62,8 @@ export const wget: ContainerProgram = {
     let address: string;
     try {
       address = inside.resolve(host)[0]!;
-    } catch {
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
       return fail(`bad address '${host}'`);
     }
     say(`Connecting to ${host}${port === 80 ? "" : `:${port}`} (${address}:${port})\n`);
@@ -121,7 +122,8 @@ export const curl: ContainerProgram = {
     };
     try {
       inside.resolve(host);
-    } catch {
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
       return fail(6, `Could not resolve host: ${host}`);
     }
     const began_ms = process.system.clock.monotonic();
@@ -164,7 +166,8 @@ export const nslookup: ContainerProgram = {
       for (const address of inside.resolve(name)) process.output.write(`Name:\t${name}\nAddress: ${address}\n`);
       process.output.write("\n");
       return 0;
-    } catch {
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
       process.output.write(`** server can't find ${name}: NXDOMAIN\n\n`);
       return 1;
     }

@@ -39,7 +39,8 @@ export function reachFrom(clock: Clock, place: Place, { network, containers }: {
       const ended = container.start(command, { input: Input.of(""), output, errors: output }, (process) => {
         clock.setTimeout(() => process.end(137), timeout_s * 1000);
       });
-      const exitCode = await within(command.join(" "), timeout_s * 1000, ended).catch(() => {
+      const exitCode = await withTimeout(clock, timeout_s * 1000, (signal) => unlessAborted(signal, ended)).catch((error: Error) => {
+        if (error.name !== "TimeoutError") throw error;
         throw new RpcError(Code.DEADLINE_EXCEEDED, "the command took too long");
       });
       return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });

@@ -59,7 +59,7 @@ async function resourceOf({ kinds, flags, complain }: CanICall, subject: string)
   const [type, name] = slash < 0 ? [subject, ""] : [subject.slice(0, slash), subject.slice(slash + 1)];
   const more = { ...(flags.subresource === "" ? {} : { subresource: flags.subresource }), ...(name === "" ? {} : { name }) };
   if (type === "*") return { resource: "*", ...more };
-  const kind = await kinds.named(type.toLowerCase()).catch(() => undefined);
+  const kind = await kinds.find(type.toLowerCase());
   if (!kind) {
     const [resource, ...group] = type.toLowerCase().split(".");
     const where = group.length === 0 ? "" : ` in group '${group.join(".")}'`;

@@ -37,7 +37,7 @@ async function resourceOf(kinds: Kinds, text: string): Promise<Resource> {
   const [name, subresource] = slash < 0 ? [text, ""] : [text.slice(0, slash), text.slice(slash + 1)];
   const [resource = "", ...group] = name.split(".");
   if (resource === "") throw new CommandError("resource must be specified if apiGroup/subresource specified");
-  const kind = resource === "*" ? undefined : await kinds.named(name).catch(() => undefined);
+  const kind = resource === "*" ? undefined : await kinds.find(name);
   return { group: kind?.group ?? group.join("."), resource: kind?.resource ?? resource, subresource, kind };
 }
 

@@ -17,6 +17,6 @@ function quantityOf(text: string) {
   try {
     return parseQuantity(text);
   } catch {
-    return undefined;
+    return undefined; // not a quantity
   }
 }
