@@ -14,7 +14,7 @@
 # --security-opt seccomp=unconfined --security-opt apparmor=unconfined --device-cgroup-rule "c 10:200 rwm"
 #
 # `docker compose up` builds this image where there is none yet. NODE_IMAGE and BASE_IMAGE may name copies of the same images in another
-# registry, and KUBECTL_URL a copy of Kubernetes' downloads. `npm run test:image` builds it without Docker Hub.
+# registry, and KUBECTL_URL a copy of Kubernetes' downloads. `npm test -- --suite image` builds it without Docker Hub.
 ARG NODE_IMAGE=node:24-bookworm-slim
 ARG BASE_IMAGE=debian:bookworm-slim
 

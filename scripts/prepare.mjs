@@ -5,7 +5,7 @@ import { chmodSync, existsSync, openSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { installSystemPackages, isRoot, onPath } from "../apps/cli/bin/system-packages.mjs";
+import { installPackages, installSystemPackages, isRoot, onPath } from "../apps/cli/bin/system-packages.mjs";
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The Node version that the project uses. It exists after npmInstall. */
@@ -25,10 +25,18 @@ export function npmInstall(say) {
  * @param extra further commands, each with its Debian package
  */
 export function systemPackages(say, extra = {}) {
-  const tools = Object.entries({ conntrack: "conntrack", busybox: "busybox-static", ...extra });
+  installCommands(say, { conntrack: "conntrack", busybox: "busybox-static", ...extra }, installSystemPackages);
+}
+
+/**
+ * Installs the missing ones of these commands. Without root or apt-get, it prints how to install them.
+ * @param commands each with the Debian package that provides it
+ */
+export function installCommands(say, commands, install = installPackages) {
+  const tools = Object.entries(commands);
   const commandsOf = (wanted) => tools.flatMap(([command, name]) => (name === wanted ? [command] : []));
   const more = Object.fromEntries(tools.map(([, name]) => [name, () => commandsOf(name).every(onPath)]));
-  const command = installSystemPackages(say, more);
+  const command = install(say, more);
   if (!command) return;
   if (isRoot && onPath("apt-get")) throw new Error(`packages could not be installed: ${command}`);
   say(`this machine lacks programs; install them, for example with: ${command}`);

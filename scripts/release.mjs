@@ -41,7 +41,7 @@ const image = `flotilla/machine:${version}`;
 if (isDry) {
   console.log(`
 A release would
-- ${isTested ? "not repeat the tests, which these sources have passed" : "run all tests: npm test, npm run test:packages"}
+- ${isTested ? "not repeat the tests, which these sources have passed" : "run all tests: npm test, npm test -- --suite packages"}
 - set the version ${version} everywhere, date the changes in CHANGELOG.md, and commit both
 - write the packages, docker-compose.yml, the Helm chart, ${images.possible.length > 0 ? `the image for ${images.possible.join(" and ")}, ` : ""}and SHA256SUMS into releases/${version}
 - make the tag v${version}
@@ -52,7 +52,7 @@ if (!isReady) process.exit(1);
 
 if (!isTested) {
   run("npm", ["test"]);
-  run("npm", ["run", "test:packages"]);
+  run("npm", ["test", "--", "--suite", "packages"]);
   mkdirSync(join(ROOT, "node_modules/.cache"), { recursive: true });
   writeFileSync(stamp, tree);
 }

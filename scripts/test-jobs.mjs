@@ -2,6 +2,7 @@
 // longer than most tests, so short tests share one.
 import { availableParallelism } from "node:os";
 import { PER_PROCESSOR } from "./run-jobs.mjs";
+import { SUITES } from "./test-suites.mjs";
 
 /** Tests in these folders start programs or simulate clusters. */
 const LONG_FOLDER = /\/(integration|simulation|leaks)(?=\/)/;
@@ -67,17 +68,17 @@ const inGroups = (list, size) => Array.from({ length: Math.ceil(list.length / si
 const LIMITS_S = { tests: 1200, clusters: 1800, simulations: 3600 };
 /** These have the largest clusters. They take longest, so they begin first. */
 const LARGE = ["tests/e2e/docker-cluster.test.ts", "tests/e2e/transcripts.test.ts", "tests/e2e/process-cluster.test.ts"];
-/** These only start members of a store, so they needn't wait until no other cluster runs. */
-const STORES = /^tests\/e2e\/store-/;
+/** These start no cluster, so they needn't wait until no other cluster runs. */
+const NO_CLUSTER = /^tests\/(e2e\/store-|(browsers|image|packages)\/smoke)/;
 
 /**
  * Returns the processes for test files, see `runJobs`, in the order in which they should start.
  * @param stage is noted in each job
  */
 export function jobsOf(stage, files) {
-  if (stage === "e2e") {
+  if (stage === "e2e" || stage in SUITES) {
     const sorted = [...LARGE.filter((file) => files.includes(file)), ...files.filter((file) => !LARGE.includes(file))];
-    return sorted.map((file) => ({ stage, files: [file], limit_s: LIMITS_S.clusters, hasCluster: !STORES.test(file) }));
+    return sorted.map((file) => ({ stage, files: [file], limit_s: LIMITS_S.clusters, hasCluster: !NO_CLUSTER.test(file) }));
   }
   return processesOf(files).map((some) => {
     const computes = some.every((file) => COMPUTES.test(file));

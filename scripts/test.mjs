@@ -1,16 +1,16 @@
-// `npm test` runs everything, even on a fresh machine. `npm test -- --only unit,e2e` runs only these stages.
-// `npm test -- services/etcd` runs the quick tests in this folder, and `npm run test:changed` those that the latest changes concern.
+// `npm test`. It installs what the selected tests need, so it also works on a fresh machine. See USAGE.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { installSystemPackages, onPath } from "../apps/cli/bin/system-packages.mjs";
 import { changedTests } from "./changed.mjs";
-import { ensureDocker, NODE, npmInstall, openTun, ROOT, run, systemPackages } from "./prepare.mjs";
+import { NODE, npmInstall, ROOT } from "./prepare.mjs";
 import { processorTime, summary } from "./results.mjs";
 import { runJobs } from "./run-jobs.mjs";
 import { jobsOf, quickOnly } from "./test-jobs.mjs";
+import { prepareHost } from "./test-needs.mjs";
+import { patternOf, SUITES, smokeTestOf } from "./test-suites.mjs";
 
 const TESTS = {
   architecture: ["tests/architecture/*.test.ts"],
@@ -20,7 +20,7 @@ const TESTS = {
     "apps/*/src/**/*.test.ts",
     "tests/{bench,conformance,kubectl,referee,simulation,soak/leaks,soak/tab,support}/*.test.ts",
   ],
-  e2e: ["tests/{compose,e2e}/*.test.ts"],
+  e2e: ["tests/e2e/*.test.ts", ...Object.keys(SUITES).map(smokeTestOf)],
 };
 /** The programs of the stages without tests. */
 const CHECKS = {
@@ -29,6 +29,17 @@ const CHECKS = {
   build: [NODE, "scripts/build.mjs"],
 };
 const STAGES = [...Object.keys(CHECKS), ...Object.keys(TESTS)];
+const USAGE = `Usage:
+  npm test                        everything but the suites, of which only the smoke tests run
+  npm test -- PATH...             the quick tests in these directories, or these test files
+  npm test -- --changed           the tests that the changes since main affect
+  npm test -- --only STAGE,...    some stages: ${STAGES.join(", ")}
+  npm test -- --suite NAME,...    the other tests of these suites, or of all with --suite all
+
+Suites:
+${Object.entries(SUITES)
+  .map(([name, covers]) => `  ${name.padEnd(12)}${covers}`)
+  .join("\n")}`;
 const started = Date.now();
 const say = (text) => console.log(`\n=== ${text}`);
 function stop(why) {
@@ -36,23 +47,62 @@ function stop(why) {
   process.exit(2);
 }
 
-const { values: options, positionals: paths } = parseArgs({
-  options: { only: { type: "string" }, changed: { type: "boolean" } },
-  allowPositionals: true,
-});
-const only = options.only?.split(",");
-const unknown = only?.filter((stage) => !STAGES.includes(stage)) ?? [];
-if (unknown.length > 0) stop(`unknown stage: ${unknown.join(", ")}; the stages are ${STAGES.join(", ")}`);
+const { values: options, positionals: paths } = parseCommandLine();
+if (options.help) {
+  console.log(USAGE);
+  process.exit(0);
+}
+const only = listOf("stage", options.only, STAGES);
+const suites = listOf("suite", options.suite === "all" ? Object.keys(SUITES).join() : options.suite, Object.keys(SUITES));
+const isPart = paths.length > 0 || options.changed === true;
+if (suites && (only || isPart)) stop("--suite can't be combined with --only, --changed or paths");
 
 npmInstall(say);
-const files = Object.fromEntries(Object.entries(TESTS).map(([stage, patterns]) => [stage, find(patterns)]));
-const isPart = paths.length > 0 || options.changed === true;
+/** The test files of each stage. With --suite, each suite is a stage. */
+const files = Object.fromEntries(
+  suites
+    ? suites.map((suite) => [suite, filesOfSuite(suite).filter((file) => file !== smokeTestOf(suite))])
+    : Object.entries(TESTS).map(([stage, patterns]) => [stage, find(patterns)]),
+);
 if (isPart) choose();
-const wanted = STAGES.filter((stage) => (only ? only.includes(stage) : !isPart || files[stage]?.length > 0));
+const wanted = suites ? ["build", ...suites] : STAGES.filter(isWanted);
+
+function isWanted(stage) {
+  if (only) return only.includes(stage);
+  if (!isPart) return true;
+  // Clusters run the bundles, which must be as new as the sources.
+  return files[stage === "build" ? "e2e" : stage]?.length > 0;
+}
+
+function parseCommandLine() {
+  const options = { only: { type: "string" }, suite: { type: "string" }, changed: { type: "boolean" }, help: { type: "boolean" } };
+  try {
+    return parseArgs({ options, allowPositionals: true });
+  } catch (error) {
+    return stop(`${error.message}\n\n${USAGE}`);
+  }
+}
+
+/** Splits a comma-separated list, and exits if it has an unknown name. */
+function listOf(kind, text, known) {
+  const names = text?.split(",");
+  const unknown = names?.filter((name) => !known.includes(name)) ?? [];
+  if (unknown.length > 0) stop(`unknown ${kind}: ${unknown.join(", ")}; the ${kind}s are ${known.join(", ")}`);
+  return names;
+}
+
+function filesOfSuite(suite) {
+  const found = find([patternOf(suite)]).sort();
+  if (found.every((file) => file === smokeTestOf(suite))) stop(`the suite ${suite} has no test files`);
+  return found;
+}
 
 /** Keeps only the tests that the command line asks for. */
 function choose() {
   const below = (path) => (file) => file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
+  // A path inside a suite selects from all of its tests, not only its smoke test.
+  const inSuites = Object.keys(SUITES).filter((suite) => paths.some(below(`tests/${suite}`)));
+  files.e2e = [...new Set([...files.e2e, ...inSuites.flatMap(filesOfSuite)])];
   for (const path of paths) if (!Object.values(files).flat().some(below(path))) stop(`there are no tests at ${path}`);
   for (const [stage, list] of Object.entries(files)) files[stage] = list.filter((file) => paths.some((path) => below(path)(file)));
   if (options.changed) files.unit = [...new Set([...files.unit, ...changedTests(find(TESTS.unit))])];
@@ -87,27 +137,10 @@ function begin(stage) {
 }
 const checks = wanted.filter((stage) => stage in CHECKS).map((stage) => [stage, begin(stage)]);
 
-let stopDocker;
-if (wanted.some((s) => ["unit", "e2e"].includes(s))) {
-  systemPackages(say, {
-    dockerd: "docker.io",
-    docker: "docker.io",
-    "docker-compose": "docker-compose",
-    unzip: "unzip",
-    etcdctl: "etcd-client",
-    etcd: "etcd-server",
-    chromium: "chromium",
-    "firefox-esr": "firefox-esr",
-    busybox: "busybox-static",
-    slirp4netns: "slirp4netns",
-  });
-  // Not every distribution has this faster Chromium. Tests use the complete one then, and the tests of one room don't wait for apt to say so.
-  if (!isPart) installSystemPackages(say, { "chromium-headless-shell": () => onPath("chromium-headless-shell") });
-  say("installing the kubectls that tests play, unless they are there");
-  run(NODE, ["packages/testing/src/clients.ts"]);
-  openTun(say);
-  stopDocker = await ensureDocker(say);
-}
+const stopDocker = await prepareHost(
+  wanted.flatMap((stage) => files[stage] ?? []),
+  say,
+);
 
 function find(patterns) {
   const script = `console.log(${JSON.stringify(patterns)}.flatMap((pattern) => require("fs").globSync(pattern)).join("\\n"))`;
@@ -126,7 +159,7 @@ for (const [stage, finish] of checks) {
 }
 
 const results = [];
-const stages = wanted.filter((stage) => stage in TESTS);
+const stages = wanted.filter((stage) => stage in files);
 if (stages.length > 0) {
   // The tests of all stages run side by side: those with clusters mostly wait, and the others use the processors meanwhile.
   say(stages.join(", "));
@@ -138,7 +171,7 @@ if (stages.length > 0) {
     ...(isBuilt && { FLOTILLA_TEST_BUILT: "1" }),
   };
   const [at, before_s] = [Date.now(), busy_s()];
-  const jobs = stages.toReversed().flatMap((stage) => jobsOf(stage, files[stage]));
+  const jobs = (suites ?? stages.toReversed()).flatMap((stage) => jobsOf(stage, files[stage]));
   const ends_ms = {};
   await runJobs(jobs, env, ({ stage }, some) => {
     results.push(...some.map((result) => ({ ...result, stage })));

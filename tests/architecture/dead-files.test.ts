@@ -7,9 +7,9 @@ import { allFiles, allSources, ROOT, sources } from "./sources.ts";
 /** Files that are not imported but run or used from outside: programs, tests, and the index.ts of each library. */
 const ENTRY =
   /\.test\.tsx?$|^(services|apps)\/[^/]+\/src\/(main|index)\.ts$|^packages\/[^/]+\/src\/index\.ts$|^scripts\/|\.config\.[mc]?[jt]s$/;
-/** Tools find these files by themselves: git, npm, Docker, Helm, the compiler and the linter. */
+/** Tools find these files by themselves: git, GitHub, npm, Docker, Helm, the compiler and the linter. */
 const FOR_TOOLS =
-  /^deploy\/helm\/|(^|\/)(\.[a-z]+ignore|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
+  /^(deploy\/helm|\.github)\/|(^|\/)(\.[a-z]+ignore|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
 /** Examples are programs of their own, which documents and other programs name. */
 const SOURCE = /^(?!examples\/).*\.tsx?$/;
 const PICTURE = /\.(png|gif|ico|svg|woff2)$/;

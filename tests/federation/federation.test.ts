@@ -1,7 +1,6 @@
-// Tests a federation of two small clusters as docs/federation.md describes it. `npm run test:federation` runs it. It needs root.
+// Tests a federation of two small clusters as docs/federation.md describes it. `npm test -- --suite federation` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../support/cluster.ts";
@@ -79,10 +78,8 @@ const OVERRIDE = {
 
 describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const fleet = new TestCluster("fleet");
-  /** A cluster in the same folder, with a kubeconfig of its own. */
-  const beside = (name: string): TestCluster =>
-    Object.create(fleet, { name: { value: name }, kubeconfig: { value: join(fleet.home, name) }, learned: { value: new Map() } });
-  const [madrid, berlin] = [beside("madrid"), beside("berlin")];
+  const madrid = fleet.sibling("madrid");
+  const berlin = fleet.sibling("berlin");
   const rootfs = busyboxRootfs();
   const apply = (...items: object[]) =>
     fleet.tryKubectl(["apply", "-f", "-"], { stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }) });

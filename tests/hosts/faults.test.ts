@@ -1,4 +1,4 @@
-// Breaks a cluster over several hosts, and asks what is wrong with it. `npm run test:hosts` runs it. It needs root.
+// Breaks a cluster over several hosts, and asks what is wrong with it. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

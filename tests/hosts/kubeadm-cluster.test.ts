@@ -1,4 +1,4 @@
-// Adds a host to a cluster that the real kubeadm has made, by `flotilla join`. `npm run test:hosts` runs it.
+// Adds a host to a cluster that the real kubeadm has made, by `flotilla join`. `npm test -- --suite hosts` runs it.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Adds a host to a cluster of Flotilla by the real `kubeadm join`, with upstream's kubelet and containerd. `npm run test:hosts` runs it.
+// Adds a host to a cluster of Flotilla by the real `kubeadm join`, with upstream's kubelet and containerd. `npm test -- --suite hosts` runs it.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
 // Joins two hosts that are behind routers of their own, and have the same address there. For users of the cluster they are nodes like others.
-// `npm run test:hosts` runs it. It needs root.
+// `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";

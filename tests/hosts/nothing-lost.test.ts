@@ -1,5 +1,5 @@
 // Breaks a cluster of three control planes on hosts of their own in three ways, while somebody writes to it all the time. Nothing that an API
-// server has confirmed may be lost, and the cluster must say what to do. `npm run test:hosts` runs it. It needs root, and takes ten minutes.
+// server has confirmed may be lost, and the cluster must say what to do. `npm test -- --suite hosts` runs it. It needs root, and takes ten minutes.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";

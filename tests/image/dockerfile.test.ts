@@ -1,4 +1,4 @@
-// Builds deploy/Dockerfile without Docker Hub, and uses its image: `npm run test:image`. The base images are made from Debian's packages.
+// Builds deploy/Dockerfile without Docker Hub, and uses its image: `npm test -- --suite image`. The base images are made from Debian's packages.
 // With KEEP=1, all images stay, and the next run is faster.
 import assert from "node:assert/strict";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// Tests a cluster with IPv6 only. `npm run test:ipv6` runs it, because another cluster would make every `npm test` longer.
+// Tests a cluster with IPv6 only. `npm test -- --suite ipv6` runs it, because another cluster would make every `npm test` longer.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { isIPv6 } from "node:net";

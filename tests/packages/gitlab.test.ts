@@ -1,4 +1,4 @@
-// Runs the example for GitLab CI as its runner does with Docker: `npm run test:packages`.
+// Runs the example for GitLab CI as its runner does with Docker: `npm test -- --suite packages`.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +6,7 @@ import { basename, join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
 import { debianImage, nodeImage, whyNot } from "../image/base-images.ts";
+import { CLUSTER_PRIVILEGES } from "../support/docker.ts";
 import { ok, ROOT, run } from "../support/run.ts";
 
 const IMAGES = { debian: "flotilla-gitlab-test/debian", node: "flotilla-gitlab-test/node" };
@@ -37,7 +38,7 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: whyNot() }, 
   const job: Job = parse(readFileSync(join(ROOT, "examples/in-your-tests/gitlab-ci.yml"), "utf8"))["integration-tests"];
   const variables = Object.entries(job.variables).map(([name, value]) => `--env=${name}=${value.replace("$CI_PROJECT_DIR", PROJECT)}`);
   container = (
-    await ok("docker", ["run", "--detach", "--privileged", `--workdir=${PROJECT}`, ...variables, IMAGES.node, "sleep", "infinity"])
+    await ok("docker", ["run", "--detach", ...CLUSTER_PRIVILEGES, `--workdir=${PROJECT}`, ...variables, IMAGES.node, "sleep", "infinity"])
   ).trim();
   for (const name of ["package.json", file]) await ok("docker", ["cp", join(folder, name), `${container}:${PROJECT}/${name}`]);
   /** The lines of a script share a shell, which ends at the first one that fails. */

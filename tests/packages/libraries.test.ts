@@ -1,4 +1,4 @@
-// Installs the libraries as their users do, and runs the examples of their READMEs: `npm run test:packages`.
+// Installs the libraries as their users do, and runs the examples of their READMEs: `npm test -- --suite packages`.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Runs the examples of the Testcontainers module with a real Docker engine: `npm run test:packages`.
+// Runs the examples of the Testcontainers module with a real Docker engine: `npm test -- --suite packages`.
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -132,6 +132,12 @@ export class TestCluster {
     return Object.create(this, { kubeconfig, namespace: { value: namespace } }) as TestCluster;
   }
 
+  /** Returns another cluster in the same state directory, with a kubeconfig of its own. Remove it with `down`, before `destroy`. */
+  sibling(name: string): TestCluster {
+    const kubeconfig = { value: join(this.home, `kubeconfig-of-${name}`) };
+    return Object.create(this, { name: { value: name }, kubeconfig, learned: { value: new Map() } }) as TestCluster;
+  }
+
   async createNamespace(): Promise<void> {
     copyFileSync(join(this.home, "kubeconfig"), this.kubeconfig);
     if (this.uid !== undefined) chownSync(this.kubeconfig, this.uid, this.uid);

@@ -41,8 +41,8 @@ const APPLETS = [
 ];
 
 /** Creates a folder with a small root file system that contains only busybox. */
-export function busyboxRootfs(): string {
-  const root = mkdtempSync(join(tmpdir(), "flotilla-busybox-"));
+export function busyboxRootfs(parent = tmpdir()): string {
+  const root = mkdtempSync(join(parent, "flotilla-busybox-"));
   for (const folder of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"]) mkdirSync(join(root, folder));
   cpSync("/bin/busybox", join(root, "bin/busybox"));
   for (const applet of APPLETS) symlinkSync("busybox", join(root, "bin", applet));

@@ -9,7 +9,6 @@ import { pathToFileURL } from "node:url";
 import { eventually } from "@flotilla/testing";
 import { barriersIn } from "@flotilla/testing/accessibility.ts";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
-import { launchFirefox, noFirefox } from "@flotilla/testing/firefox.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { DEPLOYMENT } from "./testing/deployment.ts";
@@ -228,17 +227,6 @@ test("two tabs don't disturb each other", async () => {
   assert.equal(await first.locator(".machine[data-machine=worker1]").getAttribute("data-state"), "running");
   assert.deepEqual(complaints, []);
   await first.context().close();
-});
-
-test("the cluster also runs in Firefox", { skip: noFirefox }, async () => {
-  const tab = await launchFirefox();
-  try {
-    await tab.open(site.address);
-    const headline = () => tab.evaluate("document.querySelector('.headline')?.textContent");
-    await eventually("a member leads", async () => /3 of 3 members answer/.test(await headline()), LIMIT_MS);
-  } finally {
-    await tab.close();
-  }
 });
 
 test("after the first visit, the site opens without a server", async () => {

@@ -30,7 +30,12 @@ export const isInstallDisabled = (args = process.argv) =>
  * @returns the command that installs the missing packages by hand, if they are still missing
  */
 export function installSystemPackages(say, more = {}) {
-  const missing = Object.entries({ ...PACKAGES, ...more }).flatMap(([name, isHere]) => (isHere() ? [] : [name]));
+  return installPackages(say, { ...PACKAGES, ...more });
+}
+
+/** Like `installSystemPackages`, but for these packages alone. */
+export function installPackages(say, packages) {
+  const missing = Object.entries(packages).flatMap(([name, isHere]) => (isHere() ? [] : [name]));
   if (missing.length === 0) return undefined;
   const command = `apt-get install -y --no-install-recommends ${missing.join(" ")}`;
   if (!isRoot || !onPath("apt-get")) return `sudo ${command}`;

@@ -1,13 +1,24 @@
-// Runs all experiments, five labs and a lab on the live page in a cluster in Docker: `npm run test:compose`.
+// Runs all experiments, five labs and a lab on the live page in a cluster in Docker: `npm test -- --suite compose`.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
-import { labOnThePage } from "../../e2e/suites/live-page-browser.ts";
-import { ok, ROOT } from "../../support/run.ts";
-import { areReady, folder, IMAGE, kubectl, patientExperiment, removeCluster, STARTS_MS, startCluster, visited } from "../cluster.ts";
+import { labOnThePage } from "../e2e/suites/live-page-browser.ts";
+import { ok, ROOT } from "../support/run.ts";
+import {
+  areReady,
+  compose,
+  folder,
+  IMAGE,
+  kubectl,
+  patientExperiment,
+  removeCluster,
+  STARTS_MS,
+  startCluster,
+  visited,
+} from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;
 
@@ -42,6 +53,13 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
     await assert.rejects(ask());
     await fault.heal();
     await eventually("the link works again", () => ask().then(() => true));
+  });
+
+  test("after docker-compose restart, the cluster has its data", async () => {
+    await kubectl("create", "configmap", "kept");
+    await compose("restart", "-t", "20");
+    await eventually("the data is there", () => kubectl("get", "configmap", "kept"), STARTS_MS);
+    await eventually("six nodes are Ready again", () => areReady(6), STARTS_MS);
   });
 
   test("two more workers come while it runs", async () => {

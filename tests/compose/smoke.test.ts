@@ -1,5 +1,5 @@
 // Tests the cluster of docker-compose.yml: it is broken with Docker's own commands, and by Flotilla's, and leaves nothing behind.
-// `npm run test:compose` also runs thorough.test.ts, which takes longer.
+// `npm test -- --suite compose` runs thorough.test.ts, which takes longer.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
@@ -54,17 +54,6 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, "store-leader"), "--runs", "1");
     assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
     assert.match(printed, /PASSED/);
-  });
-
-  // It looks into machines, and kills a leader.
-  test("a lab can be solved", async () => {
-    assert.match(await cluster.flotilla("lab", "test", "who-leads", "--timeout", "300"), /✓ who-leads/);
-  });
-
-  test("after docker-compose restart, the cluster has its data", async () => {
-    await compose("restart", "-t", "20");
-    await eventually("the data is there", () => kubectl("get", "configmap", "meanwhile"), STARTS_MS);
-    await eventually("six nodes are Ready again", () => areReady(6), STARTS_MS);
   });
 
   test("down leaves nothing behind", async () => {

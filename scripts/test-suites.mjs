@@ -1,0 +1,21 @@
+// The suites that take too long for `npm test`, which only runs the smoke test of each. `npm test -- --suite NAME` runs the rest.
+
+/** Each suite is a directory of tests/. Its `smoke.test.ts` is part of `npm test`. Suites of what tests/e2e already exercises have none. */
+export const SUITES = {
+  browsers: "the playground in Chromium and Firefox, with all of its labs",
+  chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
+  cloud: "a cluster with the simulated cloud provider",
+  compose: "docker-compose.yml, with all experiments and five labs",
+  engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
+  federation: "several clusters under one API",
+  helm: "the Helm chart, installed in a Flotilla cluster",
+  hosts: "init, join and reset on several hosts",
+  image: "deploy/Dockerfile, built without Docker Hub",
+  ipv6: "an IPv6-only cluster",
+  packages: "the npm packages, the GitHub Action and the GitLab job",
+  recovery: "up and down after damage to a cluster's state",
+  volumes: "every kind of volume across updates and restarts, with each runtime",
+};
+
+export const smokeTestOf = (suite) => `tests/${suite}/smoke.test.ts`;
+export const patternOf = (suite) => `tests/${suite}/**/*.test.ts`;
