@@ -1,7 +1,9 @@
 export * from "./address-range.ts";
+export { answerPings } from "./answer-pings.ts";
 export * from "./assert.ts";
 export * from "./backoff.ts";
 export * from "./clock.ts";
+export { ConnectionLimiter } from "./connection-limits.ts";
 export { type Deferred, deferred } from "./deferred.ts";
 export * from "./dns-failure.ts";
 export * from "./error-codes.ts";
