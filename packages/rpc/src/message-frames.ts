@@ -3,6 +3,11 @@ import { Code, RpcError } from "./rpc-error.ts";
 /** The length of the header in front of each gRPC message: one byte with flags and four bytes with the message's length. */
 export const FRAME_HEADER_BYTES = 5;
 
+/** The memory for a message begins at this size and grows as the data arrives, so that announcing a large message costs nothing. */
+const FIRST_BYTES = 64 << 10;
+/** A large factor, so that little is copied. The system provides the pages only when they are written. */
+const GROWTH = 16;
+
 /** Fills in the header in front of a message. The first `FRAME_HEADER_BYTES` bytes must have been reserved for it. */
 export function sealFrame(frame: Buffer): Buffer {
   frame[0] = 0;
@@ -31,6 +36,7 @@ export class Deframer {
   private header_bytes = 0;
   /** The message that is being received. */
   private message: Buffer | undefined;
+  private message_bytes = 0;
   private filled = 0;
   private readonly message_bytes_max: number;
 
@@ -43,12 +49,28 @@ export class Deframer {
     return this.header_bytes === 0 && !this.message;
   }
 
+  /** The length of the incomplete message, or 0 if there is none or its header is incomplete. */
+  get announced_bytes(): number {
+    return this.message ? this.message_bytes : 0;
+  }
+
+  /** The memory that the incomplete message takes. */
+  get held_bytes(): number {
+    return this.message?.length ?? 0;
+  }
+
+  /** Frees the incomplete message. Nothing may be pushed afterwards. */
+  discard(): void {
+    this.message = undefined;
+    this.header_bytes = 0;
+  }
+
   /**
    * Reads a chunk and calls `onMessage` for each message that it completes.
    * @throws RpcError if a message is compressed or too large
    */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): void {
-    const whole = this.empty ? wholeMessage(chunk) : undefined;
+    const whole = this.empty && chunk.length - FRAME_HEADER_BYTES <= this.message_bytes_max ? wholeMessage(chunk) : undefined;
     if (whole) return onMessage(whole);
     this.header ??= Buffer.alloc(FRAME_HEADER_BYTES);
     for (let at = 0; at < chunk.length; ) {
@@ -59,18 +81,26 @@ export class Deframer {
         if (this.header_bytes < FRAME_HEADER_BYTES) return;
         this.message = this.begin(this.header);
       }
+      const needed = Math.min(this.message_bytes, this.filled + chunk.length - at);
+      if (needed > this.message.length) this.message = this.grow(this.message, needed);
       const taken = chunk.copy(this.message, this.filled, at);
       this.filled += taken;
       at += taken;
-      if (this.filled < this.message.length) return;
+      if (this.filled < this.message_bytes) return;
       const { message } = this;
       this.message = undefined;
       onMessage(message);
     }
   }
 
+  private grow(message: Buffer, needed: number): Buffer {
+    const larger = Buffer.allocUnsafe(Math.min(this.message_bytes, Math.max(needed, message.length * GROWTH)));
+    message.copy(larger, 0, 0, this.filled);
+    return larger;
+  }
+
   /**
-   * Allocates memory for the message that the header announces.
+   * Allocates the first memory for the message that the header announces.
    * @throws RpcError if the message is compressed or too large
    */
   private begin(header: Buffer): Buffer {
@@ -81,6 +111,7 @@ export class Deframer {
     if (length > this.message_bytes_max) {
       throw new RpcError(Code.RESOURCE_EXHAUSTED, `grpc: received message larger than max (${length} vs. ${this.message_bytes_max})`);
     }
-    return Buffer.allocUnsafe(length);
+    this.message_bytes = length;
+    return Buffer.allocUnsafe(Math.min(length, FIRST_BYTES));
   }
 }

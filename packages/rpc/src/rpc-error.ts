@@ -47,6 +47,7 @@ export function decodeMessage(message: string): string {
   try {
     return decodeURIComponent(message);
   } catch {
+    // gRPC requires that a message with invalid percent-encoding is passed on as it is.
     return message;
   }
 }

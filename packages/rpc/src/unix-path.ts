@@ -20,6 +20,6 @@ export function shortPath(path: string): { path: string; release(): void } {
     };
     return { path: `/proc/self/fd/${folder}/${basename(path)}`, release };
   } catch {
-    return unchanged; // the caller gets an error of its own
+    return unchanged; // Using the long path then fails with an error that names it.
   }
 }

@@ -20,7 +20,11 @@ const REASON_OF_CODE: Partial<Record<Code, StatusReason>> = {
 /** Converts an RPC error into the Status that the server sent, or into one derived from the gRPC code if it sent none. */
 export function fromRpcError(error: RpcError): ApiError {
   const status = grpcToApiStatus(error);
-  return status ? new ApiError(status as Status) : apiError(REASON_OF_CODE[error.code] ?? "InternalError", error.message);
+  if (status) return new ApiError(status as Status);
+  // gRPC itself refuses a message that is too large, and repeating it would not help.
+  const isTooLarge = error.code === Code.RESOURCE_EXHAUSTED && error.message.includes("message larger than max");
+  if (isTooLarge) return apiError("RequestEntityTooLarge", error.message);
+  return apiError(REASON_OF_CODE[error.code] ?? "InternalError", error.message);
 }
 
 const UNANSWERED: readonly Code[] = [Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED];

@@ -25,8 +25,8 @@ export const callHeaders = ({ scheme, authority }: Pick<Connection, "scheme" | "
   });
 
 /** Starts a call. The caller writes each message together with its frame header (`frame`). */
-export function startCall(connection: Connection, headers: Buffer, events: CallEvents): OpenStream {
-  const answers = new Answers(events);
+export function startCall(connection: Connection, headers: Buffer, events: CallEvents, message_bytes_max = MESSAGE_BYTES_MAX): OpenStream {
+  const answers = new Answers(events, message_bytes_max);
   const stream = connection.request(headers, answers);
   answers.cancel = () => stream.cancel();
   return stream;
@@ -34,18 +34,25 @@ export function startCall(connection: Connection, headers: Buffer, events: CallE
 
 /**
  * Sends one request and returns the one response, both as bytes.
+ * @param response_bytes_max should be small if the server is not trusted
  * @throws RpcError
  */
-export function callOnce(connection: Connection, path: string, request: Uint8Array, metadata: Metadata = {}): Promise<Buffer> {
+export function callOnce(
+  connection: Connection,
+  path: string,
+  request: Uint8Array,
+  metadata: Metadata = {},
+  response_bytes_max = MESSAGE_BYTES_MAX,
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let answer: Buffer | undefined;
-    const stream = startCall(connection, callHeaders(connection, path, metadata), {
+    const events: CallEvents = {
       message: (message) => {
         answer = message;
       },
       ended: (error) => (answer && !error ? resolve(answer) : reject(error ?? noAnswer())),
-    });
-    stream.write(frame(request), true);
+    };
+    startCall(connection, callHeaders(connection, path, metadata), events, response_bytes_max).write(frame(request), true);
   });
 }
 
@@ -64,13 +71,14 @@ const metadataOf = (headers: Headers): Metadata =>
 /** Assembles the server's messages from its DATA frames. The outcome of the call is in the trailers. */
 class Answers implements StreamHandler {
   private readonly events: CallEvents;
-  private readonly deframer = new Deframer(MESSAGE_BYTES_MAX);
+  private readonly deframer: Deframer;
   private trailers: Headers | undefined;
   private httpStatus = "200";
   private broken: RpcError | undefined;
   cancel = () => {};
 
-  constructor(events: CallEvents) {
+  constructor(events: CallEvents, message_bytes_max: number) {
+    this.deframer = new Deframer(message_bytes_max);
     this.events = events;
   }
 

@@ -182,6 +182,7 @@ export class Channel {
     if (this.transport?.connection.usable) return this.transport;
     const { clock, tls, keepalive, dial = overSocket } = this.options;
     const up = deferred<void>();
+    // Only `ready` awaits this promise. Calls get the connection's error through their stream.
     up.promise.catch(() => {});
     let rest = () => {};
     const connection = dial(this.target, tls, {

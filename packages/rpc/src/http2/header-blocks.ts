@@ -1,6 +1,9 @@
 import { ConnectionError, ERROR, FLAG, FRAME } from "./frames.ts";
 import { headersPart } from "./payloads.ts";
 
+/** What each CONTINUATION frame counts beyond its payload, because keeping it takes memory even if it is empty. */
+const FRAME_OVERHEAD_BYTES = 64;
+
 /** Called with each complete header block, which is valid only during the call. `flags` are those of its HEADERS frame. */
 export type OnBlock = (stream: number, flags: number, block: Buffer) => void;
 
@@ -47,7 +50,7 @@ export class HeaderBlocks {
   continue(flags: number, payload: Buffer): void {
     const { open } = this;
     if (!open) throw new ConnectionError(ERROR.protocol, "CONTINUATION of nothing");
-    open.bytes += payload.length + 1;
+    open.bytes += payload.length + FRAME_OVERHEAD_BYTES;
     this.bound(open.bytes);
     open.parts.push(Buffer.from(payload));
     if (!(flags & FLAG.endHeaders)) return;

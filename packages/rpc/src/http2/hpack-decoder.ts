@@ -9,6 +9,8 @@ export interface DecoderLimits {
   readonly table_bytes_max: number;
   /** Limits the decoded headers of one block, with 32 bytes added for each. A few indexed bytes can mean very long values. */
   readonly headers_bytes_max: number;
+  /** Limits the number of headers in one block. A header may take one byte to send and a hundred to keep. */
+  readonly headers_max?: number;
 }
 
 const ENTRY_OVERHEAD_BYTES = 32;
@@ -64,6 +66,7 @@ export class HpackDecoder {
     const headers: Record<string, string> = Object.create(null);
     let pure = true;
     let bytes = 0;
+    let left = this.limits.headers_max ?? Number.POSITIVE_INFINITY;
     reader.begin(block);
     while (!reader.done) {
       const first = reader.next;
@@ -85,6 +88,7 @@ export class HpackDecoder {
       const [name, value] = entry;
       bytes += sizeOf(entry);
       if (bytes > this.limits.headers_bytes_max) malformed("the headers are too large");
+      if (--left < 0) malformed("too many headers");
       const before = headers[name];
       headers[name] = before === undefined ? value : `${before}, ${value}`;
     }

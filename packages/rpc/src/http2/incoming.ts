@@ -43,6 +43,8 @@ export class Incoming {
   private readonly blocks: HeaderBlocks;
   private readonly decoder: HpackDecoder;
   private stopped = false;
+  /** How many frames have been read. */
+  frames = 0;
 
   constructor(limits: IncomingLimits, handler: IncomingHandler) {
     this.handler = handler;
@@ -66,6 +68,7 @@ export class Incoming {
 
   private frame(type: number, flags: number, stream: number, payload: Buffer): void {
     if (this.stopped) return;
+    this.frames++;
     this.blocks.check(type, stream);
     switch (type) {
       case FRAME.data:

@@ -4,3 +4,5 @@
 export const RECEIVE_WINDOW_BYTES = 8 << 20;
 /** If more than this is unsent, a peer that asks for further acknowledgements is disconnected, because it doesn't read them. */
 export const UNSENT_BYTES_MAX = 64 << 20;
+/** How many streams a client may have open on a connection. Each watch takes one, and clients queue further calls behind them. */
+export const STREAMS_MAX = 16_384;

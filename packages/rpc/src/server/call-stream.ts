@@ -6,6 +6,8 @@ import type { Metadata } from "../rpc-error.ts";
 export interface Session {
   readonly socket: Socket;
   readonly destroyed: boolean;
+  /** Records that a caller has proven its identity, so that a flood of anonymous connections can't displace this one. */
+  markAuthenticated?(): void;
 }
 
 export interface CallStatus {
@@ -38,6 +40,8 @@ export interface CallStream {
   onEnd: () => void;
   onClose: () => void;
   onDrain: () => void;
+  /** Lets the client send more than an unauthenticated one may. Streams without flow control don't have it. */
+  openWindow?(): void;
   open(): void;
   write(data: Buffer): void;
   /** Ends the response. Without a status, the call was successful. */

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { ConnectionError, ERROR, FLAG, FRAME, frameOf, numberFrame } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
-import { RECEIVE_WINDOW_BYTES, UNSENT_BYTES_MAX } from "../http2/limits.ts";
+import { RECEIVE_WINDOW_BYTES, STREAMS_MAX, UNSENT_BYTES_MAX } from "../http2/limits.ts";
 import { creditDue, type Receiver } from "../http2/payloads.ts";
 import {
   DEFAULT_FRAME_BYTES_MAX,
@@ -14,7 +14,8 @@ import {
 } from "../http2/settings.ts";
 import { writePieces } from "../http2/write-pieces.ts";
 import { Preface } from "./preface.ts";
-import { readInto } from "./read-into.ts";
+import { type Reading, readInto } from "./read-into.ts";
+import { UNAUTHENTICATED_WINDOW_BYTES } from "./request-reader.ts";
 import { ResponseHeaders } from "./response-headers.ts";
 import { Stream } from "./stream.ts";
 
@@ -24,9 +25,18 @@ const INCOMING_LIMITS = {
   table_bytes_max: DEFAULT_TABLE_BYTES_MAX,
   block_bytes_max: 64 << 10,
   headers_bytes_max: 64 << 10,
+  headers_max: 128,
 };
 /** If more than this is unsent, streams are asked to wait. */
 const UNSENT_BYTES_HIGH = 64 << 10;
+/** After this many frames, a connection lets the others have their turn. */
+const FRAMES_PER_TURN = 1024;
+
+export interface ConnectionOptions {
+  /** Whether a stream's receive window stays small until `openWindow` is called for it. */
+  readonly smallWindows?: boolean;
+  readonly onAuthenticated?: () => void;
+}
 
 /**
  * The server's side of an HTTP/2 connection (RFC 9113), as gRPC uses it: without push and priorities. A small call costs half of
@@ -36,6 +46,8 @@ const UNSENT_BYTES_HIGH = 64 << 10;
  * turn of the event loop leaves in one write. Invariants:
  * 1. The ids of new streams always increase. Frames for streams that have ended are ignored (§5.1.1).
  * 2. After the connection is over, nothing more is read or written.
+ * 3. A frame costs constant time, however many streams there are. Work for all streams is done at most once per read.
+ * 4. A client that floods the connection gets a limited share of each turn of the event loop, and none while it leaves responses unread.
  */
 export class Connection {
   readonly socket: Socket;
@@ -43,6 +55,16 @@ export class Connection {
   readonly starved = new Set<Stream>();
   window_bytes = DEFAULT_WINDOW_BYTES;
   frame_bytes_max = DEFAULT_FRAME_BYTES_MAX;
+  /** The client's initial window for each stream. */
+  streamWindow_bytes = DEFAULT_WINDOW_BYTES;
+  private readonly smallWindows: boolean;
+  private onAuthenticated: (() => void) | undefined;
+  private readonly reading: Reading;
+  /** The number of received frames at which reading pauses next. */
+  private pauseAt = FRAMES_PER_TURN;
+  private waitsForDrain = false;
+  /** True if the present read has enlarged a window that all streams share. */
+  private windowGrown = false;
   private readonly onStream: (stream: Stream) => void;
   private readonly preface = new Preface();
   private readonly incoming = new Incoming(INCOMING_LIMITS, {
@@ -60,7 +82,6 @@ export class Connection {
   private readonly received: Receiver = { uncredited_bytes: 0 };
   private readonly streams = new Map<number, Stream>();
   private readonly waiting = new Set<Stream>();
-  private streamWindow_bytes = DEFAULT_WINDOW_BYTES;
   private lastStream = 0;
   private out: Buffer[] = [];
   private out_bytes = 0;
@@ -73,14 +94,21 @@ export class Connection {
   private choked = false;
   private over = false;
 
-  constructor(socket: Socket, onStream: (stream: Stream) => void) {
+  constructor(socket: Socket, onStream: (stream: Stream) => void, options: ConnectionOptions = {}) {
     this.socket = socket;
+    this.smallWindows = options.smallWindows ?? false;
+    this.onAuthenticated = options.onAuthenticated;
     this.onStream = onStream;
-    readInto(socket, (bytes) => this.receive(bytes));
+    this.reading = readInto(socket, (bytes) => this.receive(bytes));
     socket.on("drain", () => this.drained());
     socket.on("end", () => this.finish());
     socket.on("close", () => this.finish());
-    this.push(settingsFrame([[SETTING.initialWindowSize, RECEIVE_WINDOW_BYTES]]));
+    this.push(
+      settingsFrame([
+        [SETTING.initialWindowSize, this.smallWindows ? UNAUTHENTICATED_WINDOW_BYTES : RECEIVE_WINDOW_BYTES],
+        [SETTING.maxConcurrentStreams, STREAMS_MAX],
+      ]),
+    );
     this.push(numberFrame(FRAME.windowUpdate, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES));
   }
 
@@ -91,6 +119,16 @@ export class Connection {
   /** True if so much is unsent that nothing more should be added. */
   get full(): boolean {
     return this.choked || this.out_bytes > UNSENT_BYTES_HIGH;
+  }
+
+  markAuthenticated(): void {
+    this.onAuthenticated?.();
+    this.onAuthenticated = undefined;
+  }
+
+  /** Enlarges a stream's small receive window to the usual size. */
+  openWindow(stream: Stream): void {
+    if (this.smallWindows) this.push(numberFrame(FRAME.windowUpdate, stream.id, RECEIVE_WINDOW_BYTES - UNAUTHENTICATED_WINDOW_BYTES));
   }
 
   /** Tells the client that the connection ends, and closes it. Running calls are cut off. */
@@ -129,6 +167,8 @@ export class Connection {
       if (!(error instanceof ConnectionError)) throw error;
       this.close(error.code);
     }
+    if (this.windowGrown) this.resumeWaiting();
+    if (this.incoming.frames >= this.pauseAt) this.pauseReading();
   }
 
   /** Queues bytes. All bytes of one turn are written together. */
@@ -175,8 +215,20 @@ export class Connection {
     if (this.leaving && this.streams.size === 0) this.close();
   }
 
+  /** Reads nothing more until the next turn of the event loop, or until the client has read what was sent to it. */
+  private pauseReading(): void {
+    this.pauseAt = this.incoming.frames + FRAMES_PER_TURN;
+    this.reading.pause();
+    setImmediate(() => {
+      this.waitsForDrain = this.socket.writableNeedDrain;
+      if (!this.waitsForDrain) this.reading.resume();
+    });
+  }
+
   private drained(): void {
     this.choked = false;
+    if (this.waitsForDrain) this.reading.resume();
+    this.waitsForDrain = false;
     this.release();
   }
 
@@ -225,7 +277,8 @@ export class Connection {
     }
     if (this.leaving) return;
     this.lastStream = id;
-    const stream = new Stream(id, headers, this, this.streamWindow_bytes);
+    if (this.streams.size >= STREAMS_MAX) return this.reset(id, ERROR.refused);
+    const stream = new Stream(id, headers, this);
     stream.remoteEnded = (flags & FLAG.endStream) !== 0;
     this.streams.set(id, stream);
     this.onStream(stream);
@@ -249,13 +302,8 @@ export class Connection {
     } else if (id === SETTING.maxFrameSize) {
       this.frame_bytes_max = Math.min(value, 1 << 20);
     } else if (id === SETTING.initialWindowSize) {
-      // Open streams get the difference, which may make their window negative (§6.9.2).
-      const more = value - this.streamWindow_bytes;
+      this.windowGrown ||= value > this.streamWindow_bytes;
       this.streamWindow_bytes = value;
-      for (const stream of [...this.streams.values()]) {
-        stream.window_bytes += more;
-        this.resume(stream);
-      }
     }
   }
 
@@ -263,7 +311,7 @@ export class Connection {
     if (id !== 0) {
       const stream = this.streams.get(id);
       if (!stream) return;
-      stream.window_bytes += more;
+      stream.credit_bytes += more;
       if (more === 0 || stream.window_bytes > WINDOW_BYTES_MAX) {
         this.reset(id, more === 0 ? ERROR.protocol : ERROR.flowControl);
         return stream.close();
@@ -272,6 +320,11 @@ export class Connection {
     }
     this.window_bytes += more;
     if (more === 0 || this.window_bytes > WINDOW_BYTES_MAX) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+    this.windowGrown = true;
+  }
+
+  private resumeWaiting(): void {
+    this.windowGrown = false;
     for (const stream of [...this.waiting]) {
       if (this.window_bytes <= 0) return;
       this.resume(stream);

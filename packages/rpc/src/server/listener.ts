@@ -2,9 +2,11 @@ import { createServer as createHttpServer, type Server as HttpServer, type Incom
 import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createServer as createTlsServer, type SecureContextOptions, type TlsOptions } from "node:tls";
+import { ConnectionLimiter } from "@flotilla/base";
 import { shortPath } from "../unix-path.ts";
 import { Connection } from "./connection.ts";
 import type { Router } from "./router.ts";
+import type { Stream } from "./stream.ts";
 
 /** Handles plain HTTP requests and upgrades to WebSockets. */
 export interface HttpHandlers {
@@ -33,6 +35,7 @@ export class Listener {
   private readonly sockets = new Set<Socket>();
   private readonly connections = new Set<Connection>();
   private readonly router: Router;
+  private readonly limiter: ConnectionLimiter;
 
   constructor(router: Router, http: HttpHandlers | undefined, tls: ServerTls | undefined) {
     this.router = router;
@@ -40,6 +43,10 @@ export class Listener {
     if (http?.upgrade) this.http?.on("upgrade", http.upgrade);
     this.net = tls ? this.secure(tls) : createNetServer((socket) => this.sniff(socket));
     this.net.on("tlsClientError", () => {});
+    this.limiter = new ConnectionLimiter(this.net);
+    for (const event of ["request", "upgrade"]) {
+      if (this.http?.listenerCount(event)) this.http.prependListener(event, ({ socket }) => this.limiter.markAuthenticated(socket));
+    }
   }
 
   /** @throws Error if the address is in use or invalid */
@@ -114,7 +121,14 @@ export class Listener {
   }
 
   private speakH2(socket: Socket, first?: Buffer): void {
-    const connection = new Connection(socket, (stream) => this.router.handle(stream));
+    const { router } = this;
+    const onStream = (stream: Stream) => {
+      // A server without authentication can only tell the clients that make calls from those that don't.
+      if (!router.authenticates) stream.connection.markAuthenticated();
+      router.handle(stream);
+    };
+    const onAuthenticated = () => this.limiter.markAuthenticated(socket);
+    const connection = new Connection(socket, onStream, { smallWindows: router.authenticates, onAuthenticated });
     this.connections.add(connection);
     socket.on("close", () => this.connections.delete(connection));
     if (first) connection.receive(first);

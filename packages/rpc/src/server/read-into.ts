@@ -15,6 +15,14 @@ const shared = Buffer.allocUnsafeSlow(SHARED_BYTES);
 interface Handle {
   onread: () => void;
   useUserBuffer(buffer: Uint8Array): void;
+  readStart(): void;
+  readStop(): void;
+}
+
+/** Stops and restarts reading from a socket. */
+export interface Reading {
+  pause(): void;
+  resume(): void;
 }
 
 interface StreamBinding {
@@ -29,11 +37,11 @@ const binding = load();
  * Calls `onData` for everything that the socket receives. The bytes are valid only during the call, because the next read
  * overwrites them.
  */
-export function readInto(socket: Socket, onData: (bytes: Buffer) => void): void {
+export function readInto(socket: Socket, onData: (bytes: Buffer) => void): Reading {
   const handle = (socket as { _handle?: Handle | null })._handle;
   if (!binding || !handle || typeof handle.useUserBuffer !== "function" || "encrypted" in socket) {
     socket.on("data", onData);
-    return;
+    return socket;
   }
   const { streamBaseState, kReadBytesOrError } = binding;
   handle.useUserBuffer(shared);
@@ -48,6 +56,11 @@ export function readInto(socket: Socket, onData: (bytes: Buffer) => void): void 
   };
   // Starts reading, if the socket hasn't started yet.
   socket.resume();
+  // The socket's own `pause` would only stop its events, which aren't used here.
+  return {
+    pause: () => void (socket.destroyed || handle.readStop()),
+    resume: () => void (socket.destroyed || handle.readStart()),
+  };
 }
 
 function load(): StreamBinding | undefined {
@@ -58,6 +71,7 @@ function load(): StreamBinding | undefined {
       ? (stream as StreamBinding)
       : undefined;
   } catch {
+    // Whatever makes this deprecated API unavailable, the socket's own events still work.
     return undefined;
   }
 }

@@ -1,7 +1,8 @@
 import type { Headers } from "../http2/hpack-decoder.ts";
-import { Deframer, frame } from "../message-frames.ts";
+import { frame } from "../message-frames.ts";
 import { Code, encodeMessage, RpcError } from "../rpc-error.ts";
 import type { CallStatus, CallStream, Session } from "./call-stream.ts";
+import { type Authenticate, RequestLimits, RequestReader } from "./request-reader.ts";
 import { CallStats } from "./stats.ts";
 
 /**
@@ -11,6 +12,9 @@ import { CallStats } from "./stats.ts";
  */
 
 export type { Session } from "./call-stream.ts";
+
+/** The error for an unknown method repeats only this much of its path. */
+const PATH_CHARS_SHOWN = 256;
 
 class Call {
   protected readonly stream: CallStream;
@@ -128,10 +132,16 @@ export class Router {
   private readonly streams = new Map<string, { handler: StreamHandler; stats: CallStats }>();
   /** Statistics of all calls, by path. */
   readonly stats = new Map<string, CallStats>();
-  private readonly message_bytes_max: number;
+  private readonly limits: RequestLimits;
 
-  constructor(message_bytes_max: number) {
-    this.message_bytes_max = message_bytes_max;
+  /** @param authenticate is asked before a large message is received. It is for methods with one request, not for client streams */
+  constructor(message_bytes_max: number, authenticate?: Authenticate) {
+    this.limits = new RequestLimits(message_bytes_max, authenticate);
+  }
+
+  /** Whether streams must begin with a small flow-control window, until their caller is authenticated. */
+  get authenticates(): boolean {
+    return this.limits.authenticate !== undefined;
   }
 
   unary(path: string, handler: UnaryHandler): void {
@@ -154,38 +164,27 @@ export class Router {
     if (unary) return this.runUnary(unary.handler, unary.stats, stream);
     const streaming = this.streams.get(path);
     if (streaming) return this.runStream(streaming.handler, streaming.stats, stream);
-    const [, service = "", method = ""] = path.split("/");
+    const [, service = "", method = ""] = path.slice(0, PATH_CHARS_SHOWN).split("/");
     new UnaryCall(stream, new CallStats("unary")).fail(new RpcError(Code.UNIMPLEMENTED, `unknown method ${method} for service ${service}`));
   }
 
   private runUnary(handler: UnaryHandler, stats: CallStats, stream: CallStream): void {
     const call = new UnaryCall(stream, stats);
     stats.started++;
-    const deframer = new Deframer(this.message_bytes_max);
-    let called = false;
-    const guarded = (run: () => void) => {
-      try {
-        run();
-      } catch (error) {
-        call.fail(error);
-      }
-    };
-    const onMessage = (message: Buffer) => {
-      if (called) throw new RpcError(Code.INTERNAL, "a unary call has one request");
-      called = true;
+    const reader = new RequestReader(this.limits, stream, call, true, (message) => {
       stats.receive(message);
-      guarded(() => handler(message, call));
-    };
-    stream.onData = (chunk) => guarded(() => deframer.push(chunk, onMessage));
+      handler(message, call);
+    });
+    stream.onData = (chunk) => reader.push(chunk);
     stream.onEnd = () => {
-      if (!called) call.fail(new RpcError(Code.INTERNAL, "the request ended before its message"));
+      if (reader.messages === 0) call.fail(new RpcError(Code.INTERNAL, "the request ended before its message"));
     };
+    stream.onClose = () => reader.close();
   }
 
   private runStream(handler: StreamHandler, stats: CallStats, stream: CallStream): void {
     const call = new StreamCall(stream, stats);
     stats.started++;
-    const deframer = new Deframer(this.message_bytes_max);
     const guarded = (run: () => void) => {
       try {
         run();
@@ -193,14 +192,15 @@ export class Router {
         call.fail(error);
       }
     };
-    const onMessage = (message: Buffer) => {
+    const reader = new RequestReader(this.limits, stream, call, stats.type === "server_stream", (message) => {
       stats.receive(message);
       call.onMessage(message);
-    };
-    stream.onData = (chunk) => guarded(() => deframer.push(chunk, onMessage));
+    });
+    stream.onData = (chunk) => reader.push(chunk);
     stream.onEnd = () => guarded(() => call.onEnd());
     stream.onDrain = () => guarded(() => call.onDrain());
     stream.onClose = () => {
+      reader.close();
       if (!stream.ended) stats.handled[Code.CANCELLED]!++;
       call.onClose();
     };

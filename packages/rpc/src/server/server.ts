@@ -1,11 +1,12 @@
 import type { Clock } from "@flotilla/base";
 import type { Service } from "../method.ts";
 import { Listener, type ServerTls } from "./listener.ts";
+import type { Authenticate } from "./request-reader.ts";
 import { Router } from "./router.ts";
 import { type Handlers, serve } from "./service.ts";
 
-/** The longest message, which may be a list with thousands of objects. */
-const MESSAGE_BYTES_MAX = 256 << 20;
+/** The default for the longest request, as containerd's. Responses aren't limited. */
+const REQUEST_BYTES_MAX = 16 << 20;
 
 /** A service of the generated code together with its handlers, for `startServer`. */
 export interface ServiceBinding {
@@ -24,6 +25,10 @@ export interface ServerOptions {
   /** Without it, the server uses no TLS. */
   readonly tls?: ServerTls | undefined;
   readonly services: readonly ServiceBinding[];
+  /** The longest request. By default 16 MiB. */
+  readonly request_bytes_max?: number;
+  /** Is asked before a request of more than 64 KiB is received. The services must have no client streams. */
+  readonly authenticate?: Authenticate;
   /** Closes the connections of clients that have vanished silently. It isn't needed for unix sockets. */
   readonly keepalive?: { readonly clock: Clock; readonly period_ms: number };
 }
@@ -35,15 +40,18 @@ export interface RunningServer {
 }
 
 /** Returns a router with these services. Connections of any kind can pass their calls to it. */
-export function routerOf(services: readonly ServiceBinding[]): Router {
-  const router = new Router(MESSAGE_BYTES_MAX);
+export function routerOf(
+  services: readonly ServiceBinding[],
+  { request_bytes_max = REQUEST_BYTES_MAX, authenticate }: Pick<ServerOptions, "request_bytes_max" | "authenticate"> = {},
+): Router {
+  const router = new Router(request_bytes_max, authenticate);
   for (const { service, handlers } of services) serve(router, service, handlers);
   return router;
 }
 
 /** @throws Error that names the address if the server cannot listen on it */
-export async function startServer({ address, tls, services, keepalive }: ServerOptions): Promise<RunningServer> {
-  const listener = new Listener(routerOf(services), undefined, tls);
+export async function startServer({ address, tls, services, keepalive, ...limits }: ServerOptions): Promise<RunningServer> {
+  const listener = new Listener(routerOf(services, limits), undefined, tls);
   const path = /^unix:(?:\/\/)?(.*)$/.exec(address)?.[1];
   const colon = address.lastIndexOf(":");
   const listening =
@@ -51,7 +59,7 @@ export async function startServer({ address, tls, services, keepalive }: ServerO
       ? listener.listen(Number(address.slice(colon + 1)), address.slice(0, colon).replace(/^\[|\]$/g, ""))
       : listener.listenUnix(path);
   await listening.catch((error) => {
-    throw new Error(`listen on ${address}: ${error.message}`);
+    throw new Error(`listen on ${address}: ${error.message}`, { cause: error });
   });
   const timer = keepalive?.clock.setInterval(() => listener.checkLife(), keepalive.period_ms);
   return {

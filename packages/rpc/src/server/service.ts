@@ -1,5 +1,7 @@
+import { STREAMS_MAX } from "../http2/limits.ts";
 import type { Method, Service } from "../method.ts";
-import type { Router, StreamCall, UnaryCall } from "./router.ts";
+import { Code, RpcError } from "../rpc-error.ts";
+import type { Router, Session, StreamCall, UnaryCall } from "./router.ts";
 
 /** The function that handles a method, depending on the method's kind. An error that it throws fails the call. */
 export type Handler<M> =
@@ -53,12 +55,32 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
   }
 }
 
+/** How many handlers are running for each connection, including those whose call was cancelled. */
+const running = new WeakMap<Session, number>();
+
+/**
+ * Runs a handler, and fails the call with its error. A cancelled call frees its stream at once, but its handler goes on. So handlers
+ * are counted as well, or a client could start any number of them by resetting its streams (rapid reset, CVE-2023-44487).
+ * @throws RpcError RESOURCE_EXHAUSTED
+ */
+function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): void {
+  const { session } = call;
+  const count = running.get(session) ?? 0;
+  if (count >= STREAMS_MAX) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
+  running.set(session, count + 1);
+  const finished = () => void running.set(session, running.get(session)! - 1);
+  handle().then(finished, (error) => {
+    finished();
+    call.fail(error);
+  });
+}
+
 const unary =
   (method: Method<any, any>, handler: Handler<Method<any, any, false, false>>) =>
   (bytes: Buffer, call: UnaryCall): void => {
     // This is outside of the promise, so that a malformed request is refused at once.
     const request = method.requestDeserialize(bytes);
-    answer(method, handler, request, call).catch((error) => call.fail(error));
+    runHandler(call, () => answer(method, handler, request, call));
   };
 
 async function answer(
@@ -76,7 +98,7 @@ const stream =
     call.onMessage = (bytes) => {
       const replies = new Replies(call, method);
       const request = method.requestDeserialize(bytes);
-      Promise.resolve(handler(request, replies)).catch((error) => call.fail(error));
+      runHandler(call, async () => handler(request, replies));
     };
   };
 

@@ -28,8 +28,8 @@ export class Stream implements CallStream, Receiver {
   onEnd: () => void = ignore;
   onClose: () => void = ignore;
   onDrain: () => void = ignore;
-  /** How many more bytes the client accepts on this stream. */
-  window_bytes: number;
+  /** The client's window updates minus the data that was sent. */
+  credit_bytes = 0;
   uncredited_bytes = 0;
   /** True if the client has sent everything. */
   remoteEnded = false;
@@ -42,11 +42,15 @@ export class Stream implements CallStream, Receiver {
   private status: CallStatus | undefined;
   private borrowed: Buffer | undefined;
 
-  constructor(id: number, headers: Headers, connection: Connection, window_bytes: number) {
+  constructor(id: number, headers: Headers, connection: Connection) {
     this.id = id;
     this.headers = headers;
     this.connection = connection;
-    this.window_bytes = window_bytes;
+  }
+
+  /** How many more bytes the client accepts on this stream. It is negative if the client has lowered its initial window (§6.9.2). */
+  get window_bytes(): number {
+    return this.connection.streamWindow_bytes + this.credit_bytes;
   }
 
   get session(): Connection {
@@ -59,6 +63,10 @@ export class Stream implements CallStream, Receiver {
 
   get waiting(): boolean {
     return this.queue.length > 0;
+  }
+
+  openWindow(): void {
+    if (!this.closed) this.connection.openWindow(this);
   }
 
   open(): void {
@@ -110,7 +118,7 @@ export class Stream implements CallStream, Receiver {
     out.set(data, at);
     at = writeHead(out, at + length, tail.length, FRAME.headers, FLAG.endHeaders | FLAG.endStream, id);
     out.set(tail, at);
-    this.window_bytes -= length;
+    this.credit_bytes -= length;
     connection.window_bytes -= length;
     connection.push(out);
     this.finish();
@@ -139,7 +147,7 @@ export class Stream implements CallStream, Receiver {
         connection.push(headOf(FRAME.data, 0, this.id, length));
         connection.push(part);
       }
-      this.window_bytes -= length;
+      this.credit_bytes -= length;
       this.waiting_bytes -= length;
       connection.window_bytes -= length;
       if (length === first.length) queue.shift();

@@ -1,0 +1,39 @@
+import { Code, RpcError } from "../rpc-error.ts";
+
+/** A call that can be failed in order to free its memory. */
+export interface Failable {
+  fail(error: unknown): void;
+}
+
+/**
+ * Bounds the memory of calls whose message has arrived only in part, over all connections. At the limit the oldest call fails, not the
+ * newest: a real client completes its message within moments, so a client that leaves messages unfinished can't lock it out.
+ */
+export class IncompleteRequests {
+  private readonly bytes_max: number;
+  /** In the order in which the calls were first counted. */
+  private readonly bytesByCall = new Map<Failable, number>();
+  private total_bytes = 0;
+
+  constructor(bytes_max: number) {
+    this.bytes_max = bytes_max;
+  }
+
+  /** Records how much a call holds now. This may fail any counted call, including this one. */
+  set(call: Failable, bytes: number): void {
+    this.total_bytes += bytes - (this.bytesByCall.get(call) ?? 0);
+    this.bytesByCall.set(call, bytes);
+    if (this.total_bytes <= this.bytes_max) return;
+    for (const oldest of this.bytesByCall.keys()) {
+      this.delete(oldest);
+      oldest.fail(new RpcError(Code.UNAVAILABLE, "too many incomplete requests"));
+      if (this.total_bytes <= this.bytes_max) return;
+    }
+  }
+
+  delete(call: Failable): void {
+    if (this.bytesByCall.size === 0) return;
+    this.total_bytes -= this.bytesByCall.get(call) ?? 0;
+    this.bytesByCall.delete(call);
+  }
+}

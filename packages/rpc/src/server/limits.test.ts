@@ -1,0 +1,197 @@
+// What a client can make a server keep or do is bounded. The connections here have no real socket, so every step is deterministic.
+import assert from "node:assert/strict";
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { ApiService } from "../gen/flotilla/api/v1/api.ts";
+import { FrameReader } from "../http2/frame-reader.ts";
+import { ERROR, FLAG, FRAME, frameOf, numberFrame, PREFACE } from "../http2/frames.ts";
+import { encodeHeaders } from "../http2/hpack-encoder.ts";
+import { STREAMS_MAX } from "../http2/limits.ts";
+import { SETTING, settingsFrame } from "../http2/settings.ts";
+import { Deframer, frame } from "../message-frames.ts";
+import { Code, RpcError } from "../rpc-error.ts";
+import { Connection } from "./connection.ts";
+import { type Authenticate, UNAUTHENTICATED_BYTES_MAX } from "./request-reader.ts";
+import { Router } from "./router.ts";
+import { bind, routerOf } from "./server.ts";
+import { UPLOADS_MAX, WAITING_UPLOADS_MAX } from "./upload-slots.ts";
+
+const PATH = "/t/call";
+const LARGE_BYTES = 1 << 20;
+const PING = frameOf(FRAME.ping, 0, 0, Buffer.alloc(8));
+
+const open = (id: number, path = PATH, user = "jane") =>
+  frameOf(FRAME.headers, FLAG.endHeaders, id, encodeHeaders({ ":path": path, user }));
+const data = (id: number, bytes: Buffer) => frameOf(FRAME.data, 0, id, bytes);
+const message = (id: number) => data(id, frame(Buffer.alloc(0)));
+const ids = (count: number) => Array.from({ length: count }, (_, i) => 2 * i + 1);
+
+/** Returns the header of a message of this length. */
+function announcement(length: number): Buffer {
+  const header = Buffer.alloc(5);
+  header.writeUInt32BE(length, 1);
+  return header;
+}
+
+function connect(router: Router) {
+  const heard: { type: number; stream: number; payload: Buffer }[] = [];
+  const reader = new FrameReader(1 << 20, (type, _flags, stream, payload) => heard.push({ type, stream, payload: Buffer.from(payload) }));
+  /** While the client doesn't read, this holds the server's unfinished write. */
+  const client = { reads: true, resume: () => {} };
+  const socket = new Duplex({
+    read() {},
+    write(chunk, _encoding, done) {
+      reader.read(chunk);
+      if (client.reads) done();
+      else client.resume = done;
+    },
+  });
+  Object.assign(socket, { destroySoon: () => socket.end() });
+  const connection = new Connection(socket as Socket, (stream) => router.handle(stream), { smallWindows: router.authenticates });
+  connection.receive(Buffer.from(PREFACE));
+  const send = async (frames: Buffer[]) => {
+    connection.receive(Buffer.concat(frames));
+    await nextTurn();
+  };
+  const streamsWith = (wanted: number) => heard.filter(({ type, stream }) => type === wanted && stream !== 0).map(({ stream }) => stream);
+  return { socket, client, connection, heard, send, streamsWith };
+}
+
+function echoRouter(authenticate?: Authenticate): Router {
+  const router = new Router(LARGE_BYTES, authenticate);
+  router.unary(PATH, (request, call) => call.reply(request));
+  return router;
+}
+
+const byHeader: Authenticate = async ({ headers }) => {
+  if (headers["user"] === "") throw new RpcError(Code.UNAUTHENTICATED, "Unauthorized");
+  return headers["user"]!;
+};
+const failures = (router: Router, code: Code) => router.stats.get(PATH)!.handled[code];
+
+test("a message takes memory as it arrives, not when it is announced, and the size limit holds for one that arrives at once", () => {
+  const deframer = new Deframer(256 << 20);
+  deframer.push(announcement(256 << 20), assert.fail as () => void);
+  assert.ok(deframer.held_bytes <= 64 << 10);
+  assert.throws(() => new Deframer(10).push(frame(Buffer.alloc(11)), () => {}), /larger than max/);
+});
+
+test("a stream's window opens only for an authenticated caller, and a caller that ignores it is refused", async () => {
+  const router = echoRouter(({ headers, session }) =>
+    headers["user"] === "slow" ? new Promise(() => {}) : byHeader({ headers, session }),
+  );
+  const { send, streamsWith } = connect(router);
+  await send([open(1), open(3, PATH, ""), open(5, PATH, "slow"), ...ids(3).map((id) => data(id, announcement(LARGE_BYTES)))]);
+  assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.UNAUTHENTICATED)], [[1], 1]);
+  await send([1, 5].flatMap((id) => Array(4).fill(data(id, Buffer.alloc(16_384)))));
+  assert.deepEqual([streamsWith(FRAME.reset), failures(router, Code.RESOURCE_EXHAUSTED)], [[3, 5], 1]);
+});
+
+test("one user sends only a few large messages at a time, and doesn't hold up other users", async () => {
+  const router = echoRouter(byHeader);
+  const { send, streamsWith } = connect(router);
+  const uploads = ids(UPLOADS_MAX + WAITING_UPLOADS_MAX + 1);
+  for (const id of uploads) await send([open(id), data(id, announcement(LARGE_BYTES))]);
+  assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.RESOURCE_EXHAUSTED)], [ids(UPLOADS_MAX), 1]);
+  await send([open(9999, PATH, "john"), data(9999, announcement(LARGE_BYTES))]);
+  await send([numberFrame(FRAME.reset, 1, ERROR.cancel)]);
+  await send(Array(LARGE_BYTES / 16_384).fill(data(3, Buffer.alloc(16_384))));
+  assert.deepEqual(streamsWith(FRAME.windowUpdate).slice(UPLOADS_MAX), [9999, uploads[UPLOADS_MAX], uploads[UPLOADS_MAX + 1]]);
+});
+
+test("unfinished small messages share one limit over all connections, and a new call still gets through", async () => {
+  const router = echoRouter(byHeader);
+  const fitting = Math.floor(UNAUTHENTICATED_BYTES_MAX / 60_000);
+  for (const _ of [1, 2]) await connect(router).send(ids(fitting).flatMap((id) => [open(id), data(id, announcement(60_000))]));
+  assert.ok(failures(router, Code.UNAVAILABLE)! >= fitting);
+  const { send, streamsWith } = connect(router);
+  await send([open(1), message(1)]);
+  assert.deepEqual(streamsWith(FRAME.data), [1]);
+});
+
+test("a server without authentication bounds unfinished messages too", async () => {
+  const router = echoRouter();
+  await connect(router).send(ids(2100).flatMap((id) => [open(id), data(id, announcement(LARGE_BYTES))]));
+  assert.ok(failures(router, Code.UNAVAILABLE)! > 0);
+});
+
+test("streams beyond the announced limit are refused, so that the client may repeat them", async () => {
+  const { send, heard, streamsWith } = connect(echoRouter());
+  const first = open(1);
+  await send(ids(STREAMS_MAX + 1).map((id) => frameOf(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
+  assert.ok(heard[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, STREAMS_MAX]]).subarray(9)));
+  assert.deepEqual([streamsWith(FRAME.reset), heard.at(-1)!.payload.readUInt32BE()], [[2 * STREAMS_MAX + 1], ERROR.refused]);
+});
+
+test("handlers of cancelled calls count against the limit until they end (rapid reset)", async () => {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  let started = 0;
+  const get = async () => {
+    started++;
+    await promise;
+    return { object: Buffer.alloc(0), warnings: [] };
+  };
+  const { send } = connect(routerOf([bind(ApiService, { get })]));
+  const block = open(1, ApiService.get.path).subarray(9);
+  const cancelled = (id: number) => [
+    frameOf(FRAME.headers, FLAG.endHeaders, id, block),
+    message(id),
+    numberFrame(FRAME.reset, id, ERROR.cancel),
+  ];
+  await send(ids(STREAMS_MAX + 10).flatMap(cancelled));
+  assert.equal(started, STREAMS_MAX);
+  resolve();
+  await nextTurn();
+  await send(cancelled(99_999));
+  assert.equal(started, STREAMS_MAX + 1);
+});
+
+test("further requests on the stream of a watch start no further watches", async () => {
+  let started = 0;
+  const { send } = connect(routerOf([bind(ApiService, { watch: () => void started++ })]));
+  await send([open(1, ApiService.watch.path), message(1), message(1), message(1)]);
+  assert.equal(started, 1);
+});
+
+test("a flood of frames lets other connections have their turn, and isn't read while its responses aren't", async () => {
+  const { socket, client, connection } = connect(echoRouter());
+  const flood = Buffer.concat(Array(8000).fill(PING));
+  await nextTurn();
+  connection.receive(flood);
+  assert.ok(socket.isPaused());
+  await nextTurn();
+  assert.ok(!socket.isPaused());
+  client.reads = false;
+  connection.receive(flood);
+  await nextTurn();
+  await nextTurn();
+  assert.ok(socket.isPaused());
+  client.reads = true;
+  client.resume();
+  await nextTurn();
+  assert.ok(!socket.isPaused());
+});
+
+test("a flood of SETTINGS and WINDOW_UPDATE frames visits the waiting streams once per read", async (t) => {
+  const { send, connection } = connect(echoRouter());
+  const initialWindow = (bytes: number) => settingsFrame([[SETTING.initialWindowSize, bytes]]);
+  await send([initialWindow(0), ...ids(10).flatMap((id) => [open(id), message(id)])]);
+  const blocked = t.mock.method(connection, "blocked");
+  await send(ids(100).flatMap(() => [initialWindow(1), initialWindow(0), numberFrame(FRAME.windowUpdate, 0, 1)]));
+  assert.equal(blocked.mock.callCount(), 10);
+});
+
+test("a header block of many empty CONTINUATION frames or many tiny headers closes the connection", async () => {
+  const continued = [
+    frameOf(FRAME.headers, 0, 1, Buffer.alloc(0)),
+    ...Array(1100).fill(frameOf(FRAME.continuation, 0, 1, Buffer.alloc(0))),
+  ];
+  const repeated = [frameOf(FRAME.headers, FLAG.endHeaders, 1, Buffer.alloc(200, 0x82))];
+  for (const frames of [continued, repeated]) {
+    const { send, connection } = connect(echoRouter());
+    await send(frames);
+    assert.ok(connection.destroyed);
+  }
+});

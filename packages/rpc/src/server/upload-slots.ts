@@ -1,0 +1,49 @@
+import { Code, RpcError } from "../rpc-error.ts";
+
+/** How many large messages one user may send at a time. */
+export const UPLOADS_MAX = 16;
+/** How many further ones may wait. Each holds at most one small flow-control window of data. */
+export const WAITING_UPLOADS_MAX = 512;
+
+interface Uploads {
+  readonly running: Set<() => void>;
+  readonly waiting: Set<() => void>;
+}
+
+/**
+ * Lets each user send a few large messages at a time, while further ones wait in order. What a caller may do is known only from its
+ * message, so without this limit a user without any permissions could fill the server's memory.
+ */
+export class UploadSlots {
+  private readonly byUser = new Map<string, Uploads>();
+
+  /**
+   * Calls `start` when it is this upload's turn, which may be at once.
+   * @throws RpcError RESOURCE_EXHAUSTED if too many uploads of the user are waiting
+   */
+  acquire(user: string, start: () => void): void {
+    const uploads = this.byUser.get(user) ?? { running: new Set(), waiting: new Set() };
+    if (uploads.waiting.size >= WAITING_UPLOADS_MAX) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many large requests at a time");
+    this.byUser.set(user, uploads);
+    uploads.waiting.add(start);
+    startNext(uploads);
+  }
+
+  /** Ends the upload that was acquired with `start`, whether it has started or not. */
+  release(user: string, start: () => void): void {
+    const uploads = this.byUser.get(user);
+    if (!uploads) return;
+    uploads.running.delete(start);
+    uploads.waiting.delete(start);
+    startNext(uploads);
+    if (uploads.running.size === 0) this.byUser.delete(user);
+  }
+}
+
+function startNext({ running, waiting }: Uploads): void {
+  const [next] = waiting;
+  if (!next || running.size >= UPLOADS_MAX) return;
+  waiting.delete(next);
+  running.add(next);
+  next();
+}
