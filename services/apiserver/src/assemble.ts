@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { parseCsr } from "@flotilla/pki";
 import type { Component, MainPorts } from "@flotilla/process";
 import type { Config } from "./config.ts";
-import { createCore } from "./core.ts";
+import { type CorePorts, createCore } from "./core.ts";
 import { startGrpc } from "./grpc/server.ts";
 import { startHttp } from "./http/server.ts";
 import { Certificates } from "./tls/certificates.ts";
@@ -15,7 +15,7 @@ export interface ApiServer extends Component {
 }
 
 /** Starts an API server. It listens at once, but answers with 503 until it is ready (see `bootstrapped`). */
-export async function createApiServer(ports: MainPorts, config: Config): Promise<ApiServer> {
+export async function createApiServer(ports: MainPorts & Pick<CorePorts, "onEtcdRestored">, config: Config): Promise<ApiServer> {
   const certificates = new Certificates(ports, config.tls.files, config.tls.texts);
   const cryptography = {
     parseRequest: parseCsr,
@@ -32,7 +32,7 @@ export async function createApiServer(ports: MainPorts, config: Config): Promise
     certificates,
     handle,
   );
-  const grpc = config.grpcPort < 0 ? undefined : await startGrpc(front, `${host}:${config.grpcPort}`, certificates, handle);
+  const grpc = config.grpcPort < 0 ? undefined : await startGrpc(front, `${host}:${config.grpcPort}`, certificates, core);
   certificates.start();
   ports.log.info("listening", { port: http.port, grpcPort: grpc?.port });
   return {

@@ -1,6 +1,6 @@
 import type { Aggregator } from "./aggregation/aggregator.ts";
 import type { Audit } from "./audit/audit.ts";
-import type { Authenticator } from "./authn/authenticator.ts";
+import { ANONYMOUS, type Authenticator } from "./authn/authenticator.ts";
 import { impersonate } from "./authn/impersonation.ts";
 import { attributesOf } from "./authz/attributes.ts";
 import type { Authorizer } from "./authz/authorizer.ts";
@@ -38,6 +38,7 @@ const authenticate: Step = async (parts, call, next) => {
     await parts.audit?.refused(call, error);
     throw error;
   }
+  if (call.user !== ANONYMOUS) call.onAuthenticated?.();
   return next(call);
 };
 

@@ -22,7 +22,7 @@ import { RequestMetrics, servedBy } from "./http/metrics.ts";
 import { createServiceNetwork } from "./network/create.ts";
 import { serviceHook } from "./network/service-hook.ts";
 import type { Kernel } from "./registry/kernel.ts";
-import type { Call } from "./request/call.ts";
+import type { Call, User } from "./request/call.ts";
 import type { Reply } from "./request/reply.ts";
 import { controlPlane } from "./special/component-status.ts";
 import { specialOperations } from "./special/operations.ts";
@@ -37,6 +37,8 @@ import type { Cryptography } from "./validation/certificate-checks.ts";
 export interface CorePorts extends MainPorts {
   /** Opens connections to the store. By default they use real sockets. */
   dial?: Dial;
+  /** Called if etcd was restored from a snapshot, after which the server must restart. Without it, a restore goes unnoticed. */
+  onEtcdRestored?: (reason: string) => void;
   /** Reaches the kubelets. By default it uses real sockets. */
   kubelets?: (store: EtcdStore, config: KubeletConfig) => KubeletClient;
   /** Knows which authorities the listening sockets trust. They are published in the cluster. */
@@ -49,6 +51,8 @@ export interface CorePorts extends MainPorts {
 export interface Core {
   /** Answers requests. Until the server is ready, they get 503. */
   readonly handle: (call: Call) => Promise<Reply>;
+  /** Identifies a caller whose request hasn't been read yet. `handle` does so again. @throws ApiError Unauthorized, ServiceUnavailable */
+  readonly authenticate: (call: Call) => Promise<User>;
   readonly metrics: RequestMetrics;
   /** Starts the server's own work. Resolves when it is ready: its caches are filled, and default objects such as roles exist. */
   start(): Promise<void>;
@@ -124,6 +128,7 @@ export function createCore(ports: CorePorts, config: Config): Core {
   };
   return {
     handle,
+    authenticate: (call) => readiness.admit(call).then(() => authenticator.authenticate(call)),
     metrics: requestMetrics,
     start() {
       storage.start();

@@ -3,9 +3,19 @@ import { createApiServer } from "./assemble.ts";
 import { readConfig } from "./config.ts";
 import { FLAGS } from "./flags.ts";
 
+/** Time for the watches' last events, which tell their clients to list again, to be sent. */
+const EXIT_DELAY_MS = 250;
+
 await runMain(
   "kube-apiserver",
   "Serves the Kubernetes API over REST and gRPC; the only component that talks to the store.",
   FLAGS,
-  async (flags, ports) => createApiServer(ports, await readConfig(flags, ports.clock)),
+  async (flags, ports) => {
+    // Caches, authorizers and allocators all hold state that etcd no longer has. The kubelet starts a new process, which has none.
+    const onEtcdRestored = (reason: string) => {
+      ports.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", { reason });
+      ports.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
+    };
+    return createApiServer({ ...ports, onEtcdRestored }, await readConfig(flags, ports.clock));
+  },
 );

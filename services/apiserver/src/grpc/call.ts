@@ -54,6 +54,7 @@ export function callOf(
     get uri() {
       return restPath(info);
     },
+    onAuthenticated: () => session.markAuthenticated?.(),
     sourceIps: [session.socket.remoteAddress ?? ""],
   };
   return { call, ended: () => abort.abort(ENDED) };

@@ -4,8 +4,9 @@ import { after, before, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { createAuthority, createClusterAuthorities, issue, type KeyPair } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { Channel, grpcToApiStatus, type RunningServer } from "@flotilla/rpc";
-import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { Channel, Code, grpcToApiStatus, type RunningServer } from "@flotilla/rpc";
+import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest, WriteRequest } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ANONYMOUS } from "../authn/authenticator.ts";
 import { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";
 import { Certificates } from "../tls/certificates.ts";
@@ -26,7 +27,10 @@ before(async () => {
     calls.push(call);
     throw Object.assign(new Error("no"), { status: { kind: "Status", code: 404, reason: "NotFound", message: "no" } });
   };
-  server = await startGrpc({ ...ports, metrics: new RequestMetrics(systemClock, () => true) }, "127.0.0.1:0", certificates, handler);
+  server = await startGrpc({ ...ports, metrics: new RequestMetrics(systemClock, () => true) }, "127.0.0.1:0", certificates, {
+    handle: handler,
+    authenticate: async ({ credentials }) => (credentials.bearerToken === "good" ? { name: "jane", groups: [] } : ANONYMOUS),
+  });
 });
 after(() => server.stop());
 
@@ -61,4 +65,27 @@ test("requests for whole collections have no name, so that a role for one name d
     ["list", ""],
     ["deletecollection", ""],
   ]);
+});
+
+/** Sends a Create request. Returns its error, and the call if it has reached the handler. */
+async function create(request: Partial<WriteRequest>, authorization?: string) {
+  const channel = new Channel(`https://127.0.0.1:${server.port}`, { clock: systemClock, tls: { ca: ca.cert } });
+  const error = await channel.call(ApiService.create, WriteRequest.create(request), { authorization }).catch((error) => error);
+  channel.close();
+  return { error, call: calls.pop() };
+}
+
+test("a large request is read only from an authenticated caller, and only up to the size limit of REST", async () => {
+  const object = Buffer.alloc(3 << 20, "x");
+  const anonymous = await create({ object });
+  assert.deepEqual([grpcToApiStatus(anonymous.error)?.code, anonymous.call], [401, undefined]);
+  const { call } = await create({ object }, "Bearer good");
+  assert.ok(object.equals(await call!.body()));
+  const tooLarge = await create({ object: Buffer.alloc(4 << 20) }, "Bearer good");
+  assert.deepEqual([tooLarge.error.code, tooLarge.call], [Code.RESOURCE_EXHAUSTED, undefined]);
+});
+
+test("a request with very many fields is refused before it is decoded", async () => {
+  const { error, call } = await create({ dryRun: Array(1000).fill("All") }, "Bearer good");
+  assert.deepEqual([error.code, call], [Code.INVALID_ARGUMENT, undefined]);
 });

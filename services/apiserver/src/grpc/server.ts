@@ -1,12 +1,15 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { apiErrorToGrpc, bind, type RunningServer, type ServerTls, type ServiceBinding, startServer } from "@flotilla/rpc";
 import { ApiService } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
 import { statusOf } from "../http/respond.ts";
-import type { Call } from "../request/call.ts";
+import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
+import { callOf } from "./call.ts";
 import { createHandlers } from "./handlers.ts";
+import { REQUEST_BYTES_MAX, withBoundedRequests } from "./request-limits.ts";
 
 /** A client that disappears without closing its connection is detected within three of these periods. */
 const KEEPALIVE_MS = 10_000;
@@ -21,7 +24,7 @@ interface GrpcPorts {
 /** Returns flotilla.api.v1, which offers the requests of the REST API to this project's components over gRPC. */
 export function grpcApi({ clock, random, log, metrics }: GrpcPorts, handler: (call: Call) => Promise<Reply>): ServiceBinding {
   const fail = (error: unknown) => apiErrorToGrpc(statusOf(error, log));
-  return bind(ApiService, createHandlers({ clock, random }, metrics, handler, fail));
+  return bind(withBoundedRequests(ApiService), createHandlers({ clock, random }, metrics, handler, fail));
 }
 
 /** Serves flotilla.api.v1 over TLS. Clients authenticate by certificate or bearer token, as over REST. */
@@ -29,10 +32,27 @@ export function startGrpc(
   ports: GrpcPorts,
   address: string,
   certificates: Certificates,
-  handler: (call: Call) => Promise<Reply>,
+  core: { handle: (call: Call) => Promise<Reply>; authenticate: (call: Call) => Promise<User> },
 ): Promise<RunningServer> {
   const keepalive = { clock: ports.clock, period_ms: KEEPALIVE_MS };
-  return startServer({ address, tls: tlsOf(certificates), services: [grpcApi(ports, handler)], keepalive });
+  return startServer({
+    address,
+    tls: tlsOf(certificates),
+    services: [grpcApi(ports, core.handle)],
+    keepalive,
+    request_bytes_max: REQUEST_BYTES_MAX,
+    // The message hasn't been read yet, so the call names no resource.
+    async authenticate(caller) {
+      try {
+        const user = await core.authenticate(callOf(ports, caller, undefined, { verb: "", query: {} }).call);
+        if (user.name === ANONYMOUS.name) throw unauthorized();
+        caller.session.markAuthenticated?.();
+        return user.name;
+      } catch (error) {
+        throw apiErrorToGrpc(statusOf(error, ports.log));
+      }
+    },
+  });
 }
 
 function tlsOf(certificates: Certificates): ServerTls {

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
-import { type Clock, type Random, uuid } from "@flotilla/base";
+import { type Clock, type ConnectionLimiter, type Random, uuid } from "@flotilla/base";
 import type { Call, Credentials, User } from "../request/call.ts";
 import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
 import { readBody } from "./body.ts";
@@ -13,6 +13,7 @@ const AUDIT_ID_LENGTH_MAX = 64;
 interface CallPorts {
   clock: Clock;
   random: Random;
+  connections?: Pick<ConnectionLimiter, "markAuthenticated">;
 }
 
 /** Turns an HTTP request into a call. Returns undefined if the request target isn't a path. */
@@ -40,8 +41,9 @@ class HttpCall implements Call {
   readonly uri: string;
   private readonly request: IncomingMessage;
   private readonly gone: Disconnection;
+  private readonly connections: CallPorts["connections"];
 
-  constructor(request: IncomingMessage, target: string, gone: Disconnection, { clock, random }: CallPorts) {
+  constructor(request: IncomingMessage, target: string, gone: Disconnection, { clock, random, connections }: CallPorts) {
     const { headers } = request;
     // The path isn't normalized: if ".." were resolved here, authorization would see another path than the one requested.
     const mark = target.indexOf("?");
@@ -59,6 +61,12 @@ class HttpCall implements Call {
     this.uri = target;
     this.request = request;
     this.gone = gone;
+    this.connections = connections;
+  }
+
+  onAuthenticated(): void {
+    // A connection with a client certificate was marked after its handshake.
+    if (!this.credentials.certificate) this.connections?.markAuthenticated(this.request.socket);
   }
 
   get signal(): AbortSignal {

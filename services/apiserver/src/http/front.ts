@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest } from "node:http2";
 import type { Duplex } from "node:stream";
 import { apiError, jsonText } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, ConnectionLimiter, Logger, Random } from "@flotilla/base";
 import { parseDuration } from "@flotilla/process";
 import type { Call } from "../request/call.ts";
 import { NoSuchPath } from "../request/errors.ts";
@@ -28,6 +28,7 @@ export interface FrontPorts {
   random: Random;
   log: Logger;
   metrics: RequestMetrics;
+  connections?: ConnectionLimiter;
 }
 
 type Handler = (call: Call) => Promise<Reply>;

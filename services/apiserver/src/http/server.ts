@@ -2,7 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createSecureServer, type Http2SecureServer, type SecureServerOptions } from "node:http2";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
-import { sleep } from "@flotilla/base";
+import { ConnectionLimiter, sleep } from "@flotilla/base";
 import type { RequestHeaderConfig } from "../authn/request-header.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
@@ -54,7 +54,7 @@ export async function startHttp(
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: HEADER_BYTES_MAX },
   } as SecureServerOptions);
   certificates.onRenewed((renewed) => server.setSecureContext(trusting(renewed, config.requestHeader)));
-  const front = new Front(ports, config, handler);
+  const front = new Front({ ...ports, connections: new ConnectionLimiter(server, clock) }, config, handler);
   // An error in one request must not end the server.
   const lost = (error: Error) => log.error("request lost", { error });
   const sockets = new Set<Duplex>();

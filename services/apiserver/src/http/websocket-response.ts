@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Writable } from "node:stream";
+import { answerPings } from "@flotilla/base";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { StreamResponse } from "../request/reply.ts";
 
@@ -17,6 +18,7 @@ const NEWLINE = 0x0a;
 
 const server = new WebSocketServer({
   noServer: true,
+  autoPong: false,
   perMessageDeflate: false,
   maxPayload: MESSAGE_BYTES_MAX,
   handleProtocols: (offered) => [BINARY, BASE64].find((protocol) => offered.has(protocol)) ?? false,
@@ -65,6 +67,7 @@ class WebSocketResponse extends Writable implements StreamResponse {
     super();
     this.socket = socket;
     this.framing = framing;
+    answerPings(socket);
     socket.on("error", () => {});
     socket.on("close", () => void this.destroy());
   }

@@ -1,4 +1,5 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -39,6 +40,7 @@ export class Harness {
   readonly folder = mkdtempSync(join(tmpdir(), "flotilla-apiserver-"));
   private readonly children: ChildProcess[] = [];
   private readonly replicas = new Map<number, ChildProcess>();
+  private etcd: ChildProcess | undefined;
   private ports: number[] = [];
   /** The gRPC port of the first replica. */
   private grpcPort = 0;
@@ -60,10 +62,16 @@ export class Harness {
     process.once("exit", () => this.stop());
     [this.grpcPort = 0, ...this.ports] = await freePorts(3 + replicas);
     this.writeCredentials();
+    this.startEtcd();
+    for (let replica = 0; replica < replicas; replica++) this.startReplica(replica);
+    for (let replica = 0; replica < replicas; replica++) await this.ready(replica);
+  }
+
+  private startEtcd(): void {
     const store = `http://127.0.0.1:${this.ports[0]}`;
     const peer = `http://127.0.0.1:${this.ports[1]}`;
     const command = this.options.store === "etcd" ? "etcd" : process.execPath;
-    this.spawn("store", command, [
+    this.etcd = this.spawn("store", command, [
       ...(this.options.store === "etcd" ? [] : [programOf("etcd")]),
       "--name=m",
       `--data-dir=${join(this.folder, "data")}`,
@@ -73,8 +81,20 @@ export class Harness {
       `--initial-advertise-peer-urls=${peer}`,
       `--initial-cluster=m=${peer}`,
     ]);
-    for (let replica = 0; replica < replicas; replica++) this.startReplica(replica);
-    for (let replica = 0; replica < replicas; replica++) await this.ready(replica);
+  }
+
+  /** Kills etcd, lets `change` work on its data directory, and starts it again. */
+  async restartEtcd(change: (dataDir: string) => void): Promise<void> {
+    const exited = once(this.etcd!, "exit");
+    this.etcd!.kill("SIGKILL");
+    await exited;
+    change(join(this.folder, "data"));
+    this.startEtcd();
+  }
+
+  /** Returns the exit code of a replica, or null while it runs. */
+  exitCode(replica: number): number | null {
+    return this.replicas.get(replica)!.exitCode;
   }
 
   startReplica(replica: number): ChildProcess {

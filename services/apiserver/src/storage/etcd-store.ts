@@ -1,4 +1,4 @@
-import { isApiError } from "@flotilla/api";
+import { type ApiError, apiError, isApiError } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import { RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
@@ -45,6 +45,9 @@ export class EtcdStore {
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
   private readonly pacer: FlushPacer;
   private loaded = false;
+  /** The error for all watches, once etcd is known to have been restored. */
+  private restored: ApiError | undefined;
+  private readonly restoredListeners = new Set<(error: ApiError) => void>();
   /** How often everything was read from the store. Clients' lists are answered from the caches. */
   loads = 0;
   /**
@@ -60,8 +63,11 @@ export class EtcdStore {
   /** Resolves when the last read of the store's history has ended. Only one runs at a time. */
   private recalling: Promise<void> = Promise.resolve();
 
-  /** @param transformer encrypts and decrypts the values of resources that are encrypted at rest */
-  constructor(clock: Clock, log: Logger, config: EtcdConfig, transformer?: Transformer) {
+  /**
+   * @param transformer encrypts and decrypts the values of resources that are encrypted at rest
+   * @param onRestored is called if etcd was restored from a snapshot. The caches are useless then, and the server must restart
+   */
+  constructor(clock: Clock, log: Logger, config: EtcdConfig, transformer?: Transformer, onRestored?: (reason: string) => void) {
     this.clock = clock;
     this.log = log;
     this.transformer = transformer;
@@ -83,6 +89,13 @@ export class EtcdStore {
         if (this.written.size > WRITTEN_MAX) for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
         this.pacer.changed();
       },
+      rolledBack:
+        onRestored &&
+        ((reason) => {
+          this.restored = apiError("Expired", `etcd was restored from a snapshot: ${reason}`);
+          for (const listener of [...this.restoredListeners]) listener(this.restored);
+          onRestored(reason);
+        }),
     });
     this.readIndex = new ReadIndex(() => this.feed.catchUp((revision) => this.waitFor(revision)));
   }
@@ -103,6 +116,7 @@ export class EtcdStore {
 
   /** Returns what is wrong with the store, for /readyz, or undefined if it works. */
   get fault(): string | undefined {
+    if (this.restored) return this.restored.message;
     if (!this.loaded) return "the store does not answer";
     const { silence_ms } = this.feed;
     return silence_ms > SILENCE_MS_MAX ? `the store has been silent for ${Math.round(silence_ms / 1000)} s` : undefined;
@@ -125,6 +139,7 @@ export class EtcdStore {
 
   /** Resolves when the caches hold every write acknowledged before this call. */
   fresh(): Promise<void> {
+    if (this.restored) return Promise.reject(apiError("ServiceUnavailable", this.restored.message, { retryAfterSeconds: 1 }));
     return this.readIndex.fresh();
   }
 
@@ -134,7 +149,7 @@ export class EtcdStore {
    */
   reach(revision: number): Promise<true> {
     // Only the store knows whether the revision exists. If it does and the watch stands still, this read replaces the watch.
-    if (revision > this.revision) this.fresh().catch(() => {});
+    if (revision > this.revision) this.fresh().catch((error) => this.log.debug("could not read the revision of etcd", { error }));
     return this.waitFor(revision);
   }
 
@@ -147,6 +162,16 @@ export class EtcdStore {
   onReached(listener: () => void): () => void {
     this.reachedListeners.add(listener);
     return () => this.reachedListeners.delete(listener);
+  }
+
+  /**
+   * The listener is called if etcd turns out to have been restored from a snapshot. Its error makes clients list again.
+   * @throws ApiError Expired if that has happened already
+   */
+  onRestored(listener: (error: ApiError) => void): () => void {
+    if (this.restored) throw this.restored;
+    this.restoredListeners.add(listener);
+    return () => this.restoredListeners.delete(listener);
   }
 
   /** Reads the newest version of a key from the store itself, not from the cache. */
@@ -177,6 +202,7 @@ export class EtcdStore {
       }
     };
     const result = this.recalling.then(run);
+    // The caller gets the error. The next read only waits for this one to end.
     this.recalling = result.catch(() => {});
     return result;
   }

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { apiError, type ResourceDefinition } from "@flotilla/api";
+import { answerPings } from "@flotilla/base";
 import { askForSpdy, join } from "@flotilla/streaming";
 import { createWebSocketStream, type WebSocket, WebSocketServer } from "ws";
 import type { Operation } from "../registry/dispatch.ts";
@@ -14,7 +15,10 @@ import { portsOf } from "./ports.ts";
 const TUNNEL = "SPDY/3.1+portforward.k8s.io";
 const PROTOCOL = "portforward.k8s.io";
 
-const tunnels = new WebSocketServer({ noServer: true, perMessageDeflate: false });
+/** As for exec. Clients send a message for each SPDY frame, which has at most 16 MiB. */
+const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
+
+const tunnels = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false });
 // The protocol's name contains a slash, which the WebSocket library refuses to parse. So acceptTunnel removes the header from the
 // request, and this adds it to the response.
 tunnels.on("headers", (headers) => headers.push(`Sec-WebSocket-Protocol: ${TUNNEL}`));
@@ -53,5 +57,6 @@ export function portForwardOperation(kubelets: KubeletClient): Operation {
 async function acceptTunnel(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<Duplex> {
   delete request.headers["sec-websocket-protocol"];
   const connection = await new Promise<WebSocket>((resolve) => tunnels.handleUpgrade(request, socket, head, resolve));
+  answerPings(connection);
   return createWebSocketStream(connection, {});
 }

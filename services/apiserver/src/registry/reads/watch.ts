@@ -85,6 +85,7 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
   let unsubscribe = () => {};
   let unsubscribeFlush = () => {};
   let unsubscribeRetired = () => {};
+  let unsubscribeRestored = () => {};
   let dirty = false;
   let stopped = false;
   const stop = () => {
@@ -92,6 +93,7 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
     unsubscribe();
     unsubscribeFlush();
     unsubscribeRetired();
+    unsubscribeRestored();
     for (const timer of timers) timer.cancel();
   };
   const end = () => {
@@ -112,6 +114,10 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
     if (sink.overflowing) end();
   };
   try {
+    unsubscribeRestored = kernel.store.onRestored(({ status }) => {
+      sink.error(status);
+      end();
+    });
     if (plan.initial) {
       from = kernel.store.revision;
       views.add(cache.scan(plan.filter.prefix), (present) => {
@@ -134,6 +140,7 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
       }
     });
   } catch (error) {
+    unsubscribeRestored();
     if (!isApiError(error)) throw error;
     sink.error((error as ApiError).status);
     sink.end();

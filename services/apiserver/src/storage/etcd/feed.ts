@@ -1,4 +1,6 @@
+import { apiError } from "@flotilla/api";
 import { type Clock, type Logger, sleep, type Timer } from "@flotilla/base";
+import { Code, RpcError } from "@flotilla/rpc";
 import { Event_EventType, type KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import { RangeRequest, type WatchResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
 import { ETCD_PREFIX } from "../keys.ts";
@@ -13,6 +15,11 @@ export interface FeedSink {
   remove(key: Buffer, revision: number): void;
   /** Called when all changes up to `revision` have been passed on. */
   reached(revision: number): void;
+  /**
+   * Called once if etcd no longer has changes that were passed on, because it was restored from a snapshot. The feed has stopped then.
+   * Without this function, the feed doesn't look for that.
+   */
+  rolledBack?: ((reason: string) => void) | undefined;
 }
 
 const PAGE = 2_000;
@@ -48,6 +55,8 @@ export class Feed {
   private state: State = { phase: "loading" };
   private waiters: { revision: number; resolve: () => void }[] = [];
   private compacted = false;
+  /** The latest write that was passed on. As long as etcd has the same history, it has this write too. */
+  private lastWrite: KeyValue | undefined;
   private answered_ms = 0;
   private probes: Timer | undefined;
   revision = 0;
@@ -90,8 +99,7 @@ export class Feed {
    * @param wait waits for a revision, and resolves to false or rejects if that takes too long
    */
   async catchUp(wait: (revision: number) => Promise<boolean>): Promise<void> {
-    const { header } = await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true }));
-    const { revision } = header!;
+    const revision = await this.currentRevision();
     const checks = this.revision < revision ? this.checkProgress(revision) : undefined;
     try {
       if (await wait(revision)) this.answered_ms = this.clock.monotonic();
@@ -122,6 +130,41 @@ export class Feed {
     return this.state.phase === "stopped";
   }
 
+  /** Reads etcd's revision. The read is linearizable, so it can't be lower than any revision seen before. @throws Error if it is */
+  private async currentRevision(): Promise<number> {
+    const seen = this.revision;
+    const { header } = await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true }));
+    const { revision } = header!;
+    if (revision < seen && this.sink.rolledBack) throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
+    return revision;
+  }
+
+  /**
+   * Checks that etcd has the history that was passed on. Its revision alone doesn't tell, because new writes or `--bump-revision` may
+   * have raised it again since a restore. If the history is compacted, the watch finds that out and everything is loaded again.
+   * @throws Error if the history differs, or etcd doesn't respond
+   */
+  private async checkHistory(): Promise<void> {
+    await this.currentRevision();
+    if (!this.lastWrite) return;
+    const { key, value, modRevision } = this.lastWrite;
+    const response = await this.client.range(RangeRequest.create({ key, revision: modRevision })).catch((error) => {
+      if (!(error instanceof RpcError && error.code === Code.OUT_OF_RANGE)) throw error;
+    });
+    if (!response) return;
+    const [stored] = response.kvs;
+    if (stored?.modRevision === modRevision && stored.value.equals(value)) return;
+    throw this.rollBack(`etcd no longer has the write of ${key} at revision ${modRevision}`);
+  }
+
+  private rollBack(reason: string): Error {
+    if (!this.stopped) {
+      this.stop();
+      this.sink.rolledBack?.(reason);
+    }
+    return apiError("ServiceUnavailable", `etcd was restored from a snapshot: ${reason}`, { retryAfterSeconds: 1 });
+  }
+
   private async load(): Promise<void> {
     const values: KeyValue[] = [];
     let revision = 0;
@@ -132,18 +175,21 @@ export class Feed {
       if (!page.more) break;
       key = Buffer.concat([page.kvs.at(-1)!.key, EVERYTHING]);
     }
+    for (const kv of values) if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
     this.sink.load(revision, values);
     this.answered_ms = this.clock.monotonic();
     this.advance(revision);
   }
 
   private async run(): Promise<void> {
-    for (let failures = 0; !this.stopped; failures++) {
+    for (let failures = 0, isFirst = true; !this.stopped; failures++, isFirst = false) {
       const before = this.revision;
       try {
+        // A restore restarts etcd, so it always ends the watch.
+        if (!isFirst && this.sink.rolledBack) await this.checkHistory();
         if (this.compacted) await this.load();
         this.compacted = false;
-        await this.watch();
+        if (!this.stopped) await this.watch();
       } catch (error) {
         this.log.debug("store watch ended", { error: (error as Error).message });
       }
@@ -179,6 +225,7 @@ export class Feed {
       const kv = event.kv!;
       if (kv.modRevision <= this.revision) continue;
       last = kv.modRevision;
+      if (event.type !== Event_EventType.DELETE) this.lastWrite = kv;
       if (!isOurs(kv.key)) continue;
       if (event.type === Event_EventType.DELETE) this.sink.remove(kv.key, kv.modRevision);
       else this.sink.put(kv);
@@ -219,6 +266,8 @@ export class Feed {
   private async probe(): Promise<void> {
     if (this.silence_ms < PROBE_PERIOD_MS / 2) return;
     // The next check tries again after a failure. Requests report it themselves.
-    await this.catchUp((revision) => this.waitFor(revision, PROBE_PERIOD_MS)).catch(() => {});
+    await this.catchUp((revision) => this.waitFor(revision, PROBE_PERIOD_MS)).catch((error) => {
+      this.log.debug("etcd probe failed", { error });
+    });
   }
 }

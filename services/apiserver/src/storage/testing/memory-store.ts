@@ -15,6 +15,7 @@ type Used = Pick<
   | "checkKept"
   | "reach"
   | "onReached"
+  | "onRestored"
   | "read"
   | "swap"
   | "create"
@@ -52,6 +53,11 @@ export class MemoryStore implements Used {
   onReached(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
+  }
+
+  /** This store is never restored. */
+  onRestored(): () => void {
+    return () => {};
   }
 
   /** This store keeps no history beside that of its caches. */

@@ -1,0 +1,35 @@
+import { Reader, WireError } from "@flotilla/base/protobuf/reader.ts";
+import type { Service } from "@flotilla/rpc";
+import { BODY_BYTES_MAX } from "../http/body.ts";
+
+/** The longest request: a body of the size that REST accepts, with its name and options. */
+export const REQUEST_BYTES_MAX = BODY_BYTES_MAX + 64 * 1024;
+/** No request type has more than seven fields, and the only repeated one, `dry_run`, has a single valid value. */
+const FIELDS_MAX = 64;
+
+/** Returns the service with decoders that refuse a request of very many fields, each of which takes two bytes to send and more to keep. */
+export function withBoundedRequests<S extends Service>(service: S): S {
+  const methods = Object.entries(service).map(([name, method]) => {
+    const requestDeserialize = (bytes: Buffer) => {
+      checkFieldCount(bytes);
+      return method.requestDeserialize(bytes);
+    };
+    return [name, { ...method, requestDeserialize }];
+  });
+  return Object.fromEntries(methods);
+}
+
+const REF_TAG = 0x0a;
+
+/** Counts the fields of a request and of its `ref`, which is field 1 and the only embedded message. @throws WireError */
+function checkFieldCount(bytes: Buffer): void {
+  let left = FIELDS_MAX;
+  const count = (reader: Reader, isRequest: boolean) => {
+    for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+      if (--left < 0) throw new WireError(`proto: the request has more than ${FIELDS_MAX} fields`);
+      if (isRequest && tag === REF_TAG) count(reader.message(), false);
+      else reader.skip(tag);
+    }
+  };
+  count(new Reader(bytes), true);
+}
