@@ -1,5 +1,6 @@
-import http, { type Server } from "node:http";
+import http, { type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { ConnectionLimiter, errorMessage } from "@flotilla/base";
 
 /** The answer to a request for a small page, such as a health check or metrics. */
 export interface Page {
@@ -28,16 +29,29 @@ export function servePages(
   port: number,
   answer: (path: string, accept: string | undefined) => Promise<Page | undefined>,
 ): Promise<Listening> {
-  const server = http.createServer(async (request, response) => {
-    const path = (request.url ?? "/").split("?")[0]!;
-    const { code, body, type = "text/plain; charset=utf-8", headers } = (await answer(path, request.headers.accept)) ?? NOT_FOUND;
-    response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers }).end(body);
-  });
+  const server = http.createServer(
+    failingWith500(async (request, response) => {
+      const path = (request.url ?? "/").split("?")[0]!;
+      const { code, body, type = "text/plain; charset=utf-8", headers } = (await answer(path, request.headers.accept)) ?? NOT_FOUND;
+      response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers }).end(body);
+    }),
+  );
   return listenOn(server, address, port);
 }
 
-/** Resolves when the server listens. Port 0 chooses a free one. */
+/** Turns a handler's error into a response. As an unhandled rejection, it would terminate the process. */
+export function failingWith500(handle: (request: IncomingMessage, response: ServerResponse) => Promise<unknown>): RequestListener {
+  return (request, response) => {
+    handle(request, response).catch((error) => {
+      if (response.headersSent) response.destroy();
+      else response.writeHead(500, { "content-type": "text/plain; charset=utf-8" }).end(`${errorMessage(error)}\n`);
+    });
+  };
+}
+
+/** Resolves when the server listens, with a bounded number of connections. Port 0 chooses a free one. */
 export function listenOn(server: Server, address: string | undefined, port: number): Promise<Listening> {
+  new ConnectionLimiter(server);
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen(port, address, () => {

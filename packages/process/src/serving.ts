@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import https from "node:https";
 import { type HealthCheck, healthPage } from "./health.ts";
 import { HealthMetrics } from "./health-metrics.ts";
-import { type Listening, listenOn } from "./pages.ts";
+import { failingWith500, type Listening, listenOn } from "./pages.ts";
 import type { ZPages } from "./z-pages.ts";
 
 export interface ServingOptions {
@@ -29,21 +29,26 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
   const health = new HealthMetrics();
   // A client without a certificate may have a token instead.
   const tls = { cert, key, ca, requestCert: ca !== undefined, rejectUnauthorized: false };
-  const server = https.createServer(tls, async (request, response) => {
-    const { pathname, searchParams } = new URL(request.url ?? "/", "https://localhost");
-    const reply = (code: number, body: string, headers: object = {}) =>
-      response.writeHead(code, { "content-type": "text/plain; charset=utf-8", ...headers }).end(body);
-    if (/^\/(healthz|livez|readyz)(\/|$)/.test(pathname)) {
-      const { code, body, headers } = healthPage(pathname, options.checks(), searchParams, health);
-      return reply(code, body, headers);
-    }
-    const refusal = await admit(request, pathname);
-    if (refusal) return reply(refusal.code, `${JSON.stringify(refusal.body)}\n`, { "content-type": "application/json" });
-    if (pathname === "/metrics") return reply(200, await options.metrics());
-    if (pathname === "/metrics/slis") return reply(200, await health.text());
-    const page = options.zPages.page(pathname, request.headers.accept, PATHS);
-    if (page) return reply(page.code, page.body, page.type ? { "content-type": page.type } : {});
-    return reply(404, "404 page not found\n");
-  });
+  const server = https.createServer(
+    tls,
+    failingWith500(async (request, response) => {
+      const reply = (code: number, body: string, headers: object = {}) =>
+        response.writeHead(code, { "content-type": "text/plain; charset=utf-8", ...headers }).end(body);
+      const url = URL.parse(request.url ?? "/", "https://localhost");
+      if (!url) return reply(400, "400 Bad Request\n");
+      const { pathname, searchParams } = url;
+      if (/^\/(healthz|livez|readyz)(\/|$)/.test(pathname)) {
+        const { code, body, headers } = healthPage(pathname, options.checks(), searchParams, health);
+        return reply(code, body, headers);
+      }
+      const refusal = await admit(request, pathname);
+      if (refusal) return reply(refusal.code, `${JSON.stringify(refusal.body)}\n`, { "content-type": "application/json" });
+      if (pathname === "/metrics") return reply(200, await options.metrics());
+      if (pathname === "/metrics/slis") return reply(200, await health.text());
+      const page = options.zPages.page(pathname, request.headers.accept, PATHS);
+      if (page) return reply(page.code, page.body, page.type ? { "content-type": page.type } : {});
+      return reply(404, "404 page not found\n");
+    }),
+  );
   return listenOn(server, options.address, options.port);
 }

@@ -25,6 +25,7 @@ test("/healthz reports each check over https", async () => {
         .end();
     });
   try {
+    assert.equal(await get("//"), "400 400 Bad Request\n", "a target that is no URL must not crash the process");
     assert.equal(await get("/livez"), "200 ok");
     assert.equal(await get("/healthz?verbose"), "200 [+]leaderElection ok\n[+]deployment-controller ok\nhealthz check passed\n");
     fault = "it hangs";

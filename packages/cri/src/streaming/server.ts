@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, STATUS_CODES } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { type Clock, ConnectionLimiter, type Logger, type Random } from "@flotilla/base";
 import { acceptCommand, UpgradeError } from "@flotilla/streaming";
 import type { Session, StreamOptions } from "../backend.ts";
 import { type PodPorts, servePortForward } from "./port-forward.ts";
@@ -41,13 +41,16 @@ export async function createStreamingServer(ports: StreamingPorts, address: stri
     offers.delete(token);
     return entry && entry.expires_ms > ports.clock.monotonic() ? entry.offer : undefined;
   };
+  const connections = new ConnectionLimiter(http);
   http.on("upgrade", (request, socket, head) => {
+    // Node removes its own listener at an upgrade. Without one, a client that resets the connection would terminate the process.
+    socket.on("error", () => socket.destroy());
     const offer = take(request);
     if (!offer) {
       socket.end("HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
       return;
     }
-    socket.on("error", () => {});
+    connections.markAuthenticated(request.socket);
     sockets.add(socket);
     socket.on("close", () => sockets.delete(socket));
     serve(ports.clock, offer, request, socket, head).catch((error: Error) => {

@@ -44,6 +44,7 @@ export function parseSize(data: Buffer): TerminalSize | undefined {
     const { Width, Height } = JSON.parse(data.toString()) as { Width?: number; Height?: number };
     return Width && Height && Width > 0 && Height > 0 ? { width: Width, height: Height } : undefined;
   } catch {
+    // Anything but a JSON object is an invalid size, which is ignored.
     return undefined;
   }
 }

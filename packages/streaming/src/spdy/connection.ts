@@ -38,6 +38,7 @@ export class SpdyConnection {
   private openFrame: OpenFrame | undefined;
   private readonly queue: (() => void | Promise<void>)[] = [];
   private handling = false;
+  private socketClosed = false;
   private readonly holders = new Set<unknown>();
   private readonly onStream: ((stream: SpdyStream) => void) | undefined;
   private readonly closeListeners: (() => void)[] = [];
@@ -55,7 +56,10 @@ export class SpdyConnection {
     socket.on("error", () => socket.destroy());
     socket.on("end", () => this.enqueue(() => void socket.destroy()));
     // The frames before the end must be handled first, because the last ones say how a command has ended.
-    socket.on("close", () => this.enqueue(() => this.closed()));
+    socket.on("close", () => {
+      this.socketClosed = true;
+      this.enqueue(() => this.closed());
+    });
     if (head.length > 0) this.chunk(head);
   }
 
@@ -76,7 +80,7 @@ export class SpdyConnection {
   private closed(): void {
     this.decoder.close();
     this.encoder.close();
-    for (const listener of this.closeListeners) listener();
+    for (const listener of this.closeListeners.splice(0)) listener();
   }
 
   onDrain(listener: () => void): void {
@@ -176,6 +180,8 @@ export class SpdyConnection {
       this.queue.length = 0;
       this.handling = false;
       this.socket.destroy();
+      // The socket may have closed already, and then the queue held the only notification of that.
+      if (this.socketClosed) this.closed();
     });
   }
 

@@ -1,8 +1,9 @@
 import { constants, createDeflate, createInflate, type Deflate, type Inflate } from "node:zlib";
 import { SPDY_DICTIONARY } from "./dictionary.ts";
 
-/** Largest size of decompressed headers. Real ones have a few short words; a larger block is an attack. */
-const HEADER_BYTES_MAX = 64 * 1024;
+/** Limits for decompressed headers. Real ones are a few short words. Each open stream keeps its own, however well they compress. */
+const HEADER_BYTES_MAX = 4 * 1024;
+const HEADERS_MAX = 32;
 
 /** Decompresses headers. All headers of one direction share one zlib stream, so they must be decoded one after another. */
 export class HeaderDecoder {
@@ -82,7 +83,9 @@ export function parseHeaders(block: Buffer): Map<string, string> {
     at += length;
     return value;
   };
-  for (let left = number(); left > 0; left--) headers.set(text().toLowerCase(), text());
+  const count = number();
+  if (count > HEADERS_MAX) throw new Error("too many headers");
+  for (let left = count; left > 0; left--) headers.set(text().toLowerCase(), text());
   return headers;
 }
 

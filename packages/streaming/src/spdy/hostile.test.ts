@@ -121,3 +121,27 @@ test("two that hold must both let go", async () => {
   assert.ok(!server.isPaused());
   server.destroy();
 });
+
+test("a header block with many headers closes the connection", async () => {
+  const server = transport();
+  new SpdyConnection(server, EMPTY, () => {});
+  server.push(open(1, await new HeaderEncoder().encode(new Map(Array.from({ length: 100 }, (_, i) => [`h${i}`, ""])))));
+  await eventually("the connection is closed", () => server.destroyed);
+});
+
+test("many tiny frames for a stream without a listener hold the connection", async () => {
+  const { server } = await openStream(() => {});
+  for (let i = 0; i < 1000; i++) server.push(frame(1, 0, Buffer.of(1)));
+  await new Promise(setImmediate);
+  assert.ok(server.isPaused());
+});
+
+test("the close listeners are called even if the socket closes while a malformed frame is being handled", async () => {
+  const server = transport();
+  let closed = false;
+  new SpdyConnection(server, open(1, Buffer.from("not zlib")), () => {}).onClose(() => {
+    closed = true;
+  });
+  server.destroy();
+  await eventually("the listener is called", () => closed);
+});

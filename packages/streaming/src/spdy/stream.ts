@@ -2,6 +2,8 @@
 export const FIN = 0x01;
 /** Most data that a stream keeps until it has a listener. */
 const UNHEARD_BYTES_MAX = 64 * 1024;
+/** What each kept piece counts beyond its data, so that the number of tiny ones is limited too. */
+const PIECE_OVERHEAD_BYTES = 256;
 /** Size of the data frames that are sent. Short frames let the other streams get their turn. */
 const CHUNK_BYTES = 64 * 1024;
 
@@ -60,8 +62,11 @@ export class SpdyStream {
   /** For the connection. */
   receive(data: Buffer): void {
     if (this.dataListener) return this.dataListener(data);
-    this.unheard.push(data);
-    this.unheard_bytes += data.length;
+    // The data is copied, because a view would keep the socket's whole chunk in memory.
+    const copy = Buffer.allocUnsafeSlow(data.length);
+    data.copy(copy);
+    this.unheard.push(copy);
+    this.unheard_bytes += data.length + PIECE_OVERHEAD_BYTES;
     if (this.unheard_bytes > UNHEARD_BYTES_MAX) this.connection.hold(this);
   }
 

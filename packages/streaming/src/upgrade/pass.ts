@@ -36,6 +36,7 @@ export async function passUpgrade(outgoing: ClientRequest, socket: Duplex, head:
       // Node has removed the body's chunked encoding. Without it the end of the connection marks the end of the body.
       const kept = pairsOf(answer.rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
       socket.write(rawHead({ ...statusOf(answer), rawHeaders: [...kept.flat(), "Connection", "close"] }));
+      // It fails only if one side disconnects, and has then destroyed both.
       pipeline(answer, socket).catch(() => {});
       resolve();
     });

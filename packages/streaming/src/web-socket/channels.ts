@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { answerPings } from "@flotilla/base";
 import { type WebSocket, WebSocketServer } from "ws";
 
 /** Channel of v5 for closing others: the message `[255, n]` means that no more data comes on channel n. */
@@ -28,6 +29,7 @@ export interface Channels {
 export function channelServer(protocols: readonly string[]): (request: IncomingMessage, socket: Duplex, head: Buffer) => Promise<Channels> {
   const server = new WebSocketServer({
     noServer: true,
+    autoPong: false,
     perMessageDeflate: false,
     maxPayload: MESSAGE_BYTES_MAX,
     handleProtocols: (offered) => protocols.find((protocol) => offered.has(protocol)) ?? false,
@@ -54,6 +56,7 @@ class WebSocketChannels implements Channels {
   constructor(socket: WebSocket) {
     this.socket = socket;
     this.base64 = socket.protocol.includes("base64");
+    answerPings(socket);
     socket.on("error", () => {});
   }
 

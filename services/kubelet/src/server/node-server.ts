@@ -3,6 +3,7 @@ import { STATUS_CODES } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
+import { ConnectionLimiter } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { BasePorts } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
@@ -34,7 +35,6 @@ export async function startNodeServer(
   config: Pick<KubeletConfig, "nodeName" | "server">,
   routes: readonly Route[],
 ): Promise<NodeServer> {
-  const arrive = createArrival(ports, config, routes);
   const { tls, port, address } = config.server;
   const server = createServer({
     cert: tls?.cert,
@@ -47,6 +47,7 @@ export async function startNodeServer(
     // The URL of an exec request contains the whole command line. This is the limit of Go's net/http.
     maxHeaderSize: 1024 * 1024,
   });
+  const arrive = createArrival(ports, config, routes, new ConnectionLimiter(server, ports.clock));
   server.on("request", (request: IncomingMessage, response: ServerResponse) => void servePage(arrive, request, response));
   const upgraded = new Set<Duplex>();
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -66,7 +67,12 @@ export async function startNodeServer(
 }
 
 /** Returns the function that takes every request through the steps above, and counts it when its connection has ended. */
-function createArrival(ports: Ports, config: Pick<KubeletConfig, "nodeName" | "server">, routes: readonly Route[]): Arrive {
+function createArrival(
+  ports: Ports,
+  config: Pick<KubeletConfig, "nodeName" | "server">,
+  routes: readonly Route[],
+  connections: ConnectionLimiter,
+): Arrive {
   const { clock, metrics } = ports;
   const admit = createGatekeeper(ports, config);
   return async (request, connection) => {
@@ -75,6 +81,7 @@ function createArrival(ports: Ports, config: Pick<KubeletConfig, "nodeName" | "s
     const { pathname: path, searchParams: query } = urlOf(request);
     connection.on("close", () => gone.abort());
     await admit(request, path);
+    connections.markAuthenticated(request.socket);
     const { route, params } = findRoute(routes, request.method ?? "GET", path);
     const name = route.path.split("/:")[0]!.replace(/^\/|\/\*$/g, "");
     const isLong = route.upgrade !== undefined || query.has("follow");

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import type { Logger } from "@flotilla/base";
+import { answerPings, ConnectionLimiter, type Logger } from "@flotilla/base";
 import { type WebSocket, WebSocketServer } from "ws";
 import { listenOnFreePort } from "../../access/index.ts";
 import { NoSuchFaultError, UsageError } from "../../errors.ts";
@@ -40,7 +40,13 @@ export class PageServer {
   private readonly log: Logger;
   private readonly host: string;
   private readonly server: Server;
-  private readonly webSockets = new WebSocketServer({ noServer: true, perMessageDeflate: false, maxPayload: MESSAGE_BYTES_MAX });
+  private readonly connections: ConnectionLimiter;
+  private readonly webSockets = new WebSocketServer({
+    noServer: true,
+    autoPong: false,
+    perMessageDeflate: false,
+    maxPayload: MESSAGE_BYTES_MAX,
+  });
 
   constructor(parts: PageParts, log: Logger, host = "127.0.0.1") {
     this.host = host;
@@ -49,6 +55,7 @@ export class PageServer {
     this.server = createServer((request, response) => {
       this.serve(request, response).catch((error) => this.fail(response, error));
     });
+    this.connections = new ConnectionLimiter(this.server);
     this.server.on("upgrade", (request, socket, head) => this.upgrade(request, socket, head));
   }
 
@@ -73,6 +80,7 @@ export class PageServer {
     if (!foreign && request.url === "/favicon.ico") return void response.writeHead(204).end();
     const refusal = foreign ?? access.refusal(request);
     if (refusal) return text(response, refusal.code, refusal.message);
+    this.connections.markAuthenticated(request.socket);
 
     const { method = "GET" } = request;
     const { path, query } = this.target(request);
@@ -102,7 +110,9 @@ export class PageServer {
         `HTTP/1.1 ${code} Refused\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(message)}\r\n\r\n${message}`,
       );
     }
+    this.connections.markAuthenticated(request.socket);
     this.webSockets.handleUpgrade(request, socket, head, (connection) => {
+      answerPings(connection);
       connection.on("error", () => {});
       accept(connection, query);
     });
