@@ -1,5 +1,6 @@
 import { createServer } from "node:http";
 import { join } from "node:path";
+import { ConnectionLimiter } from "@flotilla/base";
 import type { BasePorts, Component } from "@flotilla/process/main.ts";
 import { type HttpHandlers, Listener } from "@flotilla/rpc/server/listener.ts";
 import type { Router } from "@flotilla/rpc/server/router.ts";
@@ -92,6 +93,7 @@ export async function createEtcd(ports: EtcdPorts, config: EtcdConfig): Promise<
   for (const url of config.listenClientUrls) await listen(url, member.clients, json, config.clientTls);
   for (const url of config.listenMetricsUrls) {
     const server = createServer(http);
+    new ConnectionLimiter(server);
     const { host, port } = addressOf(url);
     await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, host, resolve));
     listeners.push({ close: async () => void server.close() });

@@ -26,7 +26,8 @@ export function httpApi(ports: HttpPorts): RequestListener {
   const { replica } = ports;
   const checks = checksOf(ports);
   return (request, response) => {
-    const url = new URL(request.url ?? "/", "http://localhost");
+    const url = URL.parse(request.url ?? "/", "http://localhost");
+    if (!url) return send(response, 400, "text/plain; charset=utf-8", "400 Bad Request\n");
     switch (url.pathname) {
       case "/version":
         return onGet(request, response, () => json(response, 200, { etcdserver: SERVER_VERSION, etcdcluster: CLUSTER_VERSION }));

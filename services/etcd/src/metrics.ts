@@ -129,6 +129,7 @@ function openFiles(): number | undefined {
   try {
     return readdirSync("/proc/self/fd").length;
   } catch {
+    // There is no /proc, or no descriptor is left to read it with. The metric is omitted then.
     return undefined;
   }
 }

@@ -8,7 +8,7 @@ import { framed, writeDelete, writePut, writeRange, writeTxn } from "../codec/kv
 import { rpcError, toRpcError } from "../errors.ts";
 import { type Result, writesValues } from "../node/state-machine.ts";
 import { type ApiContext, propose } from "./context.ts";
-import { checkPut, checkRange, checkTxn, isReadOnly, isSerializable } from "./kv-checks.ts";
+import { checkPut, checkRange, checkTxn, isReadOnly, isSerializable, txnSizeMax } from "./kv-checks.ts";
 import { hasRoom } from "./quota.ts";
 
 /** Serves etcdserverpb.KV: reads come from the store, and writes go through the log. */
@@ -76,7 +76,7 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 
   router.unary("/etcdserverpb.KV/Txn", (request, call) => {
-    const op = txnOf(request);
+    const op = txnOf(request, txnSizeMax(c.limits.txnOps_max));
     checkTxn(op, c.limits.txnOps_max);
     if (isReadOnly(op)) {
       return read(call, isSerializable(op), (who) => {

@@ -2,6 +2,7 @@ import { randomInt } from "@flotilla/base";
 import { callOnce } from "@flotilla/rpc/client/call.ts";
 import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
 import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { RpcError } from "@flotilla/rpc/rpc-error.ts";
 import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
 import type { AuthInfo } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
@@ -101,7 +102,8 @@ async function onLeader(c: ApiContext, method: string, id: string, local: typeof
     try {
       if (c.replica.isLeader) return await local(c.replica, id, c.clock);
       if (leader) return decodeLeaseTimes(await callOnce(leader, `${PEER_PATH}/${method}`, new Writer().id(0x08, id).finish()));
-    } catch {
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
       // The leader has just changed or stopped, so the loop tries again.
     }
     await new Promise<void>((resolve) => void c.clock.setTimeout(resolve, FORWARD_WAIT_MS));

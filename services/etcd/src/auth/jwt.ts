@@ -56,6 +56,7 @@ export class JwtTokens {
       if (typeof username !== "string" || typeof revision !== "number" || typeof exp !== "number") return undefined;
       return exp * 1000 > this.clock.now() ? { user: username, revision } : undefined;
     } catch {
+      // The token comes from the client, and whatever can't be parsed or verified is invalid.
       return undefined;
     }
   }

@@ -47,6 +47,7 @@ export class Passwords {
         scrypt(password, salt, KEY_BYTES, options, (error, key) => (error ? reject(error) : resolve(key)));
       });
     const result = this.last.then(run, run);
+    // The caller gets the error. The next hash only waits for this one to end.
     this.last = result.catch(() => {}).finally(() => this.waiting--);
     return result;
   }

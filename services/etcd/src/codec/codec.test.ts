@@ -119,3 +119,10 @@ test("no bytes make a decoder crash, hang or read too far", () => {
     { numRuns: 3000 },
   );
 });
+
+test("a transaction with too many operations at all levels together is refused while it is decoded", () => {
+  const inner = { request: { $case: "requestTxn" as const, value: { compare: Array(9).fill({}) } } };
+  const request = Buffer.from(rpc.TxnRequest.encode({ success: Array(10).fill(inner) }).finish());
+  assert.equal(txnOf(request, 100).success.length, 10);
+  assert.throws(() => txnOf(request, 99), /too many operations in txn request/);
+});

@@ -1,5 +1,6 @@
 import { Reader, WireError } from "@flotilla/base/protobuf/reader.ts";
 import type { Compare, DeleteOp, Op, PutOp, RangeQuery, SortTarget, TxnOp } from "@flotilla/mvcc";
+import { rpcError } from "../errors.ts";
 
 /**
  * These functions decode the requests of etcdserverpb.KV into the store's operations. The tags in the code are those of
@@ -100,25 +101,31 @@ export function decodeCompact(r: Reader): CompactRequest {
   return c;
 }
 
-export function decodeTxn(r: Reader, depth = 0): TxnOp {
+/** How many more comparisons and operations a transaction may have, including those of nested ones. */
+interface TxnBudget {
+  left: number;
+}
+
+function decodeTxn(r: Reader, budget: TxnBudget, depth: number): TxnOp {
   if (depth > TXN_DEPTH_MAX) throw new WireError("transactions nested too deeply");
   const t: TxnOp = { compare: [], success: [], failure: [] };
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
+    if (budget.left-- === 0) throw rpcError("tooManyOps");
     if (tag === 0x0a) t.compare.push(decodeCompare(r.message()));
-    else if (tag === 0x12) pushOp(t.success, r.message(), depth);
-    else if (tag === 0x1a) pushOp(t.failure, r.message(), depth);
+    else if (tag === 0x12) pushOp(t.success, r.message(), budget, depth);
+    else if (tag === 0x1a) pushOp(t.failure, r.message(), budget, depth);
     else r.skip(tag);
   }
   return t;
 }
 
-function pushOp(ops: Op[], r: Reader, depth: number): void {
+function pushOp(ops: Op[], r: Reader, budget: TxnBudget, depth: number): void {
   let op: Op | undefined;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (tag === 0x0a) op = { kind: "range", range: decodeRange(r.message()) };
     else if (tag === 0x12) op = { kind: "put", put: decodePut(r.message()) };
     else if (tag === 0x1a) op = { kind: "delete", delete: decodeDelete(r.message()) };
-    else if (tag === 0x22) op = { kind: "txn", txn: decodeTxn(r.message(), depth + 1) };
+    else if (tag === 0x22) op = { kind: "txn", txn: decodeTxn(r.message(), budget, depth + 1) };
     else r.skip(tag);
   }
   if (op) ops.push(op);
@@ -150,5 +157,6 @@ function decodeCompare(r: Reader): Compare {
 export const rangeOf = (request: Buffer) => decodeRange(new Reader(request));
 export const putOf = (request: Buffer) => decodePut(new Reader(request));
 export const deleteOf = (request: Buffer) => decodeDelete(new Reader(request));
-export const txnOf = (request: Buffer) => decodeTxn(new Reader(request));
+/** @param size_max the most comparisons and operations at all levels together. Entries of the log have been checked already */
+export const txnOf = (request: Buffer, size_max = Number.POSITIVE_INFINITY) => decodeTxn(new Reader(request), { left: size_max }, 0);
 export const compactOf = (request: Buffer) => decodeCompact(new Reader(request));

@@ -1,5 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import { answerPings } from "@flotilla/base";
 import type { Headers } from "@flotilla/rpc/http2/hpack-decoder.ts";
 import type { Session } from "@flotilla/rpc/server/call-stream.ts";
 import type { HttpHandlers } from "@flotilla/rpc/server/listener.ts";
@@ -25,7 +26,7 @@ const JSON_GROWTH = 2;
  */
 export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions): HttpHandlers {
   const chars_max = request_bytes_max * JSON_GROWTH;
-  const webSockets = new WebSocketServer({ noServer: true, maxPayload: chars_max });
+  const webSockets = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: chars_max });
 
   const request = async (request: IncomingMessage, response: ServerResponse) => {
     const path = pathOf(request);
@@ -50,6 +51,7 @@ export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions
     if (!method) return void socket.end("HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
     webSockets.handleUpgrade(request, socket, head, (webSocket) => {
       const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketOutlet(webSocket), chars_max);
+      answerPings(webSocket);
       webSocket.on("close", () => call.close());
       webSocket.on("error", () => call.close());
       socket.on("drain", () => call.onDrain());

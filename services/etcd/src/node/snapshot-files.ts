@@ -5,6 +5,9 @@ import { SnapshotImporter } from "./snapshot.ts";
 
 /** How many snapshots are kept: the newest one, and an older one in case the newest is unreadable. */
 const KEPT = 2;
+/** Only files with these names are ours. Others, such as a backup that somebody has put here, are neither read nor removed. */
+const SNAPSHOT_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/;
+const PART_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;
 
 /** A snapshot is damaged. The message names the file and tells what to do. */
 export class CorruptSnapshotError extends Error {
@@ -32,7 +35,7 @@ export class SnapshotFiles {
     this.folder = folder;
     this.log = log;
     disk.mkdir(folder);
-    for (const name of disk.list(folder)) if (name.endsWith(".part")) disk.remove(pathOf(folder, name));
+    for (const name of disk.list(folder)) if (PART_NAME.test(name)) disk.remove(pathOf(folder, name));
   }
 
   /** Starts to write a file. It takes effect with `commit`, and `abort` removes it. */
@@ -68,7 +71,7 @@ export class SnapshotFiles {
   }
 
   private names(): string[] {
-    return this.disk.list(this.folder).filter((name) => name.endsWith(".snap"));
+    return this.disk.list(this.folder).filter((name) => SNAPSHOT_NAME.test(name));
   }
 
   private load(name: string, ttl_s_min: number, values?: SlabFile): SnapshotImporter | CorruptSnapshotError {

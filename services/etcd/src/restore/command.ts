@@ -104,6 +104,7 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
     );
   }
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
+  if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0) throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
   log.info("restoring snapshot", { path, dataDir });
   const machine = importDatabase(databaseIn(open(path), f["skip-hash-check"]), TTL_S_MIN);
   const { store } = machine;

@@ -54,7 +54,7 @@ export function nodeDisk(): Disk {
       renameSync(from, to);
       await syncDirectory(dirname(to));
     },
-    remove: (path) => rmSync(path, { force: true, recursive: true }),
+    remove: (path) => rmSync(path, { force: true }),
   };
 }
 

@@ -1,7 +1,18 @@
 import type { Entry, HardState } from "@flotilla/raft";
 import { pathOf } from "./disk.ts";
 import { type DiskRecord, readRecord, syncedBehind } from "./record.ts";
-import { createSegment, decodeEntry, decodeHardState, firstIndexOf, sequenceOf, WAL, Wal, type WalMeta, type WalOptions } from "./wal.ts";
+import {
+  createSegment,
+  decodeEntry,
+  decodeHardState,
+  firstIndexOf,
+  isSegmentName,
+  sequenceOf,
+  WAL,
+  Wal,
+  type WalMeta,
+  type WalOptions,
+} from "./wal.ts";
 
 /** The log is damaged. The message names the file and the offset, and tells what to do. */
 export class CorruptLogError extends Error {
@@ -38,7 +49,7 @@ interface Found {
  */
 export async function openWal(options: Omit<WalOptions, "meta">, after: number): Promise<{ wal: Wal; contents: WalContents } | undefined> {
   const { disk, folder } = options;
-  const all = disk.list(folder).filter((name) => name.endsWith(".wal"));
+  const all = disk.list(folder).filter(isSegmentName);
   if (all.length === 0) return undefined;
   const read = (name: string) => disk.readInBackground?.(pathOf(folder, name)) ?? disk.read(pathOf(folder, name));
   const readFrom = async (first: number) => {

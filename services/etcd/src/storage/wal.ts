@@ -122,7 +122,7 @@ export class Wal {
   /** Removes the segments that contain only entries up to `index`. */
   purge(index: number): void {
     // A segment that is just being created may be lost in a power failure. The one before it must stay until that is over.
-    const segments = this.disk.list(this.folder).filter((name) => name.endsWith(".wal") && sequenceOf(name) <= this.sequence);
+    const segments = this.disk.list(this.folder).filter((name) => isSegmentName(name) && sequenceOf(name) <= this.sequence);
     for (let i = 0; i + 1 < segments.length; i++) {
       if (firstIndexOf(segments[i + 1]!) <= index + 1) this.disk.remove(pathOf(this.folder, segments[i]!));
     }
@@ -224,6 +224,8 @@ export async function createSegment(
 }
 
 export const segmentName = (sequence: number, firstIndex: number) => `${hex(sequence)}-${hex(firstIndex)}.wal`;
+/** Tells our files from those of other programs, which may share a `--wal-dir` and must never be removed. */
+export const isSegmentName = (name: string) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
 export const firstIndexOf = (name: string) => Number.parseInt(name.slice(17, 33), 16);
 export const sequenceOf = (name: string) => Number.parseInt(name.slice(0, 16), 16);
 const hex = (n: number) => n.toString(16).padStart(16, "0");

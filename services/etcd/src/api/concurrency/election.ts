@@ -79,6 +79,7 @@ async function campaign(session: Session, name: Buffer, given: string, value: st
     await waitForTurn(session, prefix, leader.rev);
     return leader;
   } catch (error) {
+    // The caller needs the first error. If the key can't be deleted now, it expires with its lease.
     await resign(session, leader).catch(() => {});
     throw error;
   }

@@ -49,6 +49,7 @@ async function acquire(session: Session, prefix: string, given: string): Promise
     if (!(await session.get(key))) throw new RpcError(Code.UNKNOWN, "mutex: session is expired");
     return key;
   } catch (error) {
+    // The caller needs the first error. If the key can't be deleted now, it expires with its lease.
     await release(session, key).catch(() => {});
     throw error;
   }
