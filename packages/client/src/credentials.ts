@@ -9,6 +9,16 @@ export interface TokenSource {
   refused(): void;
 }
 
+/**
+ * Returns a function that tells the age of a credential that is new now. It takes the clock that has advanced more, because the monotonic
+ * clock stops while the host sleeps, and the wall clock may be set back.
+ */
+export function startAging(clock: Clock): () => number {
+  const wall_ms = clock.now();
+  const monotonic_ms = clock.monotonic();
+  return () => Math.max(clock.now() - wall_ms, clock.monotonic() - monotonic_ms);
+}
+
 /** client-go also rereads a token file once a minute. */
 const REREAD_MS = 60_000;
 
@@ -20,13 +30,12 @@ export function bearerToken(credentials: Credentials, ports: { clock: Clock; rea
   if (credentials.kind === "none") return () => undefined;
   if (credentials.kind === "token") return () => credentials.token;
   let token: string | undefined;
-  let readAt_ms = -Infinity;
+  let age_ms = () => Number.POSITIVE_INFINITY;
   return () => {
-    const now = ports.clock.monotonic();
-    if (now - readAt_ms >= REREAD_MS) {
+    if (age_ms() >= REREAD_MS) {
       try {
         token = ports.readFile(credentials.path).trim();
-        readAt_ms = now;
+        age_ms = startAging(ports.clock);
       } catch (error) {
         if (token === undefined) throw error;
       }

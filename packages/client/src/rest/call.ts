@@ -56,6 +56,7 @@ export async function open(ports: RestPorts, call: RestCall, timeout_ms: number)
   }
   if (response.status >= 200 && response.status < 300) return response;
   if (response.status === 401) ports.tokens.refused();
+  // If the connection breaks during the body, the status code still tells what went wrong.
   throw failure(response.status, await readAll(response).catch(() => Buffer.alloc(0)));
 }
 

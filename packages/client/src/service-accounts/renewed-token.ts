@@ -1,6 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import type { TokenSource } from "../credentials.ts";
+import { startAging, type TokenSource } from "../credentials.ts";
 
 /** What a server answers to a TokenRequest. */
 export interface IssuedToken extends KubeObject {
@@ -11,11 +11,18 @@ export interface IssuedToken extends KubeObject {
 const USED_SHARE = 0.8;
 const USED_MS_MAX = 24 * 3_600_000;
 
+interface Issued {
+  text: string;
+  /** How long the token was valid when it arrived. */
+  lifetime_ms: number;
+  age_ms: () => number;
+}
+
 /** A service account's token, which is requested when somebody needs it, and again before it expires. */
 export class RenewedToken implements TokenSource {
   private readonly clock: Clock;
   private readonly request: () => Promise<IssuedToken>;
-  private token: { text: string; renewAt_ms: number; expiresAt_ms: number } | undefined;
+  private token: Issued | undefined;
   /** The request that is under way. Simultaneous callers share it. */
   private renewal: Promise<string> | undefined;
 
@@ -25,7 +32,8 @@ export class RenewedToken implements TokenSource {
   }
 
   current(): string | Promise<string> {
-    if (this.token && this.clock.monotonic() < this.token.renewAt_ms) return this.token.text;
+    const { token } = this;
+    if (token && token.age_ms() < Math.min(token.lifetime_ms * USED_SHARE, USED_MS_MAX)) return token.text;
     this.renewal ??= this.renew().finally(() => {
       this.renewal = undefined;
     });
@@ -41,12 +49,10 @@ export class RenewedToken implements TokenSource {
     try {
       const { status } = await this.request();
       const lifetime_ms = Date.parse(status.expirationTimestamp) - clock.now();
-      const now = clock.monotonic();
-      const renewAt_ms = now + Math.min(lifetime_ms * USED_SHARE, USED_MS_MAX);
-      this.token = { text: status.token, renewAt_ms, expiresAt_ms: now + lifetime_ms };
+      this.token = { text: status.token, lifetime_ms, age_ms: startAging(clock) };
     } catch (error) {
       // If no server answers, the old token is used until it expires.
-      if (!this.token || clock.monotonic() >= this.token.expiresAt_ms) throw error;
+      if (!this.token || this.token.age_ms() >= this.token.lifetime_ms) throw error;
     }
     return this.token.text;
   }

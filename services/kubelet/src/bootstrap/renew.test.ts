@@ -30,12 +30,16 @@ test("the certificate is renewed in the last third of its life, after failures a
   const first = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
   writeFileSync(certificateFile(directory), `${sign(first.csr)}${first.key}`);
   const done = renewCertificate(ports, api, own, signal);
-  await clock.advanceAsync(69 * DAY_MS);
+  clock.advance(69 * DAY_MS);
+  await clock.advanceAsync(0);
   assert.deepEqual(api.all(CertificateSigningRequests), []);
 
   /** Waits for the next request, which the kubelet then looks at twice a second, and answers it. */
   const answer = async (count: number, status: (csr: string) => object) => {
-    while (api.all(CertificateSigningRequests).length < count) await clock.advanceAsync(HOUR_MS / 2);
+    while (api.all(CertificateSigningRequests).length < count) {
+      clock.advance(HOUR_MS / 2);
+      await clock.advanceAsync(0);
+    }
     const request = api.all(CertificateSigningRequests).find(({ status: seen }) => !seen?.conditions && !seen?.certificate)!;
     const csr = Buffer.from(request.spec.request, "base64").toString();
     await api.patch(
@@ -54,4 +58,23 @@ test("the certificate is renewed in the last third of its life, after failures a
   });
   assert.equal(await done, true);
   assert.ok(readFileSync(certificateFile(directory), "utf8").startsWith(cert));
+});
+
+test("a renewal that became due while the host slept begins within a minute", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "kubelet-renew-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const clock = new FakeClock();
+  const env = { now_ms: clock.now(), random: seededRandom(1) };
+  const { csr, key } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
+  const cert = signCsr(createAuthority("kubernetes", env), csr, { usages: ["client"], validity_ms: 10 * HOUR_MS }, env);
+  writeFileSync(certificateFile(directory), `${cert}${key}`);
+  const api = new FakeApiClient(clock);
+  const stop = new AbortController();
+  const done = renewCertificate({ clock, random: env.random, log: silentLogger }, api, { directory, nodeName: "w1" }, stop.signal);
+  // Timers stand still while the host sleeps, but the wall clock goes on.
+  t.mock.method(clock, "now", () => env.now_ms + 9.5 * HOUR_MS + clock.monotonic());
+  await clock.advanceAsync(60_000);
+  assert.equal(api.all(CertificateSigningRequests).length, 1);
+  stop.abort();
+  await done;
 });
