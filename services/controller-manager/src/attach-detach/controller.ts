@@ -74,7 +74,7 @@ async function detach(client: ApiClient, sources: AttachmentSources, view: Clust
   const name = attachment.metadata.name!;
   const node = await client.get(Nodes, attachment.spec!.nodeName).catch(undefinedIfGone);
   if (node && isHeld(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
-  await tolerateGone(client.delete(VolumeAttachments, name));
+  await tolerateGone(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }
 
 const failed = (volume: string, why: string): Note =>

@@ -36,10 +36,13 @@ export class CronJobActions {
 
   /** Deletes old Jobs. A failure must not prevent the next start, so it is only reported. The next reconciliation tries again. */
   async cleanUp(cronJob: CronJob, jobs: Job[]): Promise<void> {
+    // `remove` has recorded the error as an event.
     for (const { metadata } of jobs) await this.remove(cronJob, metadata).catch(() => {});
   }
 
-  private async remove(cronJob: CronJob, { name, namespace, uid }: { name?: string; namespace?: string; uid?: string }): Promise<void> {
+  private async remove(cronJob: CronJob, { name, uid }: { name?: string; uid?: string }): Promise<void> {
+    // A reference in the status names a namespace too, but whoever may write the status could name any.
+    const { namespace } = cronJob.metadata;
     try {
       await this.client.delete(Jobs, name!, { namespace, propagationPolicy: "Background", preconditions: { uid } });
       this.recorder.event(cronJob, "Normal", "SuccessfulDelete", `Deleted job ${name}`);

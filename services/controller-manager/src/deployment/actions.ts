@@ -71,5 +71,6 @@ async function reportFailure({ client, clock, recorder }: Ports, deployment: Dep
   const condition = { type: "Progressing", status: "False", reason, message, lastUpdateTime: rfc3339(clock.now()) };
   const conditions = withCondition((deployment.status?.conditions ?? []) as StatusCondition[], condition, clock.now());
   if (semanticEqual(conditions, deployment.status?.conditions)) return;
+  // The caller throws the error of the creation, which matters more. Its retry writes this condition again.
   await client.updateStatus(Deployments, { ...deployment, status: { ...deployment.status, conditions } }).catch(() => {});
 }

@@ -15,6 +15,7 @@ import { startVolumeBinder } from "../persistent-volumes/controller.ts";
 import { startVolumeProtection } from "../storage-protection/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startLocalVolumeProvisioner } from "./controller.ts";
+import { planRemoval } from "./removal.ts";
 
 const storageClass = (parameters: Record<string, string>): StorageClass => ({
   metadata: { name: "standard" },
@@ -158,4 +159,24 @@ test("a claim gets its folder if its node reaches the cache after it", async () 
   await w.run();
   assert.equal(w.api.all(PersistentVolumes).length, 1);
   w.stop.abort();
+});
+
+test("a pod that only has a helper pod's name is not deleted", async () => {
+  const w = await world();
+  await w.api.create(Pods, {
+    metadata: { name: "helper-pod-delete-logs", namespace: "kube-system" },
+    spec: { containers: [{ name: "c", image: "i" }] },
+  });
+  await w.run();
+  assert.equal(w.api.all(Pods).length, 1);
+  w.stop.abort();
+});
+
+test("the directory of a volume that only claims to be ours is not deleted", () => {
+  const volume = {
+    metadata: { name: "etc", annotations: { "pv.kubernetes.io/provisioned-by": "flotilla.dev/local-path" } },
+    spec: { persistentVolumeReclaimPolicy: "Delete", hostPath: { path: "/etc" } },
+    status: { phase: "Released" },
+  } as const;
+  assert.deepEqual(planRemoval(volume, undefined, []), { kind: "failed", why: "etc was not created by flotilla.dev/local-path" });
 });

@@ -11,9 +11,9 @@ import {
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateGone, unlessChanged } from "../shared/tolerate-gone.ts";
 import { FINALIZER } from "./provision.ts";
-import { HELPER_NAMESPACE, helperName, planRemoval, type Removal } from "./removal.ts";
+import { HELPER_NAMESPACE, helperName, isOwnHelper, planRemoval, type Removal } from "./removal.ts";
 
 interface Ports {
   recorder: EventRecorder;
@@ -30,9 +30,10 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
     name: "local_volume_remove",
     reconcile: async (name) => {
       const volume = volumes.lister.get(name);
-      const helper = pods.lister.get(helperName(name), HELPER_NAMESPACE);
+      const named = pods.lister.get(helperName(name), HELPER_NAMESPACE);
+      const helper = named && isOwnHelper(named) ? named : undefined;
       if (!volume) {
-        if (helper) await removeHelper(client, name);
+        if (helper) await removeHelper(client, helper);
         return;
       }
       const { kind } = planRemoval(volume, helper, nodes.lister.list());
@@ -40,7 +41,7 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
       // This deletes data for good. Our cache may be behind: somebody may want to keep the volume now, or its node may be new.
       const live = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
       if (live?.metadata.uid !== volume.metadata.uid) return;
-      await carryOut({ client, recorder }, live!, planRemoval(live!, helper, (await client.list(Nodes)).items));
+      await carryOut({ client, recorder }, live!, helper, planRemoval(live!, helper, (await client.list(Nodes)).items));
     },
   });
 
@@ -53,6 +54,7 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
 async function carryOut(
   { client, recorder }: { client: ApiClient; recorder: EventRecorder },
   volume: PersistentVolume,
+  helper: Pod | undefined,
   step: Removal,
 ): Promise<void> {
   const { name, uid } = volume.metadata;
@@ -66,7 +68,7 @@ async function carryOut(
       return;
     case "failed":
       recorder.event(volume, "Warning", "VolumeFailedDelete", step.why);
-      await removeHelper(client, name!);
+      if (helper) await removeHelper(client, helper);
       throw new Error(step.why); // the reconciler retries after a delay
     case "forget":
       await letGo(client, volume);
@@ -75,8 +77,8 @@ async function carryOut(
   }
 }
 
-const removeHelper = (client: ApiClient, volume: string): Promise<void> =>
-  tolerateGone(client.delete(Pods, helperName(volume), { namespace: HELPER_NAMESPACE, gracePeriodSeconds: 0 }));
+const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Pod): Promise<void> =>
+  unlessChanged(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
 
 async function letGo(client: ApiClient, volume: PersistentVolume): Promise<void> {
   const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);

@@ -2,6 +2,8 @@ import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY } from "@flo
 import { FINALIZER, HELPER_IMAGE, PROVISIONER } from "./provision.ts";
 
 export const HELPER_NAMESPACE = "kube-system";
+const MANAGED_BY = "app.kubernetes.io/managed-by";
+const MANAGER = "local-volume-provisioner";
 
 /** The next step of a volume's removal. */
 export type Removal =
@@ -30,6 +32,8 @@ export function planRemoval(volume: PersistentVolume, helper: Pod | undefined, n
   if (!path?.startsWith("/") || path.includes("/../") || !path.endsWith(`/${metadata.name}`)) {
     return { kind: "failed", why: `${path ?? "nothing"} is not the folder of ${metadata.name}` };
   }
+  // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand would have /etc deleted.
+  if (!metadata.name!.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
   if (helper?.status?.phase === "Succeeded") return { kind: "forget" };
   if (helper?.status?.phase === "Failed") return { kind: "failed", why: wordsOf(helper) };
   if (helper) return { kind: "wait" };
@@ -42,12 +46,15 @@ export function planRemoval(volume: PersistentVolume, helper: Pod | undefined, n
 
 export const helperName = (volume: string): string => `helper-pod-delete-${volume}`;
 
+/** Tells our helper pods from other pods with such a name, which must be neither trusted nor deleted. */
+export const isOwnHelper = (pod: Pod): boolean => pod.metadata.labels?.[MANAGED_BY] === MANAGER;
+
 function helperPod(volume: PersistentVolume, nodeName: string, path: string): Pod {
   return {
     metadata: {
       name: helperName(volume.metadata.name!),
       namespace: HELPER_NAMESPACE,
-      labels: { "app.kubernetes.io/managed-by": "local-volume-provisioner" },
+      labels: { [MANAGED_BY]: MANAGER },
     },
     spec: {
       nodeName,

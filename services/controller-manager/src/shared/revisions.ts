@@ -3,7 +3,6 @@ import {
   ControllerRevisions,
   type Int64,
   isAlreadyExists,
-  isNotFound,
   jsonText,
   type KubeObject,
   type LabelSelector,
@@ -15,6 +14,7 @@ import type { ApiClient, Informer } from "@flotilla/client";
 import { controllerRef, safeEncode, sameTemplate } from "@flotilla/controller";
 import { claim } from "./claim.ts";
 import { ownedOrOrphaned } from "./indexes.ts";
+import { unlessChanged } from "./tolerate-gone.ts";
 
 /** Longer names are cut, so that there is room for the hash. */
 const PREFIX_CHARS_MAX = 223;
@@ -111,9 +111,8 @@ export async function createRevision(client: ApiClient, revision: ControllerRevi
 
 export async function deleteRevisions(client: ApiClient, revisions: ControllerRevision[]): Promise<void> {
   for (const { metadata } of revisions) {
-    await client.delete(ControllerRevisions, metadata.name!, { namespace: metadata.namespace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    const { name, namespace, uid } = metadata;
+    await unlessChanged(client.delete(ControllerRevisions, name!, { namespace, preconditions: { uid } }));
   }
 }
 

@@ -215,11 +215,11 @@ export class DeviceBook {
   }
 
   async remove(claim: ResourceClaim): Promise<void> {
-    const { name, namespace, finalizers = [] } = claim.metadata;
+    const { name, namespace, uid, finalizers = [] } = claim.metadata;
     const rest = finalizers.filter((one) => one !== CLAIM_PROTECTION);
     try {
       await this.ports.client.update(ResourceClaims, { ...claim, metadata: { ...claim.metadata, finalizers: rest } });
-      await this.ports.client.delete(ResourceClaims, name!, { namespace });
+      await this.ports.client.delete(ResourceClaims, name!, { namespace, preconditions: { uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }

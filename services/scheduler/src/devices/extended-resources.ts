@@ -42,6 +42,7 @@ export function stockOf(deviceClass: DeviceClass, node: Node, { pools, usage }: 
     const devices = poolsOn(pools, node).flatMap((pool) => pool.devices.filter((device) => isOfClass(device, deviceClass)));
     return { capacity: devices.length, used: devices.filter((device) => usage.isInUse(device)).length };
   } catch {
+    // A selector is the user's CEL and may fail in any way. The allocator evaluates it too, and reports the error for the pod.
     return { capacity: 0, used: 0 };
   }
 }
