@@ -178,7 +178,8 @@ test("a failed readiness probe makes a pod unready, and a failed liveness probe 
   // The probe fails only once, because a second restart would follow the first without a delay.
   livenessCodes.push(1);
   await eventually("a restart", () => h.pod("probed")?.status?.containerStatuses?.[0]?.restartCount === 1);
-  assert.ok(h.events("Killing").some((e) => e.message === "Container probed failed liveness probe, will be restarted"));
+  const message = "Container probed failed liveness probe, will be restarted";
+  await eventually("the event", () => h.events("Killing").some((e) => e.message === message));
 });
 
 test("a job's pod ends as Succeeded and isn't restarted", async () => {

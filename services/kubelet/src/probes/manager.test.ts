@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
 import type { Container, Pod } from "@flotilla/api";
-import { seededRandom } from "@flotilla/base";
+import { type Clock, seededRandom } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import { eventually, FakeClock, freePort } from "@flotilla/testing";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
@@ -116,4 +116,26 @@ test("a readiness probe waits for its initial delay, even if the startup probe s
   };
   assert.deepEqual(await after(29), [true, false]);
   assert.deepEqual(await after(2), [true, true]);
+});
+
+test("a failed probe counts even if its timer fires a moment early, as Node's timers do", async () => {
+  const fake = new FakeClock();
+  const clock: Clock = {
+    now: () => fake.now(),
+    monotonic: () => fake.monotonic(),
+    setTimeout: (fn, ms) => fake.setTimeout(fn, Math.max(0, ms - 1)),
+    setInterval: (fn, ms) => fake.setInterval(fn, ms),
+  };
+  const runtime = new FakeRuntime();
+  const exitCodes = [0, 1];
+  runtime.execCode = () => exitCodes.shift() ?? 0;
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: reachBy(runtime), starved, changed() {}, event() {} });
+  const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 1 } } as Container;
+  probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
+  for (const ms of [0, 999]) {
+    fake.advance(ms);
+    await new Promise(setImmediate);
+  }
+  assert.deepEqual([exitCodes, probes.liveness("id")], [[], false]);
+  probes.close();
 });

@@ -137,13 +137,14 @@ export class ProbeManager implements ProbeVerdicts {
     return Math.max(0, initial_ms - since_ms) + (adopted ? this.ports.random.next() * period_ms : 0);
   }
 
-  private arm(probed: ProbedContainer, watch: Watch, delay_ms: number): void {
+  private arm(probed: ProbedContainer, watch: Watch, delay_ms: number, isExtra = false): void {
     if (probed.stopped) return;
     watch.timer?.cancel();
-    watch.timer = this.ports.clock.setTimeout(() => void this.probe(probed, watch), delay_ms);
+    watch.timer = this.ports.clock.setTimeout(() => void this.probe(probed, watch, isExtra), delay_ms);
   }
 
-  private async probe(probed: ProbedContainer, watch: Watch): Promise<void> {
+  /** @param isExtra the clock can't tell this, because the timer of a regular probe may fire a moment before it is due */
+  private async probe(probed: ProbedContainer, watch: Watch, isExtra: boolean): Promise<void> {
     const { period_ms, timeout_ms } = schedule(watch.spec);
     const startup = this.verdict(probed.containerId, "startup");
     const hasStartup = probed.watches.some((w) => w.kind === "startup");
@@ -159,7 +160,7 @@ export class ProbeManager implements ProbeVerdicts {
       return this.arm(probed, watch, period_ms);
     }
     const now_ms = this.ports.clock.monotonic();
-    if (!result.success && now_ms < watch.due_ms) return this.armExtra(probed, watch, now_ms);
+    if (!result.success && isExtra && now_ms < watch.due_ms) return this.armExtra(probed, watch, now_ms);
     watch.due_ms = now_ms + period_ms;
     this.ports.probed?.({ pod: probed.pod, container: probed.container, kind: watch.kind, success: result.success });
     const before = watch.state.verdict;
@@ -178,7 +179,8 @@ export class ProbeManager implements ProbeVerdicts {
   }
 
   private armExtra(probed: ProbedContainer, watch: Watch, now_ms: number): void {
-    this.arm(probed, watch, Math.min(watch.extra_ms, watch.due_ms - now_ms));
+    const untilDue_ms = watch.due_ms - now_ms;
+    this.arm(probed, watch, Math.min(watch.extra_ms, untilDue_ms), watch.extra_ms < untilDue_ms);
     watch.extra_ms *= 2;
   }
 }
