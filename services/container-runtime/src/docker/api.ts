@@ -42,3 +42,8 @@ export async function quietly(call: Promise<unknown>, allowed = [304, 404]): Pro
     if (!allowed.includes(statusOf(error) ?? 0)) throw error;
   });
 }
+
+/** A rejection handler that turns "not found" into undefined. Any other error, such as a daemon that is down, is rethrown. */
+export function undefinedIfNotFound(error: unknown): undefined {
+  if (!(error instanceof CriError && error.code === NOT_FOUND)) throw error;
+}

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type Backend, criErrors, dialHost, dialPod } from "@flotilla/cri";
 import { type Container, ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
-import { connectDocker } from "./api.ts";
+import { connectDocker, undefinedIfNotFound } from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
 import { Containers } from "./containers.ts";
 import type { DockerConfig, DockerContext, DockerPorts } from "./context.ts";
@@ -108,7 +108,7 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
     async removeSandbox(id) {
       await Promise.all((await inSandbox(id)).map((c) => lists.afterChange("container", c.id, containers.remove(c.id))));
       // A sandbox that is gone already has nothing left to remove.
-      const owner = await withUid(id).catch(() => undefined);
+      const owner = await withUid(id).catch(undefinedIfNotFound);
       await sandboxes.stop(id);
       await lists.afterChange("sandbox", id, sandboxes.remove(id));
       if (owner) podCgroups.remove(owner);
@@ -170,11 +170,7 @@ function imageCalls(images: Images) {
   } satisfies Partial<Backend>;
 }
 
-const exists = (look: Promise<unknown>): Promise<boolean> =>
-  look.then(
-    () => true,
-    () => false,
-  );
+const exists = (look: Promise<unknown>): Promise<boolean> => look.catch(undefinedIfNotFound).then((found) => found !== undefined);
 
 function condition(type: string, problem: string | undefined, reason: string): RuntimeCondition {
   return { type, status: !problem, reason: problem ? reason : "", message: problem ?? "" };

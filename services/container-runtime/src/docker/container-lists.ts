@@ -38,6 +38,8 @@ export class ContainerLists {
   /** The question of each kind that Docker is answering. There is one at a time, so that no old answer replaces a newer one. */
   private readonly questions = new Map<Kind, Promise<ContainerInfo[]>>();
   private readonly listeners = new ContainerEvents();
+  /** The containers for which Docker has sent an OOM event, until they are removed. */
+  private readonly oomEvents = new Set<string>();
   private changes = 0;
   /** The number of the latest change after which all containers must be listed again. */
   private lastUnknownChange = 0;
@@ -102,6 +104,14 @@ export class ContainerLists {
     return this.listeners.subscribe(listener);
   }
 
+  /**
+   * Whether Docker has sent an OOM event for a container. Its exit and the OOM kill reach Docker as two events, in any order. If the
+   * exit comes first, Docker 20.10 never sets `State.OOMKilled`, and the event is the only trace.
+   */
+  hasOomEvent(id: string): boolean {
+    return this.oomEvents.has(id);
+  }
+
   /** Must be called after each call that changes a container or a sandbox. Without its id, all of them are listed again. */
   changed(kind?: Kind, id?: string): void {
     this.changes++;
@@ -117,6 +127,7 @@ export class ContainerLists {
 
   /** Waits for a call that creates a container or a sandbox, and returns its id. If it fails, it may have left something behind. */
   async afterCreation(kind: Kind, call: Promise<string>): Promise<string> {
+    if (!this.events) void this.listen(); // an OOM event can't be requested afterwards
     try {
       const id = await call;
       this.changed(kind, id);
@@ -147,14 +158,16 @@ export class ContainerLists {
       events.on("error", () => {}); // "close" follows
       events.on("close", () => this.lost());
       this.events = events;
-    } catch {
-      this.lost();
+    } catch (error) {
+      this.lost(error);
     }
   }
 
   private async happened({ Action, status, Actor }: DockerEvent): Promise<void> {
     const action = Action ?? status ?? "";
     if (HARMLESS.test(action)) return;
+    if (Actor && action === "oom") this.oomEvents.add(Actor.ID);
+    if (Actor && action === "destroy") this.oomEvents.delete(Actor.ID);
     const kind = Actor && kindOf(Actor.Attributes);
     this.changed(kind, Actor?.ID);
     const happened = KINDS[action as keyof typeof KINDS];
@@ -164,15 +177,15 @@ export class ContainerLists {
       await this.docker
         .getContainer(Actor.ID)
         .inspect()
-        .catch(() => {});
+        .catch(() => {}); // only the wait matters, and the next list reports a daemon that is down
       this.changed(kind, Actor.ID);
     }
     this.listeners.emit(happened, Actor.ID, sandboxIdOf(Actor.Attributes) || Actor.ID);
   }
 
-  private lost(): void {
+  private lost(cause?: unknown): void {
     this.events = undefined;
     this.changed();
-    this.listeners.lost(new Error("the connection for Docker's events has ended"));
+    this.listeners.lost(new Error("the connection for Docker's events has ended", { cause }));
   }
 }

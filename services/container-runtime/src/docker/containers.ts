@@ -15,12 +15,12 @@ import {
 } from "@flotilla/cri/messages.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, quietly, statusOf } from "./api.ts";
+import { daemon, quietly, statusOf, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 import { containerRequest, resourcesOf } from "./host-config.ts";
 import { createImageVolumes, type ImageVolumes } from "./image-volumes.ts";
 import type { Images } from "./images.ts";
-import { type ContainerFacts, containerLabels, containerName, factsOf, hasFacts, KIND, sandboxIdOf } from "./labels.ts";
+import { type ContainerFacts, containerLabels, containerName, factsOf, hasFacts, isOwn, sandboxIdOf } from "./labels.ts";
 import type { PodCgroups } from "./pod-cgroups.ts";
 import { withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
@@ -28,10 +28,9 @@ import { nameSuffix, verboseInfo } from "./sandboxes.ts";
 
 /** 128 plus the number of SIGKILL. */
 const KILLED_EXIT_CODE = 137;
-/** For this time after a container's end, Docker may not know the cause yet. */
-const RECENT_MS = 1_000;
+/** How long to wait for an OOM event that follows a container's exit. */
 const OUT_OF_MEMORY_NEWS_MS = 300;
-/** How many killed containers are remembered. Their end is only looked at within a second. */
+/** How many killed containers are remembered. Forgetting one only costs another wait for an OOM event. */
 const KILLED_MAX = 1_000;
 
 /** The containers of this adapter in Docker. Docker keeps everything about them, so a new adapter finds them again. */
@@ -41,7 +40,7 @@ export class Containers {
   private readonly images: Images;
   private readonly podCgroups: PodCgroups;
   private readonly volumes: ImageVolumes;
-  /** Ids of the containers that this adapter has stopped or killed, so that their exit code doesn't look like a lack of memory. */
+  /** Ids of the containers for which no OOM event is expected: this adapter has killed them, or has already waited for one. */
   private readonly killed = new Set<string>();
 
   constructor(context: DockerContext, files: SandboxFiles, images: Images, podCgroups: PodCgroups) {
@@ -59,7 +58,7 @@ export class Containers {
         if (statusOf(error) === 404) throw criErrors.containerNotFound(id);
         throw error;
       });
-    if (found.Config.Labels[KIND] !== "container" || !hasFacts(found.Config.Labels)) throw criErrors.containerNotFound(id);
+    if (!isOwn(this.context.labels, "container", found.Config.Labels)) throw criErrors.containerNotFound(id);
     return found;
   }
 
@@ -104,11 +103,13 @@ export class Containers {
   }
 
   async stop(id: string, timeout_s: number): Promise<void> {
+    if (!(await this.inspect(id).catch(undefinedIfNotFound))) return;
     this.noteKilled(id);
     // A timeout of 0 means "kill at once", both in Docker and in CRI.
     await daemon("failed to stop the container", quietly(this.inDocker(id).stop({ t: timeout_s })));
   }
 
+  /** @param id must come from `list`, which only has this node's containers */
   async kill(id: string): Promise<void> {
     this.noteKilled(id);
     await daemon("failed to kill the container", quietly(this.inDocker(id).kill({ signal: "SIGKILL" }), [404, 409]));
@@ -122,7 +123,7 @@ export class Containers {
 
   async remove(id: string): Promise<void> {
     this.killed.delete(id);
-    const found = await this.inspect(id).catch(() => undefined);
+    const found = await this.inspect(id).catch(undefinedIfNotFound);
     if (!found) return;
     const { logPath, volumeImages } = factsOf<ContainerFacts>(found.Config.Labels);
     await daemon("failed to remove the container", quietly(this.inDocker(id).remove({ force: true, v: true }), [404, 409]));
@@ -145,11 +146,28 @@ export class Containers {
 
   async status(id: string, verbose: boolean): Promise<ContainerStatusResponse> {
     let found = await this.inspect(id);
-    if (!this.killed.has(id) && mayHaveRunOutOfMemory(found, this.context.clock.now())) {
+    if (!this.killed.has(id) && mayHaveRunOutOfMemory(found) && !this.wasOomKilled(found)) {
       await sleep(this.context.clock, OUT_OF_MEMORY_NEWS_MS);
       found = await this.inspect(id);
+      this.noteKilled(id);
     }
-    return { status: toStatus(found), info: verboseInfo(verbose, { pid: found.State.Pid, sandboxID: sandboxIdOf(found.Config.Labels) }) };
+    const info = verboseInfo(verbose, { pid: found.State.Pid, sandboxID: sandboxIdOf(found.Config.Labels) });
+    return { status: toStatus(found, this.wasOomKilled(found)), info };
+  }
+
+  /** What only an event has reported is saved, so that the reason stays the same after a restart of the adapter. */
+  private wasOomKilled({ Id, State, Config }: ContainerInspectInfo): boolean {
+    if (State.OOMKilled) return true;
+    if (criState(State.Status) !== ContainerState.CONTAINER_EXITED) return false;
+    const sandboxId = sandboxIdOf(Config.Labels);
+    if (this.files.hasOomKill(sandboxId, Id)) return true;
+    if (!this.context.lists.hasOomEvent(Id)) return false;
+    try {
+      this.files.saveOomKill(sandboxId, Id);
+    } catch (error) {
+      this.context.log.warn("could not record an OOM kill", { container: Id, error });
+    }
+    return true;
   }
 
   async update(id: string, resources: LinuxContainerResources): Promise<void> {
@@ -200,7 +218,7 @@ export function criState(state: string): ContainerState {
   return ContainerState.CONTAINER_UNKNOWN;
 }
 
-function toStatus(c: ContainerInspectInfo): ContainerStatus {
+function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus {
   const facts = factsOf<ContainerFacts>(c.Config.Labels);
   const state = criState(c.State.Status);
   const ended = state === ContainerState.CONTAINER_EXITED;
@@ -218,7 +236,7 @@ function toStatus(c: ContainerInspectInfo): ContainerStatus {
     exitCode: c.State.ExitCode,
     image: { image: facts.image, annotations: {}, userSpecifiedImage: facts.image, runtimeHandler: "docker" },
     imageRef: c.Image,
-    reason: failed ? "ContainerCannotRun" : ended ? endReason(c.State) : "",
+    reason: failed ? "ContainerCannotRun" : ended ? endReason(c.State.ExitCode, oomKilled) : "",
     message: c.State.Error,
     labels: facts.labels,
     annotations: facts.annotations,
@@ -231,13 +249,13 @@ function toStatus(c: ContainerInspectInfo): ContainerStatus {
 /**
  * Whether a container may have been killed for lack of memory although Docker doesn't say so yet. Docker learns about the end and
  * its cause from two events, which come in any order. The kubelet asks only once, so it is worth waiting for the second one.
+ * The time of the exit is no guide: a busy daemon handles both events seconds later.
  */
-function mayHaveRunOutOfMemory({ State: state, HostConfig: { Memory } }: ContainerInspectInfo, now_ms: number): boolean {
-  if (state.Status !== "exited" || state.ExitCode !== KILLED_EXIT_CODE || state.OOMKilled || !Memory) return false;
-  return now_ms - Date.parse(state.FinishedAt) < RECENT_MS;
+function mayHaveRunOutOfMemory({ State: state, HostConfig: { Memory } }: ContainerInspectInfo): boolean {
+  return state.Status === "exited" && state.ExitCode === KILLED_EXIT_CODE && Boolean(Memory);
 }
 
-function endReason(state: { OOMKilled: boolean; ExitCode: number }): string {
-  if (state.OOMKilled) return "OOMKilled";
-  return state.ExitCode === 0 ? "Completed" : "Error";
+function endReason(exitCode: number, oomKilled: boolean): string {
+  if (oomKilled) return "OOMKilled";
+  return exitCode === 0 ? "Completed" : "Error";
 }

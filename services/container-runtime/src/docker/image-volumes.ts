@@ -20,7 +20,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
   /** Runs actions one after another, so that no copy is removed while a container that needs it is being created. */
   const inTurn = <T>(act: () => Promise<T>): Promise<T> => {
     const done = last.then(act);
-    last = done.catch(() => {});
+    last = done.catch(() => {}); // the caller gets the error
     return done;
   };
 

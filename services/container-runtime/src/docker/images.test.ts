@@ -31,3 +31,9 @@ test("the daemon gets the credentials of the pod, or else those of docker login"
   }
   assert.deepEqual(sent, ["me a:b", "pod c", undefined]);
 });
+
+test("Docker's images are listed as pinned, so that a kubelet's garbage collection leaves them alone", async () => {
+  const docker = { listImages: async () => [{ Id: "sha256:1", RepoTags: ["mine:1"], Size: 1 }] };
+  const [image] = await createImages({ docker } as never).list("");
+  assert.equal(image!.pinned, true);
+});

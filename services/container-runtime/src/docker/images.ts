@@ -81,6 +81,7 @@ export function createImages(context: DockerContext) {
     async fsInfo(): Promise<FilesystemUsage[]> {
       const images: ImageInfo[] = await daemon("list images", docker.listImages({}));
       const used = images.reduce((sum, image) => sum + image.Size, 0);
+      // The directory may be in another virtual machine, or only accessible to root.
       const fs = await statfs(context.dockerRootDir).catch(() => undefined);
       return [
         {
@@ -123,7 +124,8 @@ function fromList(image: ImageInfo): Image {
     uid: undefined,
     username: "",
     spec: undefined,
-    pinned: false,
+    // The daemon's images belong to the user, who may need even those that a pod has pulled. Kubelets never collect pinned images.
+    pinned: true,
   };
 }
 

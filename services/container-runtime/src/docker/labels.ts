@@ -4,7 +4,7 @@ import type { ContainerMetadata, PodSandboxMetadata } from "@flotilla/cri/messag
  * The labels of Docker containers. They contain everything that CRI asks for later. Since the daemon stores them, an adapter can
  * be replaced at any time.
  */
-export const KIND = "flotilla.cri.kind";
+const KIND = "flotilla.cri.kind";
 const CONFIG = "flotilla.cri.config";
 /** The label that dockershim has used, so that other tools find it. */
 const SANDBOX_ID = "io.kubernetes.sandbox.id";
@@ -56,6 +56,11 @@ export type Kind = "sandbox" | "container";
 export function kindOf(labels: Record<string, string>): Kind | undefined {
   const kind = labels[KIND];
   return kind === "sandbox" || kind === "container" ? kind : undefined;
+}
+
+/** Whether this node's adapter has created a container. All others belong to the user or to other nodes, and must not be touched. */
+export function isOwn(machine: Record<string, string>, kind: Kind, labels: Record<string, string>): boolean {
+  return labels[KIND] === kind && hasFacts(labels) && Object.entries(machine).every(([key, value]) => labels[key] === value);
 }
 
 export function sandboxIdOf(labels: Record<string, string>): string {

@@ -39,7 +39,7 @@ export function createPodCgroups(parent: string | undefined) {
         try {
           rmdirSync(join(folder, parent, podCgroupName(uid, id)));
         } catch {
-          // the pod has no cgroup in this hierarchy
+          // The pod has no cgroup in this hierarchy, or cgroups aren't writable. One that is still busy goes with the cluster's cgroup.
         }
       }
     },

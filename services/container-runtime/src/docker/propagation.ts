@@ -36,6 +36,6 @@ function realPath(path: string): string {
   try {
     return realpathSync(path);
   } catch {
-    return path;
+    return path; // Docker reports a path that can't be mounted
   }
 }

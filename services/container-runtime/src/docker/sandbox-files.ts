@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { hasErrorCode } from "@flotilla/base";
 import { resolvConf } from "@flotilla/cri";
 import type { DNSConfig } from "@flotilla/cri/messages.ts";
 import { replaceVolatileFile } from "@flotilla/process";
@@ -25,10 +26,17 @@ export function createSandboxFiles(rootDir: string) {
     loadNetwork(id: string): NetworkState {
       try {
         return JSON.parse(readFileSync(join(folder(id), "network.json"), "utf8"));
-      } catch {
+      } catch (error) {
+        // After any other error, the pod would lose its address in its status, and the address would never be released.
+        if (!hasErrorCode(error, "ENOENT") && !(error instanceof SyntaxError)) throw error;
         return { ips: [], networked: false };
       }
     },
+    saveOomKill(id: string, containerId: string): void {
+      mkdirSync(folder(id), { recursive: true });
+      writeFileSync(join(folder(id), `oom-${containerId}`), "");
+    },
+    hasOomKill: (id: string, containerId: string): boolean => existsSync(join(folder(id), `oom-${containerId}`)),
     /**
      * Saves the resolv.conf that each container of the pod gets as a bind mount. Docker writes no useful one if a container has
      * no Docker network.
@@ -44,6 +52,7 @@ export function createSandboxFiles(rootDir: string) {
       return existsSync(path) ? path : undefined;
     },
     remove(id: string): void {
+      if (!/^[0-9a-f]{64}$/.test(id)) return; // the id comes from a request, and must not lead to another directory
       rmSync(folder(id), { recursive: true, force: true });
     },
   };

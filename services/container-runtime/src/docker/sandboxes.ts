@@ -11,9 +11,9 @@ import {
 import { namespaceOf } from "@flotilla/process/proc.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, daemonMessage, quietly, statusOf } from "./api.ts";
+import { daemon, daemonMessage, quietly, statusOf, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
-import { containerName, factsOf, hasFacts, KIND, type SandboxFacts, sandboxLabels } from "./labels.ts";
+import { containerName, factsOf, hasFacts, isOwn, type SandboxFacts, sandboxLabels } from "./labels.ts";
 import { PAUSE_PATH } from "./pause-image.ts";
 import type { NetworkState, SandboxFiles } from "./sandbox-files.ts";
 
@@ -52,7 +52,9 @@ export class Sandboxes {
       this.files.saveNetwork(id, await this.connect(id, config, hostNetwork));
       return id;
     } catch (error) {
-      await quietly(this.inDocker(id).remove({ force: true })).catch(() => {});
+      await quietly(this.inDocker(id).remove({ force: true })).catch((failure) =>
+        this.context.log.warn("could not remove a sandbox that failed to start", { sandbox: id, error: failure }),
+      );
       this.files.remove(id);
       throw error;
     } finally {
@@ -88,12 +90,12 @@ export class Sandboxes {
         if (statusOf(error) === 404) throw criErrors.sandboxNotFound(id);
         throw error;
       });
-    if (found.Config.Labels[KIND] !== "sandbox" || !hasFacts(found.Config.Labels)) throw criErrors.sandboxNotFound(id);
+    if (!isOwn(this.context.labels, "sandbox", found.Config.Labels)) throw criErrors.sandboxNotFound(id);
     return found;
   }
 
   async stop(id: string): Promise<void> {
-    const found = await this.inspect(id).catch(() => undefined);
+    const found = await this.inspect(id).catch(undefinedIfNotFound);
     if (!found) return;
     const state = this.files.loadNetwork(found.Id);
     if (state.networked) {
@@ -106,8 +108,9 @@ export class Sandboxes {
   }
 
   async remove(id: string): Promise<void> {
-    await daemon("remove the sandbox", quietly(this.inDocker(id).remove({ force: true, v: true }), [404, 409]));
-    this.files.remove(id);
+    const found = await this.inspect(id).catch(undefinedIfNotFound);
+    if (found) await daemon("remove the sandbox", quietly(this.inDocker(found.Id).remove({ force: true, v: true }), [404, 409]));
+    this.files.remove(found?.Id ?? id);
   }
 
   async status(id: string, verbose: boolean): Promise<PodSandboxStatusResponse> {

@@ -1,5 +1,6 @@
 import { nanos, readUsage } from "@flotilla/cri";
 import type { Container, ContainerStats } from "@flotilla/cri/messages.ts";
+import { statusOf } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 interface DockerStats {
@@ -37,7 +38,11 @@ async function askDaemon(context: DockerContext, id: string): Promise<{ cpu_ns: 
   const stats: DockerStats = await context.docker
     .getContainer(id)
     .stats(query)
-    .catch(() => ({}));
+    .catch((error) => {
+      // One container without statistics must not fail the list of all.
+      if (statusOf(error) !== 404) context.log.warn("could not read the statistics of a container", { container: id, error });
+      return {};
+    });
   const memory = stats.memory_stats;
   const inactive = memory?.stats?.total_inactive_file ?? memory?.stats?.inactive_file ?? 0;
   return { cpu_ns: stats.cpu_stats?.cpu_usage?.total_usage ?? 0, memory_bytes: Math.max(0, (memory?.usage ?? 0) - inactive) };

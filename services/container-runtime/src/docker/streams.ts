@@ -1,8 +1,11 @@
+import { readFileSync } from "node:fs";
 import { type Duplex, PassThrough, Writable } from "node:stream";
+import { hasErrorCode } from "@flotilla/base";
 import { criErrors, LAST_OUTPUT_MS, type Session, type StreamOptions } from "@flotilla/cri";
 import type { ExecSyncResponse } from "@flotilla/cri/messages.ts";
+import { readStat } from "@flotilla/process/proc.ts";
 import type Docker from "dockerode";
-import { daemon } from "./api.ts";
+import { daemon, statusOf } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
@@ -77,17 +80,25 @@ async function startExec(context: DockerContext, id: string, command: string[], 
 }
 
 /**
- * Kills the process of an exec, because Docker has no call for this. Its number is only valid if this adapter shares the daemon's
- * pid namespace.
+ * Kills the process of an exec, because Docker has no call for this. Never rejects.
  */
-async function killExec(exec: Docker.Exec): Promise<void> {
-  const { Running, Pid } = await exec.inspect();
-  if (!Running || !Pid) return;
+async function killExec({ log }: DockerContext, exec: Docker.Exec): Promise<void> {
   try {
-    process.kill(Pid, "SIGKILL");
-  } catch {
-    // the process has ended, or the daemon's processes aren't visible here
+    const { Running, Pid, ContainerID } = await exec.inspect();
+    if (Running && Pid && isInContainer(Pid, ContainerID)) process.kill(Pid, "SIGKILL");
+  } catch (error) {
+    const isGone = statusOf(error) === 404 || hasErrorCode(error, "ENOENT", "ESRCH");
+    if (!isGone) log.warn("could not kill the process of an exec", { error });
   }
+}
+
+/**
+ * Whether a pid from the daemon is a process of this container here, too. If the daemon runs on another host, in a virtual machine
+ * or in another pid namespace, the same number may belong to any process of the user.
+ */
+function isInContainer(pid: number, containerId: string): boolean {
+  const hasOwnProc = readStat("self")?.pid === process.pid;
+  return hasOwnProc && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(containerId);
 }
 
 export async function execSession(context: DockerContext, id: string, options: StreamOptions & { command: string[] }): Promise<Session> {
@@ -96,11 +107,12 @@ export async function execSession(context: DockerContext, id: string, options: S
   return {
     ...outputs(source, options),
     stdin: options.stdin ? source : undefined,
+    // This fails if the command has just exited, and only affects the layout.
     resize: (columns, rows) => void exec.resize({ w: columns, h: rows }).catch(() => {}),
     done,
     abandon: () => {
       source.destroy();
-      killExec(exec).catch(() => {});
+      void killExec(context, exec);
     },
   };
 }
@@ -122,7 +134,7 @@ export async function execSync(context: DockerContext, id: string, command: stri
   const { stdout, stderr } = outputs(source, options);
   const collected = [collect(stdout!), collect(stderr!)];
   end = () => {
-    killExec(exec).catch(() => {});
+    void killExec(context, exec);
     source.destroy();
   };
   if (late) end();
@@ -170,6 +182,7 @@ export async function attachSession(context: DockerContext, id: string, options:
   return {
     ...outputs(source, options),
     stdin: options.stdin ? inputOf(context, source, options.stdinOnce) : undefined,
+    // This fails if the container has just exited, and only affects the layout.
     resize: (columns, rows) => void container.resize({ w: columns, h: rows }).catch(() => {}),
     done: ended(source).then(() => 0),
     abandon: () => source.destroy(),

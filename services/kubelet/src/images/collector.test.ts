@@ -52,3 +52,10 @@ test("images that were unused for too long are removed although there is room", 
   await t.collector.collect(disk(900));
   assert.deepEqual([...t.images.keys()], ["i50"]);
 });
+
+test("an image is kept if any runtime handler pins it, because a removal by id would affect them all", async () => {
+  const t = collector();
+  t.images.set("in Docker", Image.create({ id: "i100", pinned: true }));
+  await t.collector.removeUnused();
+  assert.deepEqual([...t.images.keys()], ["i100", "in Docker"]);
+});

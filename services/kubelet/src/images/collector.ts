@@ -90,12 +90,14 @@ export class ImageCollector {
     const images = await runtime.listImages();
     const needed = new Set((await runtime.listContainers()).flatMap(({ image, imageRef }) => [image?.image ?? "", imageRef]));
     const present = new Set(images.map(({ id }) => id));
+    // Several runtime handlers may list the same id, and removing it would affect all of them.
+    const pinned = new Set(images.filter((image) => image.pinned).map(({ id }) => id));
     for (const id of this.seen.keys()) if (!present.has(id)) this.seen.delete(id);
     return images.flatMap((image) => {
       const seen = this.seen.get(image.id) ?? { first_ms: clock.now(), used_ms: clock.now() };
       this.seen.set(image.id, seen);
       if (![image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name)))
-        return image.pinned ? [] : [{ image, seen }];
+        return pinned.has(image.id) ? [] : [{ image, seen }];
       seen.used_ms = clock.now();
       return [];
     });
