@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { readJson } from "@flotilla/base";
+import { readJson, unlessErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 
 /**
@@ -15,12 +15,14 @@ export class Checkpoint<T> {
     this.path = path;
   }
 
-  /** Returns undefined if the file doesn't exist or can't be read. */
+  /** Returns undefined if the file doesn't exist or is corrupt. @throws Error if it can't be read */
   load(): T | undefined {
+    const text = unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(this.path, "utf8"));
+    if (text === undefined) return undefined;
     try {
-      return readJson(readFileSync(this.path, "utf8")) as T;
+      return readJson(text) as T;
     } catch {
-      return undefined;
+      return undefined; // no retry can bring the contents back, and the kubelet must still be able to start
     }
   }
 

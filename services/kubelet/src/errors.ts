@@ -21,8 +21,9 @@ export class StartError extends Error {
   override name = "StartError";
   readonly reason: StartReason;
 
-  constructor(reason: StartReason, message: string) {
-    super(message);
+  /** @param options the cause is only logged, because it may reveal paths of the node */
+  constructor(reason: StartReason, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.reason = reason;
   }
 }

@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs
 import { join } from "node:path";
 import type { ProcessImage } from "@flotilla/cri";
 import { replaceVolatileFile } from "@flotilla/process";
+import { assertNoMountsIn, mountsIn } from "@flotilla/process/mount-points.ts";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import type { ContainerConfig, LinuxContainerUser, PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
 
@@ -82,13 +83,16 @@ export class StateFolder<T extends { id: string }> {
       } catch (error) {
         // Other errors, such as too many open files, say nothing about the container. It may still run, so its state must stay.
         if ((error as NodeJS.ErrnoException).code !== "ENOENT" && !(error instanceof SyntaxError)) throw error;
-        this.remove(id); // a crash happened before the first save, so nothing else refers to this record
+        // A crash happened before the first save, so nothing else refers to this record.
+        if (mountsIn(this.path(id)).length === 0) this.remove(id);
       }
     }
     return records;
   }
 
+  /** @throws Error if a mount has propagated into the record's directory, since the files of a volume must not be deleted */
   remove(id: string): void {
+    assertNoMountsIn(this.path(id));
     rmSync(this.path(id), { recursive: true, force: true });
   }
 }

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { PersistentVolume, Pod, VolumeAttachment } from "@flotilla/api";
 import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
-import { useOf } from "./requests.ts";
+import { stagingFolder, useOf } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 
 /** A node whose driver and API server are only pretended. Each pod has the volume of its own name. */
@@ -41,7 +42,7 @@ function world(t: TestContext) {
     await assert.rejects(work(), /offline/);
     state.answer = nothing;
   };
-  return { state, attachment, volumes, start, mount, offline };
+  return { root, state, attachment, volumes, start, mount, offline };
 }
 
 test("a failed report of the last unmount is repeated, also after a restart", async (t) => {
@@ -104,4 +105,40 @@ test("a driver learns the first access mode, and whether several pods may write 
   await w.mount("b", ["ReadWriteOnce"]);
   await w.mount("c", ["ReadWriteOncePod"]);
   assert.deepEqual(w.state.modes, [Mode.SINGLE_NODE_WRITER, Mode.SINGLE_NODE_MULTI_WRITER, Mode.SINGLE_NODE_SINGLE_WRITER]);
+});
+
+test("an I/O error doesn't make a volume count as unmounted or unused", async (t) => {
+  for (const broken of ["pods/a/volumes/kubernetes.io~csi", "pods/a/volumes/kubernetes.io~csi/a/vol_data.json"]) {
+    const w = world(t);
+    await w.mount("a");
+    const path = join(w.root, broken);
+    renameSync(path, join(w.root, "away"));
+    symlinkSync(path, path); // reading it fails with ELOOP, even for root
+    await assert.rejects(w.volumes.unmount("a"), { code: "ELOOP" });
+    await w.volumes.tellAgain();
+    assert.deepEqual(w.state.listed, ["a"]);
+  }
+});
+
+const skip = process.getuid?.() !== 0 && "needs root";
+
+test("a volume keeps its data if the driver reports success but leaves it mounted", { skip }, async (t) => {
+  for (const left of ["pods/a/volumes/kubernetes.io~csi/a/mount", `plugins/kubernetes.io/csi/toy/${stagingFolder("a")}/globalmount`]) {
+    const w = world(t);
+    w.state.stages = true;
+    await w.mount("a");
+    const disk = join(w.root, "disk");
+    const target = join(w.root, left);
+    for (const path of [disk, target]) mkdirSync(path, { recursive: true });
+    writeFileSync(join(disk, "data"), "precious");
+    execFileSync("mount", ["--bind", disk, target]);
+    try {
+      const unmounted = w.volumes.unmount("a").then(() => w.volumes.unstageUnused());
+      await assert.rejects(unmounted, /still mounted/);
+      assert.equal(readFileSync(join(disk, "data"), "utf8"), "precious");
+      assert.deepEqual(w.state.listed, ["a"]);
+    } finally {
+      spawnSync("umount", [target]);
+    }
+  }
 });

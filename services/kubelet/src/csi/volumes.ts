@@ -3,6 +3,8 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
 import { csiVolumeName, isApiError } from "@flotilla/api";
+import { ignoreErrorCodes } from "@flotilla/base";
+import { assertNoMountsIn } from "@flotilla/process/mount-points.ts";
 import { Code } from "@flotilla/rpc";
 import type { NodeExpandVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
 import { Checkpoint } from "../checkpoint.ts";
@@ -45,6 +47,10 @@ interface VolumeData {
 const FOLDER = "kubernetes.io~csi";
 const PLUGINS = "plugins/kubernetes.io/csi";
 const DATA = "vol_data.json";
+
+/** Any other error must fail the caller. Otherwise a volume would count as unused, and be detached while it is mounted. */
+const undefinedIfAbsent = ignoreErrorCodes("ENOENT", "ENOTDIR");
+const namesIn = async (directory: string): Promise<string[]> => (await readdir(directory).catch(undefinedIfAbsent)) ?? [];
 
 /**
  * Mounts and unmounts the volumes of storage drivers on this node. Invariants:
@@ -142,7 +148,7 @@ export class CsiVolumes {
    * succeeds.
    */
   async unmount(uid: string): Promise<void> {
-    const names = await readdir(join(this.root, "pods", uid, "volumes", FOLDER)).catch(() => undefined);
+    const names = await readdir(join(this.root, "pods", uid, "volumes", FOLDER)).catch(undefinedIfAbsent);
     if (!names) return;
     for (const name of names) {
       const data = this.record(uid, name).load();
@@ -157,12 +163,13 @@ export class CsiVolumes {
     const driver = this.driver(data.driverName);
     const targetPath = join(this.folder(uid, name), "mount");
     await driver.unpublish({ volumeId: data.volumeHandle, targetPath });
+    assertNoMountsIn(this.folder(uid, name)); // if the driver is wrong, the volume's data would be deleted below
     this.ready.delete(`${uid}/${name}`);
     const others = await this.othersWith(uid, data);
     if (others.length === 0) this.expansion.forget({ driver: data.driverName, handle: data.volumeHandle });
     if (data.staged && others.length === 0) {
       this.unused(data).save(data);
-      await this.unstage(data).catch(() => {}); // unstageUnused repeats it
+      await this.unstage(data).catch(() => {}); // unstageUnused repeats it, and reports the error
     }
     await rm(this.folder(uid, name), { recursive: true, force: true });
     this.mustTell = true; // another volume of the pod may fail to unmount, which mustn't keep this one attached
@@ -171,6 +178,7 @@ export class CsiVolumes {
   private async unstage(data: VolumeData): Promise<void> {
     const stagingTargetPath = this.staging(data);
     await this.driver(data.driverName).unstage({ volumeId: data.volumeHandle, stagingTargetPath });
+    assertNoMountsIn(dirname(stagingTargetPath));
     await rm(dirname(stagingTargetPath), { recursive: true, force: true });
   }
 
@@ -193,9 +201,9 @@ export class CsiVolumes {
   }
 
   private async leftStaged(): Promise<VolumeData[]> {
-    const folders = await readdir(join(this.root, PLUGINS)).catch(() => []);
+    const folders = await namesIn(join(this.root, PLUGINS));
     const staged = folders.map(async (driver) =>
-      (await readdir(join(this.root, PLUGINS, driver)).catch(() => [])).flatMap(
+      (await namesIn(join(this.root, PLUGINS, driver))).flatMap(
         (volume) => new Checkpoint<VolumeData>(join(this.root, PLUGINS, driver, volume, DATA)).load() ?? [],
       ),
     );
@@ -240,8 +248,8 @@ export class CsiVolumes {
 
   private async held(): Promise<{ uid: string; data: VolumeData }[]> {
     const held: { uid: string; data: VolumeData }[] = [];
-    for (const uid of await readdir(join(this.root, "pods")).catch(() => [])) {
-      for (const name of await readdir(join(this.root, "pods", uid, "volumes", FOLDER)).catch(() => [])) {
+    for (const uid of await namesIn(join(this.root, "pods"))) {
+      for (const name of await namesIn(join(this.root, "pods", uid, "volumes", FOLDER))) {
         const data = this.record(uid, name).load();
         if (data) held.push({ uid, data });
       }

@@ -56,7 +56,9 @@ export class DeviceManager {
    */
   async start(): Promise<void> {
     mkdirSync(this.folder, { recursive: true, mode: 0o750 });
-    for (const name of readdirSync(this.folder)) if (name !== CHECKPOINT) rmSync(join(this.folder, name), { recursive: true, force: true });
+    // Everything else in there belongs to the plugins.
+    const sockets = readdirSync(this.folder, { withFileTypes: true }).filter((entry) => entry.isSocket());
+    for (const { name } of sockets) rmSync(join(this.folder, name), { force: true });
     const register = (request: RegisterRequest) => {
       this.register(request);
       return {};
@@ -155,7 +157,7 @@ export class DeviceManager {
       }
     };
     const done = this.last.then(run);
-    this.last = done.catch(() => {});
+    this.last = done.catch(() => {}); // the caller gets the error
     return done;
   }
 

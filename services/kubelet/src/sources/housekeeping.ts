@@ -40,6 +40,8 @@ function stopOrphans(kit: HousekeepingPorts["kit"], workers: PodWorkers): void {
 
 async function removeStrayFolders(kit: HousekeepingPorts["kit"], workers: PodWorkers): Promise<void> {
   for (const uid of kit.volumes.known()) {
-    if (!workers.get(uid) && !kit.podCache.peek(uid)) await kit.volumes.remove(uid);
+    if (workers.get(uid) || kit.podCache.peek(uid)) continue;
+    // A volume that is still mounted must not keep the directories of other pods from being removed.
+    await kit.volumes.remove(uid).catch((error) => kit.log.warn("could not remove a pod's directory", { uid, error: messageOf(error) }));
   }
 }

@@ -1,5 +1,6 @@
 import { chmod, chown, lchown, mkdir, readdir, readFile, readlink, rename, rm, symlink, unlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 
 export interface FileEntry {
   data: Buffer;
@@ -10,7 +11,10 @@ export interface FileEntry {
 const DATA = "..data";
 
 /** Returns the name of the folder with the present files, or undefined if none were written yet. */
-const currentIn = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(() => undefined);
+const currentIn = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(undefinedIfMissing);
+
+/** Whether a link target is a directory that `writeAtomically` has created. Nothing else may be deleted. */
+const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
 
 export const hasFiles = async (directory: string): Promise<boolean> => (await currentIn(directory)) !== undefined;
 
@@ -44,11 +48,12 @@ export async function writeAtomically(
   await mkdir(join(directory, fresh), { mode: 0o755 });
   for (const [path, entry] of files) await writeEntry(join(directory, fresh, path), entry, gid);
   const next = join(directory, "..data_tmp");
-  await unlink(next).catch(() => undefined);
+  await unlink(next).catch(undefinedIfMissing);
   await symlink(fresh, next);
   await rename(next, join(directory, DATA));
   await linkNames(directory, new Set([...files.keys()].map((path) => path.split("/")[0]!)), gid);
-  if (current !== undefined && current !== fresh) await rm(join(directory, current), { recursive: true, force: true });
+  if (current !== undefined && current !== fresh && isVersion(current))
+    await rm(join(directory, current), { recursive: true, force: true });
   return true;
 }
 
@@ -74,10 +79,10 @@ async function linkNames(directory: string, names: Set<string>, gid: number | un
 }
 
 async function same(directory: string, files: ReadonlyMap<string, FileEntry>): Promise<boolean> {
-  const present = await readdir(directory, { recursive: true, withFileTypes: true }).catch(() => []);
+  const present = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(undefinedIfMissing)) ?? [];
   if (present.filter((e) => e.isFile()).length !== files.size) return false;
   for (const [path, entry] of files) {
-    const data = await readFile(join(directory, path)).catch(() => undefined);
+    const data = await readFile(join(directory, path)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "EACCES"));
     if (!data?.equals(entry.data)) return false;
   }
   return true;

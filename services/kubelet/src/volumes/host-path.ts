@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod, mkdir, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
+import { ignoreErrorCodes } from "@flotilla/base";
 
 /** Returns where a path of this machine is on its host. The innermost mount that contains it decides. */
 export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
@@ -22,7 +23,7 @@ export const onMachine = (mounts: Readonly<Record<string, string>>, path: string
  */
 export async function prepareHostPath(path: string, type: string, provisioned = false): Promise<void> {
   if (type === "") return;
-  const found = await stat(path).catch(() => undefined);
+  const found = await stat(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
   const failed = (what: string) => new Error(`hostPath type check failed: ${path} is not ${what}`);
   switch (type) {
     case "DirectoryOrCreate":
@@ -58,7 +59,7 @@ export async function prepareHostPath(path: string, type: string, provisioned = 
  * @throws Error if it isn't a block device
  */
 export async function blockDevice(path: string): Promise<string> {
-  const found = await realpath(path).catch(() => undefined);
+  const found = await realpath(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
   if (!found) throw new Error(`path "${path}" does not exist: a volume with volumeMode Block needs a block device of this machine`);
   if (!(await stat(found)).isBlockDevice()) throw new Error(`path "${path}" is not a block device, as volumeMode Block needs one`);
   return found;

@@ -1,8 +1,10 @@
 // PersistentVolumes of the type `local`: a folder or a disk of one node.
+
 import { mkdir, realpath, stat } from "node:fs/promises";
+import { undefinedIfMissing } from "@flotilla/base";
+import { countMountsAt } from "@flotilla/process/mount-points.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
-import { mountPoints } from "./mount-table.ts";
 
 export interface LocalVolume {
   /** A folder or a block device. */
@@ -20,7 +22,7 @@ let lastTurn: Promise<unknown> = Promise.resolve();
 /** Pods that share a disk may start at the same time. Only one of them may format or enlarge it at a time, so they take turns. */
 function inTurn<T>(work: () => Promise<T>): Promise<T> {
   const turn = lastTurn.then(work);
-  lastTurn = turn.catch(() => {});
+  lastTurn = turn.catch(() => {}); // the caller gets the error
   return turn;
 }
 
@@ -32,12 +34,12 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
  */
 export async function mountLocal(exec: Exec, volume: LocalVolume, target: string): Promise<string> {
   const { path, mountOptions } = volume;
-  const found = await stat(path).catch(() => undefined);
+  const found = await stat(path).catch(undefinedIfMissing);
   if (!found) throw new Error(`path "${path}" does not exist`);
   const isDisk = found.isBlockDevice();
   if (!isDisk && !found.isDirectory()) throw new Error("only directory and block device are supported");
   if (!isDisk && mountOptions.length === 0) return realpath(path);
-  if ((await mountPoints()).includes(target)) return target;
+  if (countMountsAt(target) > 0) return target;
   await mkdir(target, { recursive: true, mode: 0o750 });
   if (isDisk) await mountDisk(exec, volume, target);
   else await exec("mount", ["-o", ["bind", ...mountOptions].join(","), path, target]);

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
-import { chmod, chown, lstat, mkdir, realpath, rm } from "node:fs/promises";
+import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
-import { type Clock, type Random, randomInt } from "@flotilla/base";
+import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
+import { mountsIn } from "@flotilla/process/mount-points.ts";
 import type { ImageSpec } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { VolumeExpansion } from "../csi/expansion.ts";
 import { useOf } from "../csi/requests.ts";
@@ -17,7 +18,7 @@ import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
 import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
-import { isMountPoint, mountPoints } from "./mount-table.ts";
+import { isMountPoint } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
 import { nestedMountPaths, planVolume, podDirectory, usedVolumes, type VolumePlan } from "./plan.ts";
@@ -227,7 +228,7 @@ export class VolumeManager {
   }
 
   private async emptyDir(plan: Extract<VolumePlan, { kind: "emptyDir" }>, fsGroup: number | undefined, size_bytes: number): Promise<void> {
-    const exists = await lstat(plan.path).catch(() => undefined);
+    const exists = await lstat(plan.path).catch(undefinedIfMissing);
     // After a reboot, only the folder is left on which the tmpfs was mounted.
     if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
     await mkdir(plan.path, { recursive: true });
@@ -244,10 +245,14 @@ export class VolumeManager {
     this.mounted.delete(uid);
     for (const key of this.owned) if (key.startsWith(`${uid}/`)) this.owned.delete(key);
     await this.ports.csi?.unmount(uid);
-    for (const path of (await mountsIn(directory)).reverse()) await this.ports.exec("umount", ["-l", path]).catch(() => "");
+    // A failure only matters if the mount is still there. It may have gone with the one above it.
+    const failures: string[] = [];
+    for (const path of mountsIn(directory).reverse()) {
+      await this.ports.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));
+    }
     // If a network volume were still mounted, its files would be deleted together with the folder.
-    const left = await mountsIn(directory);
-    if (left.length > 0) throw new Error(`still mounted: ${left.join(", ")}`);
+    const left = mountsIn(directory);
+    if (left.length > 0) throw new Error([`still mounted: ${left.join(", ")}`, ...failures].join("; "));
     await rm(directory, { recursive: true, force: true });
   }
 
@@ -257,14 +262,8 @@ export class VolumeManager {
    */
   known(): string[] {
     const folder = join(this.root, "pods");
-    return existsSync(folder) ? readdirSync(folder) : [];
+    return unlessErrorCode(["ENOENT"], () => readdirSync(folder)) ?? [];
   }
-}
-
-async function mountsIn(directory: string): Promise<string[]> {
-  // The kernel lists paths without links.
-  const real = await realpath(directory).catch(() => undefined);
-  return real === undefined ? [] : (await mountPoints()).filter((path) => path.startsWith(`${real}/`));
 }
 
 /** Returns a folder name that no earlier write has used. */

@@ -93,8 +93,8 @@ async function bound(
   const target = await openSubPath(container, mount, volume, path);
   try {
     await mountSubPath(bindMount, target, to);
-  } catch {
-    throw notPrepared(container, mount);
+  } catch (error) {
+    throw notPrepared(container, mount, error);
   } finally {
     await target.close();
   }

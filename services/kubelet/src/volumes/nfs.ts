@@ -1,7 +1,7 @@
 import { mkdir } from "node:fs/promises";
+import { countMountsAt } from "@flotilla/process/mount-points.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
-import { mountPoints } from "./mount-table.ts";
 
 export interface NfsShare {
   server: string;
@@ -16,7 +16,7 @@ const UNKNOWN = /unknown filesystem type|No such device/;
 /** Mounts an NFS share, unless this was done before. @throws Error that also says if the kernel doesn't support NFS */
 export async function mountNfs(exec: Exec, share: NfsShare, target: string): Promise<void> {
   await mkdir(target, { recursive: true, mode: 0o750 });
-  if ((await mountPoints()).includes(target)) return;
+  if (countMountsAt(target) > 0) return;
   const options = [...share.mountOptions, ...(share.readOnly ? ["ro"] : [])];
   const server = share.server.includes(":") ? `[${share.server}]` : share.server;
   const args = ["-t", "nfs", ...(options.length > 0 ? ["-o", options.join(",")] : []), `${server}:${share.path}`, target];

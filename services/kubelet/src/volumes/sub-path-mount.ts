@@ -1,23 +1,35 @@
 import { spawn } from "node:child_process";
-import { type FileHandle, mkdir, stat, writeFile } from "node:fs/promises";
+import { type FileHandle, mkdir, rmdir, stat, unlink, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
+import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
+import { countMountsAt } from "@flotilla/process/mount-points.ts";
+import { systemExec } from "../exec.ts";
 
 /** Mounts an open file or folder at a path. @throws Error with the output of mount(8) if it fails */
 export type BindMount = (from: FileHandle, to: string) => Promise<void>;
 
 /**
- * Mounts a volume's subPath at a path that only the kubelet can change, and keeps one that is there already. The runtime gets this path.
+ * Mounts a volume's subPath at a path that only the kubelet can change, and keeps one of the same file. The runtime gets this path.
  * If it got the path in the volume, a container could exchange that for a link before the runtime mounts it (CVE-2021-25741).
  */
 export async function mountSubPath(bind: BindMount, from: FileHandle, to: string): Promise<void> {
   const source = await from.stat();
-  const present = await stat(to).catch(() => undefined);
+  const present = await stat(to).catch(ignoreErrorCodes("ENOENT", "ESTALE"));
   if (present && present.dev === source.dev && present.ino === source.ino) return;
-  if (!present) {
-    await mkdir(source.isDirectory() ? to : dirname(to), { recursive: true, mode: 0o750 });
-    if (!source.isDirectory()) await writeFile(to, "");
-  }
+  // The mount of an earlier container is stale if its source has been replaced, for instance by an update of a ConfigMap. The kernel
+  // refuses to mount on top of a deleted file.
+  for (let stale = countMountsAt(to); stale > 0; stale--) await systemExec("umount", ["-l", to]);
+  await createMountPoint(to, source.isDirectory());
   await bind(from, to);
+}
+
+/** Keeps a mount point of the right type. One of the wrong type is replaced, since an update may turn a file into a directory. */
+async function createMountPoint(path: string, isDirectory: boolean): Promise<void> {
+  const found = await stat(path).catch(undefinedIfMissing);
+  if (found?.isDirectory() === isDirectory) return;
+  if (found) await (found.isDirectory() ? rmdir(path) : unlink(path));
+  await mkdir(isDirectory ? path : dirname(path), { recursive: true, mode: 0o750 });
+  if (!isDirectory) await writeFile(path, "", { flag: "wx" });
 }
 
 /** The child process gets the open file as its number 3, and mount(8) must not look up where that is now. */

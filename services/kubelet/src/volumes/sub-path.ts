@@ -2,6 +2,7 @@ import { constants } from "node:fs";
 import { type FileHandle, lstat, mkdir, open, realpath, stat } from "node:fs/promises";
 import { basename, dirname, relative } from "node:path";
 import type { Container } from "@flotilla/api";
+import { undefinedIfMissing } from "@flotilla/base";
 import { expand } from "../env/expand.ts";
 import { StartError } from "../errors.ts";
 
@@ -25,10 +26,10 @@ export function subPathOf(mount: VolumeMount, env: ReadonlyMap<string, string>):
 }
 
 /** The error for a subPath that can't be used. It doesn't say why, since the reason could reveal files of the machine. */
-export const notPrepared = (container: Container, mount: VolumeMount): StartError =>
-  refused(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`);
+export const notPrepared = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>
+  refused(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`, cause);
 
-const refused = (why: string) => new StartError("CreateContainerConfigError", why);
+const refused = (why: string, cause?: unknown) => new StartError("CreateContainerConfigError", why, { cause });
 
 const O_PATH = 0x200000;
 const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
@@ -50,7 +51,9 @@ export async function prepareSubPath(container: Container, mount: VolumeMount, v
   const { mode } = await stat(base);
   let path = base;
   for (const part of parts) {
-    path = await step(base, path, part, mode & 0o7777).catch(() => "");
+    path = await step(base, path, part, mode & 0o7777).catch((error) => {
+      throw notPrepared(container, mount, error);
+    });
     if (path !== base && !path.startsWith(`${base}/`)) {
       throw notPrepared(container, mount);
     }
@@ -70,8 +73,8 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
     const target = await open(below(folder, basename(path)), O_PATH | O_NOFOLLOW).finally(() => folder.close());
     if (!(await target.stat()).isSymbolicLink()) return target;
     await target.close();
-  } catch {
-    // The error would reveal paths of the machine.
+  } catch (error) {
+    throw notPrepared(container, mount, error);
   }
   throw notPrepared(container, mount);
 }
@@ -81,7 +84,7 @@ async function step(base: string, path: string, name: string, mode: number): Pro
   const folder = await openFolder(base, path);
   try {
     const next = below(folder, name);
-    if (!(await lstat(next).catch(() => undefined))) {
+    if (!(await lstat(next).catch(undefinedIfMissing))) {
       await mkdir(next);
       const made = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
       await made.chmod(mode).finally(() => made.close()); // mkdir's own mode would be changed by the umask

@@ -25,6 +25,7 @@ export async function lastWords(clock: Clock, pod: Pod, container: ObservedConta
 
 async function wordsOf(clock: Clock, pod: Pod, container: ObservedContainer): Promise<string> {
   const path = container.annotations[ANNOTATION.terminationLog];
+  // The container controls this file, and its status must be published whatever it has done to it or to its log.
   const text = path ? await fileEnd(path).catch(() => "") : "";
   const policy = allContainers(pod).find((c) => c.name === container.name)?.terminationMessagePolicy;
   if (text !== "" || policy !== "FallbackToLogsOnError" || container.exitCode === 0) return text;

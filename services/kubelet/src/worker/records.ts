@@ -1,6 +1,8 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Pod } from "@flotilla/api";
+import { undefinedIfMissing } from "@flotilla/base";
+import { assertNoMountsIn } from "@flotilla/process/mount-points.ts";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound } from "../errors.ts";
@@ -36,7 +38,7 @@ export async function removeRecord(kit: Pick<Kit, "logDirectory" | "runtime">, p
   await kit.runtime.removeContainer(container.id);
   const folder = join(podLogDirectory(kit.logDirectory, pod), container.name);
   const log = `${container.restartCount}.log`;
-  for (const name of await readdir(folder).catch(() => [])) {
+  for (const name of (await readdir(folder).catch(undefinedIfMissing)) ?? []) {
     if (name === log || name.startsWith(`${log}.`)) await rm(join(folder, name), { force: true }); // with those that were rotated
   }
 }
@@ -51,6 +53,8 @@ export async function removeAllRecords(kit: Pick<Kit, "logDirectory" | "podCache
     await Promise.all(observed.containers.map((c) => kit.runtime.removeContainer(c.id).catch(gone)));
     await Promise.all(observed.sandboxes.map((s) => kit.runtime.removePodSandbox(s.id).catch(gone)));
   });
-  await rm(podLogDirectory(kit.logDirectory, pod), { recursive: true, force: true });
+  const logs = podLogDirectory(kit.logDirectory, pod);
+  assertNoMountsIn(logs);
+  await rm(logs, { recursive: true, force: true });
   await kit.podCache.observe(pod.metadata.uid!);
 }

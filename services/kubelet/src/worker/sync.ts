@@ -236,6 +236,7 @@ async function start(
           container: container.name,
           reason: known.reason,
           why: known.message,
+          ...(known.cause ? { cause: messageOf(known.cause) } : {}),
         });
       }
       rememberFailure(memory, container.name, known);
