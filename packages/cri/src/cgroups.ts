@@ -195,10 +195,14 @@ function read(path: string): string {
   try {
     return readFileSync(path, "utf8").trim();
   } catch {
-    return "";
+    return ""; // the cgroup may vanish at any moment, and which files it has depends on the kernel
   }
 }
 
+/** Parses cgroup.procs. It lists a process of another pid namespace as 0, and a signal to pid 0 would hit the caller's own group. */
 function numbers(text: string): number[] {
-  return text.split("\n").filter(Boolean).map(Number);
+  return text
+    .split("\n")
+    .map(Number)
+    .filter((pid) => pid > 0);
 }

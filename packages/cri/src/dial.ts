@@ -30,7 +30,7 @@ export function dialHost(host: string, port: number): Promise<Duplex> {
  */
 export async function dialPod(netns: string, ip: string | undefined, port: number): Promise<Duplex> {
   if (ip) {
-    const socket = await dialHost(ip, port).catch(() => undefined);
+    const socket = await dialHost(ip, port).catch(() => undefined); // the attempt below reports its own error
     if (socket) return socket;
   }
   const child = spawn(tool("nsenter"), [`--net=${netns}`, "--", process.execPath, "-e", BRIDGE, String(port)], {

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { hasErrorCode } from "@flotilla/base";
 import { criErrors } from "./errors.ts";
 
 /**
@@ -127,7 +128,8 @@ function readEntry(folder: string): StoredImage | undefined {
   try {
     const { size_bytes = 0, ...entry } = JSON.parse(readFileSync(join(folder, "image.json"), "utf8"));
     return { ...entry, size_bytes, id: idOf(entry) };
-  } catch {
+  } catch (error) {
+    if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
     return undefined; // the entry is being written, was removed, or isn't an image
   }
 }
@@ -154,6 +156,7 @@ async function folderSize(path: string): Promise<number> {
   let total = 0;
   for (let seen = 0; queue.length > 0 && seen < SIZE_ENTRIES_MAX; ) {
     const folder = queue.pop()!;
+    // The size is an estimate, so what can't be read is left out.
     for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
       seen++;
       const full = join(folder, entry.name);

@@ -24,6 +24,7 @@ export async function resizeTerminal(clock: Clock, scriptPid: number, columns: n
   for (let tries = 0; tries < RESIZE_TRIES; tries++) {
     const terminal = terminalOf(scriptPid);
     if (terminal) {
+      // The command may have just exited, and a wrong size only affects the layout.
       await run([tool("stty"), "-F", terminal, "rows", String(rows), "cols", String(columns)]).catch(() => {});
       return;
     }

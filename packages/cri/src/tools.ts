@@ -25,6 +25,6 @@ export function isExecutable(path: string): boolean {
     accessSync(path, constants.X_OK);
     return true;
   } catch {
-    return false;
+    return false; // whatever the reason, it can't be executed
   }
 }

@@ -44,7 +44,7 @@ function diskPercent(folder: string): number {
     const used = blocks - bfree;
     return (100 * used) / (used + bavail);
   } catch {
-    return 0; // the store doesn't exist yet
+    return 0; // the store doesn't exist yet, or its disk can't be measured, which is no reason to remove images
   }
 }
 

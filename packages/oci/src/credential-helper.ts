@@ -38,6 +38,6 @@ function parseAnswer(text: string): Credentials | undefined {
       registryToken: "",
     };
   } catch {
-    return undefined;
+    return undefined; // the helper is missing or has no login for this registry, so the pull is tried without it
   }
 }

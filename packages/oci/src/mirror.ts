@@ -42,7 +42,7 @@ export function serveMirror(options: MirrorOptions): Server {
       try {
         return await use(known);
       } catch {
-        repositories.delete(key);
+        repositories.delete(key); // all endpoints are tried again below, which reports their errors
       }
     }
     const credentials = own ?? (await dockerCredentials(options.config.dockerConfigFile, fullName(reference)));

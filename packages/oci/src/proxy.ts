@@ -43,7 +43,7 @@ function inRange(ip: string, network: string, prefix: number): boolean {
   try {
     list.addSubnet(network, prefix, isIP(network) === 6 ? "ipv6" : "ipv4");
   } catch {
-    return false;
+    return false; // an entry that isn't a valid CIDR matches nothing
   }
   return list.check(ip, isIP(ip) === 6 ? "ipv6" : "ipv4");
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { unlessErrorCode } from "@flotilla/base";
 import { parse } from "yaml";
 import { askHelper } from "./credential-helper.ts";
 import { type Credentials, type DockerAuth, matchingAuths, toCredentials } from "./docker-config.ts";
@@ -127,7 +128,7 @@ export async function dockerCredentials(file: string, image: string): Promise<Cr
   try {
     config = JSON.parse(readIfThere(file) ?? "{}");
   } catch {
-    return undefined; // the file is malformed, so the pull is tried without credentials
+    return undefined; // the file is malformed or unreadable, so the pull is tried without credentials
   }
   const registry = parseImageReference(image)?.registry ?? "";
   const server = registry === "docker.io" ? DOCKER_HUB : registry;
@@ -136,9 +137,5 @@ export async function dockerCredentials(file: string, image: string): Promise<Cr
 }
 
 function readIfThere(file: string): string | undefined {
-  try {
-    return file ? readFileSync(file, "utf8") : undefined;
-  } catch {
-    return undefined;
-  }
+  return file ? unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(file, "utf8")) : undefined;
 }

@@ -139,7 +139,7 @@ export class Repository {
 
   /** Turns an unexpected answer into an error with containerd's message. */
   private async refusal(reply: HttpReply): Promise<Error> {
-    const text = await textOf(reply).catch(() => "");
+    const text = await textOf(reply).catch(() => ""); // the status is reported even without a body
     const [first] = (parseJson(text) as { errors?: { code?: string; message?: string }[] }).errors ?? [];
     const said = first ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}` : "";
     if (reply.status === 404) return new ImageError("not-found", `${fullName(this.reference)}: not found`);
@@ -161,6 +161,6 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text) ?? {};
   } catch {
-    return {};
+    return {}; // proxies also respond with HTML or plain text
   }
 }

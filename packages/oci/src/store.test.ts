@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -71,4 +71,24 @@ test("a clean-up removes archives that a killed process was loading, and lets no
   await store.collect();
   assert.deepEqual(readdirSync(store.dir).sort(), ["layers", "locks"]);
   assert.equal(statSync(join(store.dir, "layers")).mode & 0o777, 0o700);
+});
+
+test("layers aren't collected because of an I/O error", async () => {
+  const root = join(dir, "unreadable");
+  const store = new ImageStore(root, clock);
+  await store.ensureLayer(digest("1"), async () => ({ size_bytes: 1, opaque: [] }));
+  const config = { diffIds: [digest("1")] } as ImageConfig;
+  store.save({ name: "app:1", id: digest("3"), repoDigest: "", config, ...store.stackOf(config.diffIds) });
+  // A symlink to itself fails with ELOOP, even for root.
+  const container = join(dir, "container");
+  symlinkSync(container, container);
+  assert.ok(store.use("c0", store.find("app:1")!, container));
+  const record = join(root, "images", readdirSync(join(root, "images"))[0]!);
+  rmSync(record);
+  await store.collect();
+  assert.ok(store.hasLayer(digest("1")), "the container may still exist");
+  store.release("c0");
+  symlinkSync(record, record);
+  await assert.rejects(store.collect(), { code: "ELOOP" });
+  assert.ok(store.hasLayer(digest("1")), "the image may still exist");
 });

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import type { Clock } from "@flotilla/base";
+import { type Clock, hasErrorCode, unlessErrorCode } from "@flotilla/base";
 import { removeTree } from "@flotilla/process";
 import { tryLock, waitForLock } from "@flotilla/process/file-lock.ts";
 import type { Unpacked } from "./layer.ts";
@@ -259,7 +259,7 @@ export class ImageStore {
   private uses(): Use[] {
     return this.records("uses").flatMap((file) => {
       const use = readJson<Use>(file);
-      if (use && existsSync(use.stateFolder)) return use;
+      if (use && !isMissing(use.stateFolder)) return use;
       rmSync(file, { force: true }); // the container's cluster was removed
       return [];
     });
@@ -271,11 +271,8 @@ export class ImageStore {
 
   private records(kind: "images" | "uses"): string[] {
     const folder = join(this.dir, kind);
-    return existsSync(folder)
-      ? readdirSync(folder)
-          .filter((name) => /^[0-9a-f]+\.json$/.test(name))
-          .map((name) => join(folder, name))
-      : [];
+    const names = unlessErrorCode(["ENOENT"], () => readdirSync(folder)) ?? [];
+    return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(folder, name));
   }
 
   private folder(kind: "layers" | "locks" | "partial" | "uses", name = ""): string {
@@ -301,7 +298,19 @@ interface Use {
 function readJson<T>(file: string): T | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8"));
-  } catch {
-    return undefined; // the file doesn't exist, or is being removed
+  } catch (error) {
+    // After any other error, layers that are still in use would be collected.
+    if (!hasErrorCode(error, "ENOENT") && !(error instanceof SyntaxError)) throw error;
+    return undefined;
+  }
+}
+
+/** Unlike `!existsSync`, this is false for a path that can't be examined, such as one of another user. */
+function isMissing(path: string): boolean {
+  try {
+    statSync(path);
+    return false;
+  } catch (error) {
+    return hasErrorCode(error, "ENOENT", "ENOTDIR");
   }
 }

@@ -1,5 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ignoreErrorCodes } from "@flotilla/base";
 import { criErrors } from "../errors.ts";
 
 /**
@@ -46,12 +47,14 @@ async function readSpecs(folders: readonly string[]): Promise<Spec[]> {
   const { parse } = await import("yaml"); // only containers with such devices need it
   const specs: Spec[] = [];
   for (const folder of folders.toReversed()) {
-    for (const name of (await readdir(folder).catch(() => [])).sort()) {
+    for (const name of ((await readdir(folder).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EACCES"))) ?? []).sort()) {
       if (!/\.(json|ya?ml)$/.test(name)) continue;
       try {
         const spec = parse(await readFile(join(folder, name), "utf8"));
         if (typeof spec?.kind === "string") specs.push(spec);
-      } catch {}
+      } catch {
+        // One vendor's broken file must not affect the others. Its devices are reported as unresolvable.
+      }
     }
   }
   return specs;

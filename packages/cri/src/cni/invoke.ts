@@ -39,6 +39,7 @@ function failure(stdout: Buffer, stderr: Buffer): string {
     const error = JSON.parse(stdout.toString());
     return [error.msg, error.details].filter(Boolean).join("; ");
   } catch {
+    // The plugin didn't print an error in CNI's format.
     return (stderr.toString() || stdout.toString()).trim() || "no error message";
   }
 }

@@ -75,7 +75,8 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     try {
       for (const plugin of list.plugins) result = await call("ADD", list, plugin, attachment, result);
     } catch (error) {
-      await removeAll(list, attachment).catch(() => {}); // CNI's specification asks for a DEL after a failed ADD
+      // CNI's specification asks for a DEL after a failed ADD. It often fails for the same reason, which is reported below.
+      await removeAll(list, attachment).catch(() => {});
       throw criErrors.failed("failed to set up sandbox network", (error as Error).message);
     }
     return result ?? {};

@@ -56,7 +56,7 @@ export class LogPump {
     try {
       this.offsets = JSON.parse(readFileSync(`${rawDir}/offsets`, "utf8"));
     } catch {
-      // nothing has been copied yet
+      // Nothing has been copied yet. If the file is only unreadable, repeating lines is better than losing the log.
     }
   }
 

@@ -1,4 +1,4 @@
-import { sleep } from "@flotilla/base";
+import { hasErrorCode, sleep } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import { isAlive, signal } from "@flotilla/process/proc.ts";
 import { LinuxContainerResources } from "@flotilla/rpc/gen/cri/v1/api.ts";
@@ -37,7 +37,14 @@ export class ContainerEnds {
     // The processes are checked before the exit code is read. The wrapper writes the code just before it ends, so if it has
     // ended, the code is there.
     const alive = isAlive(phase.main) || isAlive(phase.wrapper);
-    const exit = readExit(this.context.containerFolder.path(record.id, "exit"));
+    let exit: ReturnType<typeof readExit>;
+    try {
+      exit = readExit(this.context.containerFolder.path(record.id, "exit"));
+    } catch (error) {
+      // A container that has succeeded must not be reported as killed. The next refresh tries again.
+      this.context.log.warn("could not read the exit code of a container", { container: record.id, error });
+      return record;
+    }
     if (alive && !exit) return record;
     this.finish(record, phase.started_ms, exit);
     return record;
@@ -121,8 +128,8 @@ export class ContainerEnds {
     for (const pid of this.context.cgroups.processes(record.cgroups)) {
       try {
         process.kill(pid, "SIGKILL");
-      } catch {
-        // the process has ended
+      } catch (error) {
+        if (!hasErrorCode(error, "ESRCH")) this.context.log.warn("could not kill a process", { container: record.id, pid, error });
       }
     }
   }

@@ -171,7 +171,7 @@ function killQuietly(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // the process has ended
+    // The process has exited (ESRCH) or changed its user (EPERM). It goes with its container at the latest.
   }
 }
 

@@ -1,5 +1,5 @@
 import { statfs } from "node:fs/promises";
-import type { Clock, Logger, Timer } from "@flotilla/base";
+import { type Clock, type Logger, type Timer, undefinedIfMissing } from "@flotilla/base";
 import { CriError, criErrors, findImage, listImages, nanos, removeImage, type StoredImage } from "@flotilla/cri";
 import {
   type CollectionRules,
@@ -97,7 +97,7 @@ export class ProcessImages {
   }
 
   async usage(): Promise<FilesystemUsage[]> {
-    const fs = await statfs(this.imageDir).catch(() => undefined);
+    const fs = await statfs(this.imageDir).catch(undefinedIfMissing);
     const used = (await this.list("")).reduce((sum, image) => sum + image.size_bytes, 0);
     return [
       {

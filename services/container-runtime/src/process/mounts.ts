@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, normalize } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
 import { criErrors, isMachine, type MountPoint, mountOf, mountTable, treeOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/gen/cri/v1/api.ts";
@@ -211,9 +212,6 @@ function refuseLink(tree: readonly string[], folder: string): void {
 }
 
 function stat(path: string) {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
+  // Without root, some paths of the host are out of reach.
+  return unlessErrorCode(["ENOENT", "ENOTDIR", "ELOOP", "EACCES"], () => statSync(path));
 }

@@ -44,7 +44,7 @@ export class RestartDelays extends KeyedBackoff {
     try {
       return this.clock.now() < Number(readFileSync(join(this.directory, FILE), "utf8"));
     } catch {
-      return false;
+      return false; // usually there is no such file, and the normal backoff is the safe choice in any case
     }
   }
 }

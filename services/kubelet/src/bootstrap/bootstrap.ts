@@ -2,8 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
-import { type Logger, type Random, randomName, sleep } from "@flotilla/base";
+import { type Clock, type Logger, type Random, randomName, sleep, undefinedIfMissing } from "@flotilla/base";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { createCsr, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
@@ -65,7 +64,7 @@ interface Pending {
  */
 async function ensureKey(directory: string, nodeName: string): Promise<Pending> {
   const path = join(directory, "kubelet-client.pending.json");
-  const known = await readFile(path, "utf8").catch(() => undefined);
+  const known = await readFile(path, "utf8").catch(undefinedIfMissing);
   if (known) return JSON.parse(known) as Pending;
   const fresh = createNodeCsr(nodeName);
   await mkdir(directory, { recursive: true });

@@ -1,6 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Clock, Random } from "@flotilla/base";
+import { type Clock, hasErrorCode, type Random } from "@flotilla/base";
 import { createAuthority, issue, type KeyPair } from "@flotilla/pki";
 
 /** Returns the certificate of the node's server from the folder. If there is none, it is signed by a new authority and saved. */
@@ -13,7 +13,8 @@ export async function servingCertificate(
   const [certFile, keyFile] = [join(directory, "kubelet.crt"), join(directory, "kubelet.key")];
   try {
     return { cert: await readFile(certFile, "utf8"), key: await readFile(keyFile, "utf8") };
-  } catch {
+  } catch (error) {
+    if (!hasErrorCode(error, "ENOENT")) throw error; // a key that is only unreadable must not be overwritten
     const env = { now_ms: ports.clock.now(), random: ports.random };
     const authority = createAuthority(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
     const pair = issue(authority, { subject: { commonName: nodeName }, altNames: [nodeName, ...nodeIPs], usages: ["server"] }, env);

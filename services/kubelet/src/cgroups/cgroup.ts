@@ -45,6 +45,7 @@ type Files = (controller: string, file: string) => Promise<string>;
  * cgroup only counts if its path contains the container's id. Returns undefined if no cgroup can be read.
  */
 export async function readCgroup(pid: number, containerId: string, proc = "/proc", roots = ROOTS): Promise<CgroupUsage | undefined> {
+  // Statistics are best effort: the process may exit at any moment, and which files exist depends on the kernel.
   const membership = await readFile(join(proc, String(pid), "cgroup"), "utf8").catch(() => "");
   const paths = new Map(membership.split("\n").flatMap((line) => membershipOf(line)));
   const path = [...paths.values()].find((each) => each.includes(containerId));

@@ -25,6 +25,7 @@ export async function readPressures(read: (resource: keyof PressureStalls) => Pr
   return { cpu: parsePressure(cpu!), memory: parsePressure(memory!), io: parsePressure(io!) };
 }
 
+/** A kernel without Pressure Stall Information has no such files, or refuses to read them. */
 export const machinePressures = (): Promise<PressureStalls> =>
   readPressures((resource) => readFile(`/proc/pressure/${resource}`, "utf8").catch(() => ""));
 

@@ -1,6 +1,6 @@
 import { watch } from "node:fs";
 import { type FileHandle, open, stat } from "node:fs/promises";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, sleep, undefinedIfMissing } from "@flotilla/base";
 import { type LogOptions, type LogPorts, type LogSource, streamFrom } from "./log-stream.ts";
 
 const IDLE_MS = 500;
@@ -30,6 +30,6 @@ async function changed(path: string, file: FileHandle, position: number, clock: 
 }
 
 async function replaced(path: string, file: FileHandle): Promise<FileHandle | undefined> {
-  const [now, held] = await Promise.all([stat(path).catch(() => undefined), file.stat()]);
-  return now && now.ino !== held.ino ? open(path).catch(() => undefined) : undefined;
+  const [now, held] = await Promise.all([stat(path).catch(undefinedIfMissing), file.stat()]);
+  return now && now.ino !== held.ino ? open(path).catch(undefinedIfMissing) : undefined;
 }

@@ -40,6 +40,6 @@ function parseDocker(line: Buffer): LogLine | undefined {
     const { log, stream, time } = JSON.parse(line.toString("utf8")) as { log: string; stream: string; time: string };
     return { time, stream, text: Buffer.from(log) };
   } catch {
-    return undefined;
+    return undefined; // the line isn't in Docker's format
   }
 }

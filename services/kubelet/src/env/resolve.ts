@@ -98,8 +98,8 @@ async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input
     const { volumeName, path, key, optional } = from.fileKeyRef;
     const volume = input.volumes.get(volumeName);
     if (!volume) throw configError(`cannot find the volume ${JSON.stringify(volumeName)} referenced by FileKeyRef`);
-    const value = await input.variableInFile(volume.path, path, key).catch(() => {
-      throw configError("couldn't parse env file");
+    const value = await input.variableInFile(volume.path, path, key).catch((cause) => {
+      throw new StartError("CreateContainerConfigError", "couldn't parse env file", { cause });
     });
     // An empty value counts as a missing one.
     if (value || optional) return value || undefined;

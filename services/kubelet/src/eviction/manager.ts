@@ -60,6 +60,7 @@ export class EvictionManager {
     let images: string | undefined;
     while (!signal.aborted) {
       try {
+        // The other signals must be watched even while the runtime is down. The next round asks again.
         images ??= await runtime.imageFolder().catch(() => undefined);
         const evicted = await this.round(await observe({ node: rootDirectory, images }));
         if (evicted.length > 0) await this.cleanedUp(evicted, signal);

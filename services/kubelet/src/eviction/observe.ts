@@ -16,6 +16,7 @@ export async function observe(folders: { node: string; images?: string }): Promi
     ["pid.available", processes()],
   ];
   for (const [name, folder] of [["nodefs", folders.node] as const, ["imagefs", folders.images] as const]) {
+    // A file system that can't be measured, such as that of a remote Docker daemon, gives no signal and so evicts nothing.
     const fs = folder ? await statfs(folder).catch(() => undefined) : undefined;
     if (!fs) continue;
     found.push([`${name}.available`, { available: fs.bavail * fs.bsize, capacity: fs.blocks * fs.bsize }]);
@@ -29,7 +30,7 @@ function readProc(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    return "";
+    return ""; // this signal is left out, and the others are still watched
   }
 }
 

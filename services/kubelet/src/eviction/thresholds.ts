@@ -71,8 +71,8 @@ function amountOf(name: string, text: string): Amount {
   if (share) return { share: Number(share[1]) / 100 };
   try {
     return { value: quantityValue(text) };
-  } catch {
-    throw new Error(`invalid eviction threshold of ${name}: ${text}`);
+  } catch (cause) {
+    throw new Error(`invalid eviction threshold of ${name}: ${text}`, { cause });
   }
 }
 

@@ -48,6 +48,7 @@ export async function processUsage(
   const usages = await memoryUsage(kit, pods);
   for (const usage of usages) {
     for (const { id, state } of kit.podCache.peek(usage.pod.metadata.uid!)?.containers ?? []) {
+      // A container that can't be measured counts as empty, so that an eviction never waits for it.
       const pid = state === "running" ? await kit.runtime.mainProcess(id).catch(() => undefined) : undefined;
       if (pid !== undefined) usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
     }
@@ -83,6 +84,7 @@ export async function diskUsage(
   );
   for (const name of containers) {
     const container = observed && latest(observed, name);
+    // A container that can't be measured counts as empty, so that an eviction never waits for it.
     const layer = container ? await kit.runtime.containerStats(container.id).catch(() => undefined) : undefined;
     const written = layer?.writableLayer?.[unit === "bytes" ? "usedBytes" : "inodesUsed"];
     disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(written?.value ?? 0));

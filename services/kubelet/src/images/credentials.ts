@@ -16,6 +16,6 @@ function dockerAuths(secret: Secret): [string, DockerAuth][] {
     const json = JSON.parse(Buffer.from(text, "base64").toString("utf8")) as Record<string, unknown>;
     return Object.entries((data[".dockerconfigjson"] ? json["auths"] : json) as Record<string, DockerAuth>);
   } catch {
-    return [];
+    return []; // a malformed secret has no credentials, and the parser's error could quote them
   }
 }

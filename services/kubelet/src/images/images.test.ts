@@ -65,6 +65,8 @@ test("a private image on this machine can only be used by pods that could pull i
   );
   assert.deepEqual([may("i2", "open"), may("preloaded", "x"), may("i1", "app", "you", "NeverVerify")], [true, true, true]);
   assert.deepEqual([may("preloaded", "x", "me", "AlwaysVerify"), may("i3", "free/x", "", "NeverVerifyAllowlistedImages")], [false, true]);
+  records().pulled("i2", "reg.example/open", undefined, undefined);
+  assert.equal(may("i1", "app", "you"), false, "records stay if the runtime can't list its images");
   records().pulled("i2", "reg.example/open", undefined, new Set(["i2"]));
   assert.equal(may("i1", "app", "you"), true, "an image that was removed and loaded again is a new one");
   rmSync(dir, { recursive: true });

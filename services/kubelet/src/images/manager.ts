@@ -113,8 +113,11 @@ export class ImageManager {
     this.failed.delete(key);
     const took = formatGoDuration(Math.round(clock.monotonic() - began_ms) * 1e6);
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
-    const present = await this.ports.runtime.listImages().catch(() => []);
-    this.records.pulled(found.id, repositoryOf(image), auth, new Set([found.id, ...present.map(({ id }) => id)]));
+    const present = await this.ports.runtime.listImages().then(
+      (images) => new Set([found.id, ...images.map(({ id }) => id)]),
+      (error) => void this.ports.log.warn("could not list images", { error: messageOf(error) }),
+    );
+    this.records.pulled(found.id, repositoryOf(image), auth, present);
     request.emit(
       "Normal",
       "Pulled",

@@ -1,6 +1,6 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { familyOf } from "@flotilla/base";
+import { familyOf, undefinedIfMissing } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 
 const FILE = "10-flotilla.conflist";
@@ -35,7 +35,7 @@ export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, ho
 export async function writeCniConfig(directory: string, config: object): Promise<boolean> {
   const path = join(directory, FILE);
   const text = `${JSON.stringify(config, undefined, 2)}\n`;
-  if ((await readFile(path, "utf8").catch(() => "")) === text) return false;
+  if ((await readFile(path, "utf8").catch(undefinedIfMissing)) === text) return false;
   await mkdir(directory, { recursive: true });
   replaceFile(path, text);
   return true;

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { unlessErrorCode } from "@flotilla/base";
 import { lowestOomScoreAdj } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
 import { parseResolvConf, podDns } from "../containers/dns.ts";
@@ -27,9 +28,5 @@ export function createNodeFacts(config: KubeletConfig, from: { own: OwnNode; net
 
 /** Reads a file, or returns "" if there is none. It is read each time, because the host's DNS settings may change. */
 function read(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  return unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(path, "utf8")) ?? "";
 }

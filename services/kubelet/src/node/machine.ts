@@ -41,6 +41,6 @@ function read(path: string): string {
   try {
     return readFileSync(path, "utf8").trim();
   } catch {
-    return "";
+    return ""; // these files are optional, and some are only readable by root
   }
 }

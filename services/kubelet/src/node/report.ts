@@ -31,7 +31,7 @@ export function createNodeReport(
     const problems = [...(problem ? [problem] : []), ...state.problems];
     const missing = ports.network.problem();
     if (ports.clock.monotonic() - listed_ms >= IMAGES_FRESH_MS) {
-      images = await listImages(ports.runtime).catch(() => images);
+      images = await listImages(ports.runtime).catch(() => images); // the Ready condition reports a runtime that is down
       listed_ms = ports.clock.monotonic();
     }
     return {

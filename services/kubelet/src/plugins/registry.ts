@@ -1,6 +1,6 @@
-import { mkdirSync, readdirSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, hasErrorCode, type Logger, sleep } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
 import { type PluginInfo, RegistrationService } from "@flotilla/rpc/gen/pluginregistration/v1/api.ts";
 import { messageOf } from "../errors.ts";
@@ -60,7 +60,14 @@ export class PluginRegistry {
   }
 
   async look(): Promise<void> {
-    const { sockets: present, hasFolders } = look(this.folder);
+    let found: ReturnType<typeof look>;
+    try {
+      found = look(this.folder);
+    } catch (error) {
+      // The plugins stay registered, since this says nothing about them.
+      return this.ports.log.warn("could not list plugin sockets", { error: messageOf(error) });
+    }
+    const { sockets: present, hasFolders } = found;
     this.hasFolders = hasFolders;
     for (const socket of present) if (!this.sockets.has(socket)) await this.meet(socket);
     for (const socket of this.sockets.keys()) if (!present.has(socket)) await this.part(socket);
@@ -124,7 +131,8 @@ function look(folder: string): { sockets: Set<string>; hasFolders: boolean } {
     const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
     const sockets = entries.filter((entry) => entry.isSocket()).map((entry) => join(entry.parentPath, entry.name));
     return { sockets: new Set(sockets), hasFolders: entries.some((entry) => entry.isDirectory()) };
-  } catch {
+  } catch (error) {
+    if (!hasErrorCode(error, "ENOENT") || existsSync(folder)) throw error; // a subdirectory may vanish during the listing
     return { sockets: new Set(), hasFolders: false }; // somebody has removed the folder
   }
 }

@@ -1,6 +1,8 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Pod } from "@flotilla/api";
+import { hasErrorCode } from "@flotilla/base";
+import { replaceFile } from "@flotilla/process";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 
 /** How many users each pod gets (upstream's userNamespaces.idsPerPod). The machine keeps the first ones for itself. */
@@ -28,7 +30,7 @@ export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.User
     if (taken.has(first)) continue;
     const mappings = [{ hostId: first, containerId: 0, length: LENGTH }];
     mkdirSync(own, { recursive: true });
-    writeFileSync(join(own, FILE), JSON.stringify({ uidMappings: mappings, gidMappings: mappings }));
+    replaceFile(join(own, FILE), JSON.stringify({ uidMappings: mappings, gidMappings: mappings }));
     return mapped(first);
   }
   throw new Error("all user ids of this machine belong to other pods");
@@ -37,7 +39,9 @@ export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.User
 function read(folder: string): number | undefined {
   try {
     return (JSON.parse(readFileSync(join(folder, FILE), "utf8")) as Mappings).uidMappings[0]?.hostId;
-  } catch {
+  } catch (error) {
+    // After any other error, two pods could get the same ids.
+    if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
     return undefined; // the pod has the machine's users
   }
 }

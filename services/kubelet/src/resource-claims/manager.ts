@@ -206,7 +206,7 @@ export class ClaimManager {
 
   private inTurn<T>(work: () => Promise<T>): Promise<T> {
     const done = this.last.then(work);
-    this.last = done.catch(() => {});
+    this.last = done.catch(() => {}); // the caller gets the error
     return done;
   }
 }

@@ -75,6 +75,7 @@ export class PodGate {
   /** The scheduler may have seen a new label of the node before this kubelet has. The pod must not fail because of that. */
   private async enterWithNewestNode(pod: Pod): Promise<void> {
     const { clock, workers } = this.ports;
+    // If the API server doesn't respond, the cached node decides.
     const node = await withTimeout(clock, READ_NODE_MS, (signal) => this.ports.readNode(signal)).catch(() => undefined);
     const newest = this.ports.newest(pod);
     if (newest && !workers.get(pod.metadata.uid!)) this.enter(newest, node ?? this.ports.host().node);

@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { apiError } from "@flotilla/api";
+import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { systemClock } from "@flotilla/process";
 import { ContainerState } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { eventually } from "@flotilla/testing";
 import { startHarness } from "../testing/harness.ts";
+import { ManifestFolder } from "./manifests.ts";
 
 /** Starts a kubelet with static pods. Each pod can be recognized by the argument that it runs with. */
 async function staticMachine() {
@@ -80,4 +83,27 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
   assert.match(told.map((e) => e.message).join("\n"), /web.yaml cannot be used: .*its pod goes on as it was/s);
   assert.match(told.map((e) => e.message).join("\n"), /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/);
   await h.stop();
+});
+
+test("static pods stay if their directory or manifest can't be examined, and stop only if it is missing", async (t) => {
+  const root = mkdtempSync(join(tmpdir(), "kubelet-manifests-"));
+  t.after(() => rmSync(root, { recursive: true }));
+  const directory = join(root, "manifests");
+  const file = join(directory, "web.yaml");
+  mkdirSync(directory);
+  writeFileSync(file, JSON.stringify({ kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "c", image: "app" }] } }));
+  const manifests = new ManifestFolder({ clock: systemClock, log: silentLogger, refused() {} }, directory, "m1");
+  const names = async () => (await manifests.read())?.map((pod) => pod.metadata.name);
+  // A symlink to itself makes stat fail with ELOOP, even for root.
+  const breakPath = (path: string) => {
+    rmSync(path, { recursive: true });
+    symlinkSync(path, path);
+  };
+  assert.deepEqual(await names(), ["web-m1"]);
+  breakPath(file);
+  assert.deepEqual(await names(), ["web-m1"]);
+  breakPath(directory);
+  assert.equal(await names(), undefined);
+  unlinkSync(directory);
+  assert.deepEqual(await names(), []);
 });

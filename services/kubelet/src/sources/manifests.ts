@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Pod } from "@flotilla/api";
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, hasErrorCode, ignoreErrorCodes, type Logger, sleep } from "@flotilla/base";
 import { FolderWatch } from "../files/folder-watch.ts";
 import { podKey } from "../pods/pod.ts";
 import { parseManifest } from "./static-pod.ts";
@@ -68,10 +68,8 @@ export class ManifestFolder {
 
   /** Returns the pods of all manifests, or undefined if the folder can't be read. The running pods should stay in this case. */
   async read(): Promise<Pod[] | undefined> {
-    const found = await stat(this.path).catch(() => undefined);
-    if (!found) return [];
     try {
-      const files = found.isDirectory() ? await this.files() : [this.path];
+      const files = await this.files();
       const usable = new Map<string, Manifest>();
       const problems: string[] = [];
       for (const file of files) usable.set(file, await this.parse(file, problems));
@@ -86,9 +84,12 @@ export class ManifestFolder {
   }
 
   private async files(): Promise<string[]> {
+    const found = await stat(this.path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
+    if (!found) return [];
+    if (!found.isDirectory()) return [this.path];
     const names = (await readdir(this.path)).filter((name) => !name.startsWith("."));
     const paths = names.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).map((name) => join(this.path, name));
-    const plain = await Promise.all(paths.map(async (path) => (await stat(path).catch(() => undefined))?.isFile() ?? false));
+    const plain = await Promise.all(paths.map(mayBeFile));
     return paths.filter((_, i) => plain[i]);
   }
 
@@ -127,4 +128,12 @@ export class ManifestFolder {
     for (const problem of problems) if (!this.told.has(problem)) this.ports.refused(problem);
     this.told = new Set(problems);
   }
+}
+
+/** A file that can't be examined stays in the list. Reading it then reports the error, and its pod keeps running. */
+function mayBeFile(path: string): Promise<boolean> {
+  return stat(path).then(
+    (found) => found.isFile(),
+    (error) => !hasErrorCode(error, "ENOENT"),
+  );
 }

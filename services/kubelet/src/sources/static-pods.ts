@@ -18,6 +18,7 @@ export async function runStaticPods(
     deliver([]);
     return;
   }
+  // The PLEG makes the same call, and reports its errors.
   while (!signal.aborted && !(await ports.podCache.relist().catch(() => undefined))) await sleep(ports.clock, 50, signal);
   await watchManifests(ports, config.manifestPath, config.nodeName, config.fileCheckFrequency_ms, deliver, signal);
 }

@@ -57,7 +57,7 @@ async function connect(conf: PluginConf, attachment: Attachment, leases: readonl
     await ip(pair);
   } catch {
     // The bridge was removed since this process set it up, so it is set up again.
-    await ip([`link del ${vethOf(attachment)}`]).catch(() => {});
+    await ip([`link del ${vethOf(attachment)}`]).catch(() => {}); // if it stays, the second attempt fails
     await setUpBridge(conf, bridge, leases);
     await ip(pair);
   }

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseIp } from "@flotilla/base";
+import { parseIp, unlessErrorCode } from "@flotilla/base";
 import type { Attachment, PluginConf } from "../types.ts";
 import { candidates, gatewayOf, parseSubnet } from "./addresses.ts";
 
@@ -69,13 +69,7 @@ function reserveFrom(range: Range, index: number, dir: string, attachment: Attac
 /** Frees the container's addresses. Does nothing if it has none. */
 export function release(conf: PluginConf, attachment: Attachment): void {
   const dir = folderOf(conf);
-  let names: string[];
-  try {
-    names = readdirSync(dir);
-  } catch {
-    return; // no address was ever reserved
-  }
-  for (const name of names) {
+  for (const name of unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(dir)) ?? []) {
     if (!parseIp(name)) continue;
     const [id, ifName] = readQuietly(join(dir, name)).split(/\r?\n/);
     if (id === attachment.containerId && (ifName === undefined || ifName === attachment.ifName)) rmSync(join(dir, name), { force: true });
@@ -83,9 +77,5 @@ export function release(conf: PluginConf, attachment: Attachment): void {
 }
 
 function readQuietly(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  return unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")) ?? "";
 }

@@ -72,7 +72,7 @@ const ALL_ADDRESSES = ["0.0.0.0", "::"];
  * chains, and masquerade those from the pod's own subnet and from localhost, so that the answers find their way back.
  */
 async function prepare(nat: Nat, address: string, bridge: string | undefined): Promise<void> {
-  await nat("-N", HOST_PORTS).catch(() => {}); // the chain exists already
+  await nat("-N", HOST_PORTS).catch(() => {}); // the chain exists already, or else the next commands fail
   const local = ["-m", "addrtype", "--dst-type", "LOCAL", "-j", HOST_PORTS];
   const answers = ["-m", "conntrack", "--ctstate", "DNAT", "-d", address, "-j", "MASQUERADE"];
   await ensure(nat, "PREROUTING", local);
@@ -95,10 +95,13 @@ async function ensure(nat: Nat, chain: string, rule: string[]): Promise<void> {
 async function remove(nat: Nat, attachment: Attachment): Promise<void> {
   const chain = chainOf(attachment);
   // The first command fails if the pod had no host ports. The others are skipped then.
-  await nat("-D", HOST_PORTS, "-j", chain)
-    .then(() => nat("-F", chain))
-    .then(() => nat("-X", chain))
-    .catch(() => {});
+  const hadRules = await nat("-D", HOST_PORTS, "-j", chain).then(
+    () => true,
+    () => false,
+  );
+  if (!hadRules) return;
+  await nat("-F", chain);
+  await nat("-X", chain);
 }
 
 const chainOf = ({ containerId }: Attachment): string => `FLOTILLA-${createHash("sha1").update(containerId).digest("hex").slice(0, 16)}`;

@@ -3,6 +3,7 @@ import { readdir, stat } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { dirname, join, posix } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { ignoreErrorCodes } from "@flotilla/base";
 import { answer, HttpError, type Page, TEXT } from "../http.ts";
 import { findLogs, type LogQuery, logLines, parseLogQuery } from "./log-query.ts";
 
@@ -24,7 +25,7 @@ export const systemLogsPage =
     // The path is first joined to "/", so that ".." can't lead out of the folder.
     const asked = posix.join("/", decodeURIComponent(path.slice("/logs".length)));
     const file = join(dirname(podLogsDirectory), asked);
-    const found = await stat(file).catch(() => undefined);
+    const found = await stat(file).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"));
     if (!found) throw new HttpError(404, "404 page not found");
     if (found.isDirectory()) {
       if (!path.endsWith("/")) return void response.writeHead(301, { Location: `${path.slice(path.lastIndexOf("/") + 1)}/` }).end();
@@ -37,5 +38,6 @@ export const systemLogsPage =
     // Only what the file contains at this moment is sent.
     response.writeHead(200, { "Content-Type": TEXT, "Content-Length": found.size });
     if (found.size === 0) return void response.end();
+    // The headers are sent, so a failure can only close the connection, which `pipeline` does.
     await pipeline(createReadStream(file, { end: found.size - 1 }), response).catch(() => {});
   };

@@ -15,7 +15,7 @@ interface Counters {
 
 /** Returns the counters of the network interfaces in a process's network namespace, except for loopback. */
 export async function readNetwork(pid: number, proc = "/proc"): Promise<InterfaceCounters[]> {
-  const text = await readFile(`${proc}/${pid}/net/dev`, "utf8").catch(() => "");
+  const text = await readFile(`${proc}/${pid}/net/dev`, "utf8").catch(() => ""); // the process may have exited
   return text.split("\n").flatMap((line) => {
     const [, name, rest] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];
     if (!name || name === "lo") return [];

@@ -28,7 +28,7 @@ export class ProcessMeter {
   }
 
   async read(): Promise<ProcessUsage[]> {
-    const named = await this.runtime.ownProcess().catch(() => undefined);
+    const named = await this.runtime.ownProcess().catch(() => undefined); // the kubelet is still reported
     const [kubelet, runtime] = [readStat("self"), named && readStat(named.pid)];
     // If the runtime sees another /proc than the kubelet, its number means another process here.
     const isRuntime = runtime !== undefined && runtime.start_ticks === named?.start_ticks;

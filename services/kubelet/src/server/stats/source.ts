@@ -158,7 +158,11 @@ export class UsageSource {
 
   /** Returns the container's first process. It never changes, so the runtime is asked only once. */
   private async processOf(id: string): Promise<number | undefined> {
-    if (!this.processes.has(id)) this.processes.set(id, await this.kit.runtime.mainProcess(id).catch(() => undefined));
+    try {
+      if (!this.processes.has(id)) this.processes.set(id, await this.kit.runtime.mainProcess(id));
+    } catch {
+      // Nothing is cached, so the container only lacks these statistics until the runtime responds again.
+    }
     return this.processes.get(id);
   }
 }

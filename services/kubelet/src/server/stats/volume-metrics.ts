@@ -46,7 +46,7 @@ export class VolumeMetrics {
     let question = this.asked.get(path);
     if (!question) {
       question = statfs(path)
-        .catch(() => undefined)
+        .catch(() => undefined) // the metrics of the other volumes are still reported
         .finally(() => this.asked.delete(path));
       this.asked.set(path, question);
     }
