@@ -1,0 +1,3 @@
+import { volumeLifecycleSuite } from "./lifecycle.ts";
+
+volumeLifecycleSuite("process");
