@@ -1,11 +1,32 @@
-import { CustomResourceDefinitions, type KubeObject, resourceType } from "@flotilla/api";
+import { CustomResourceDefinitions, isConditionTrue, type KubeObject, resourceType } from "@flotilla/api";
+import { type Clock, errorMessage, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { UsageError } from "../errors.ts";
 
 const GROUP = "chaos-mesh.org";
 const PAUSE = "experiment.chaos-mesh.org/pause";
 
 interface ChaosObject extends KubeObject {
   status?: { conditions?: { type: string; status: string }[]; time?: string };
+}
+
+const INSTALL_TIMEOUT_MS = 120_000;
+const POLL_INTERVAL_MS = 250;
+
+/** Waits until the API server serves all kinds. The controller creates the CRD of WorkflowNode last. @throws UsageError */
+export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> {
+  let problem = "";
+  for (const end_ms = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < end_ms; await sleep(clock, POLL_INTERVAL_MS)) {
+    try {
+      const kinds = (await api.list(CustomResourceDefinitions)).items.filter(({ spec }) => spec.group === GROUP);
+      const areAllCreated = kinds.some(({ spec }) => spec.names.kind === "WorkflowNode");
+      if (areAllCreated && kinds.every(({ status }) => isConditionTrue(status?.conditions, "Established"))) return;
+      problem = "see chaos.log in the cluster's log directory";
+    } catch (error) {
+      problem = errorMessage(error); // the API server may be starting
+    }
+  }
+  throw new UsageError(`the Chaos Mesh CRDs are not established yet: ${problem}`);
 }
 
 /** Lists the objects of Chaos Mesh's kinds, each with its name and what its conditions say. Without `chaos install` there are none. */

@@ -9,7 +9,7 @@ import { readRunning } from "@flotilla/process/running-notes.ts";
 import { type ActiveFault, ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Command } from "commander";
 import { experimentFile } from "../chaos/experiment-file.ts";
-import { chaosObjects } from "../chaos/objects.ts";
+import { chaosObjects, waitForKinds } from "../chaos/objects.ts";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { fromOutside } from "../outside.ts";
@@ -151,9 +151,10 @@ function objectCommands(chaos: Command, context: Context): void {
   common(chaos.command("install"))
     .summary("let the cluster take the files of Chaos Mesh, with kubectl apply")
     .action((options) =>
-      withControl(context, options, async ({ control }) => {
+      withControl(context, options, async ({ control, settings }) => {
         await control.call(ControlService.installChaos, {});
-        context.print("The kinds of Chaos Mesh are being created; see them with: kubectl api-resources --api-group=chaos-mesh.org\n");
+        await withApi(settings, context, (api) => waitForKinds(api, context.clock));
+        context.print("The Chaos Mesh CRDs are installed; see them with: kubectl api-resources --api-group=chaos-mesh.org\n");
       }),
     );
 

@@ -1,8 +1,15 @@
-import { CustomResourceDefinitions, isConditionTrue } from "@flotilla/api";
+import {
+  type CustomResourceDefinition,
+  CustomResourceDefinitions,
+  isConditionTrue,
+  ValidatingAdmissionPolicies,
+  ValidatingAdmissionPolicyBindings,
+} from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { type ApiClient, createEventRecorder, createInformerFactory } from "@flotilla/client";
 import type { Component } from "@flotilla/process";
 import { FAULT_KINDS } from "../kinds/index.ts";
+import { AUTHORIZATION_BINDING, AUTHORIZATION_POLICY } from "./authorization.ts";
 import { FaultController } from "./controller.ts";
 import { DEFINITIONS } from "./definitions.ts";
 import type { ObjectPorts } from "./ports.ts";
@@ -52,12 +59,15 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
 /** Creates the definitions, or updates those of an earlier version. @throws Error if the API server doesn't serve them yet */
 async function define(api: ApiClient): Promise<void> {
   const options = { fieldManager: "flotilla-chaos", force: true };
-  const established = await Promise.all(
-    DEFINITIONS.map(async (definition) => {
-      const patch = { type: "apply", body: definition } as const;
-      const { status } = await api.patch(CustomResourceDefinitions, definition.metadata.name!, patch, options);
-      return isConditionTrue(status?.conditions, "Established");
-    }),
-  );
+  // The policy comes first, so that no object is ever admitted without it.
+  const { name } = AUTHORIZATION_POLICY.metadata;
+  await api.patch(ValidatingAdmissionPolicies, name!, { type: "apply", body: AUTHORIZATION_POLICY }, options);
+  await api.patch(ValidatingAdmissionPolicyBindings, name!, { type: "apply", body: AUTHORIZATION_BINDING }, options);
+  const apply = async (definition: CustomResourceDefinition) => {
+    const { status } = await api.patch(CustomResourceDefinitions, definition.metadata.name!, { type: "apply", body: definition }, options);
+    return isConditionTrue(status?.conditions, "Established");
+  };
+  // `flotilla chaos install` takes the last definition, that of WorkflowNode, as the sign that all others exist.
+  const established = [...(await Promise.all(DEFINITIONS.slice(0, -1).map(apply))), await apply(DEFINITIONS.at(-1)!)];
   if (established.includes(false)) throw new Error("the API server does not serve them yet");
 }
