@@ -9,11 +9,11 @@ const TTL_S = 5;
 
 /** Makes the function that answers a message, or returns undefined for those that the real server shall answer. */
 export function wrongAnswers({ patterns, random: isRandom }: DnsFault, random: Random): (message: Buffer) => Buffer | undefined {
-  const tests = patterns.map((pattern) => wildcard(pattern.replace(/\.$/, ""), "i"));
+  const tests = patterns.map((pattern) => wildcard(pattern.replace(/\.$/, "").toLowerCase()));
   return (message) => {
     const query = decodeOrUndefined(message);
     const question = query?.type === "query" ? query.questions?.[0] : undefined;
-    if (!question || (tests.length > 0 && !tests.some((matches) => matches(question.name)))) return undefined;
+    if (!question || (tests.length > 0 && !tests.some((matches) => matches(question.name.toLowerCase())))) return undefined;
     const { id, questions } = query!;
     if (!isRandom) return encode({ type: "response", id, flags: RECURSION_AVAILABLE | SERVFAIL, questions });
     const { name, type } = question;
@@ -26,6 +26,7 @@ function decodeOrUndefined(message: Buffer): ReturnType<typeof decode> | undefin
   try {
     return decode(message);
   } catch {
+    // The decoder throws all kinds of errors for what is no DNS message. Such a packet passes unchanged.
     return undefined;
   }
 }

@@ -42,6 +42,7 @@ function mergeInto(body: Buffer, { body: patch }: HttpChange): Buffer {
   try {
     return Buffer.from(JSON.stringify(applyMergePatch(readJson(body.toString("utf8")), readJson(patch))));
   } catch {
+    // Whatever keeps the body from being parsed or patched, such as its depth, the message must still be delivered.
     return body;
   }
 }

@@ -9,7 +9,7 @@ import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import type { HttpChange, HttpFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { HttpProxy } from "./proxy.ts";
+import { type AppliedFault, HttpProxy } from "./proxy.ts";
 
 const CHANGE: HttpChange = { path: "", method: "", code: 0, body: "", hasBody: false, queries: [], headers: [] };
 const FAULT: HttpFault = {
@@ -29,7 +29,10 @@ const FAULT: HttpFault = {
 };
 
 /** Runs a server that repeats requests as JSON behind a proxy with this fault. */
-async function behind(fault: Partial<HttpFault>, use: (url: string, proxy: HttpProxy) => Promise<void>): Promise<void> {
+async function behind(
+  fault: Partial<HttpFault>,
+  use: (url: string, applied: AppliedFault, proxy: HttpProxy) => Promise<void>,
+): Promise<void> {
   const echo = async (request: IncomingMessage) => {
     const { method, url, headers } = request;
     return JSON.stringify({ method, url, extra: headers["x-extra"], body: await text(request) });
@@ -40,11 +43,12 @@ async function behind(fault: Partial<HttpFault>, use: (url: string, proxy: HttpP
   });
   app.listen(0, "127.0.0.1");
   await once(app, "listening");
-  const proxy = new HttpProxy({ ...FAULT, ...fault, port: (app.address() as AddressInfo).port }, systemClock);
+  const proxy = new HttpProxy((app.address() as AddressInfo).port, systemClock);
+  const applied = proxy.add({ ...FAULT, ...fault });
   proxy.server.listen(0, "127.0.0.1");
   await once(proxy.server, "listening");
   try {
-    await use(`http://127.0.0.1:${(proxy.server.address() as AddressInfo).port}`, proxy);
+    await use(`http://127.0.0.1:${(proxy.server.address() as AddressInfo).port}`, applied, proxy);
   } finally {
     proxy.close();
     app.close();
@@ -67,12 +71,12 @@ test("matching requests are changed, and others pass as they are", async () => {
     hasBody: true,
   };
   const patch = { ...CHANGE, headers: [{ name: "X-Extra", value: "1" }], body: '{"y":null,"z":3}', hasBody: true };
-  await behind({ path: "/api/*", method: "POST", replace, patch }, async (url, proxy) => {
+  await behind({ path: "/api/*", method: "POST", replace, patch }, async (url, applied) => {
     const changed = JSON.parse((await ask(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body);
     assert.deepEqual(changed, { method: "PUT", url: "/new?a=2&b=1", extra: "1", body: '{"x":1,"z":3}' });
     const same = JSON.parse((await ask(`${url}/other`, { method: "POST", body: "old" })).body);
     assert.deepEqual(same, { method: "POST", url: "/other", body: "old" });
-    assert.equal(proxy.struck, 1);
+    assert.equal(applied.struck, 1);
   });
 });
 
@@ -83,6 +87,20 @@ test("responses get another code and body, if they match", async () => {
     assert.deepEqual([status, body, headers.get("x-app")], [503, "broken", "yes"]);
   });
   await behind({ responses: true, code: 404, replace }, async (url) => assert.equal((await ask(url)).status, 200));
+});
+
+test("several faults of one port all work, and each ends by itself", async () => {
+  const patching = (body: string) => ({ responses: true, patch: { ...CHANGE, body, hasBody: true } });
+  await behind(patching('{"first":1,"url":null}'), async (url, first, proxy) => {
+    proxy.add({ ...FAULT, ...patching('{"second":2}') });
+    const abort = proxy.add({ ...FAULT, path: "/abort", abort: true });
+    assert.deepEqual(JSON.parse((await ask(url)).body), { method: "GET", body: "", first: 1, second: 2 });
+    proxy.remove(first);
+    assert.deepEqual(JSON.parse((await ask(url)).body), { method: "GET", url: "/", body: "", second: 2 });
+    await assert.rejects(ask(`${url}/abort`));
+    proxy.remove(abort);
+    assert.equal((await ask(`${url}/abort`)).status, 200);
+  });
 });
 
 test("requests are aborted, or wait", async () => {
@@ -98,7 +116,8 @@ test("connections that don't speak HTTP/1 pass unread", async () => {
   const app = createTcpServer((socket) => socket.pipe(socket));
   app.listen(0, "127.0.0.1");
   await once(app, "listening");
-  const proxy = new HttpProxy({ ...FAULT, abort: true, port: (app.address() as AddressInfo).port }, systemClock);
+  const proxy = new HttpProxy((app.address() as AddressInfo).port, systemClock);
+  proxy.add({ ...FAULT, abort: true });
   proxy.server.listen(0, "127.0.0.1");
   await once(proxy.server, "listening");
   const client = connect((proxy.server.address() as AddressInfo).port, "127.0.0.1");
@@ -118,7 +137,8 @@ test("TLS is ended by the proxy and begun again, if the pod's certificate is goo
   await once(app, "listening");
   const fault = { ...FAULT, port: (app.address() as AddressInfo).port, responses: true, replace: { ...CHANGE, code: 503 } };
   const askThrough = async (ca: string) => {
-    const proxy = new HttpProxy(fault, systemClock, { ...issue(front, server, env), ca });
+    const proxy = new HttpProxy(fault.port, systemClock, { ...issue(front, server, env), ca });
+    proxy.add(fault);
     proxy.server.listen(0, "127.0.0.1");
     await once(proxy.server, "listening");
     t.after(() => proxy.close());

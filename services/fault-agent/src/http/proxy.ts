@@ -1,6 +1,5 @@
 import { Agent, createServer, type IncomingMessage, request, type Server, type ServerResponse } from "node:http";
 import { connect, createServer as createTcpServer, type Socket, type Server as TcpServer } from "node:net";
-import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { type Clock, sleep } from "@flotilla/base";
@@ -15,11 +14,24 @@ const HTTP_1 = /^[A-Z]+ [^\r\n]*(HTTP\/1|$)/;
 const HTTP_2 = /^PRI /;
 const LENGTH = /^(content-length|transfer-encoding)$/i;
 
+/** A body must be held in memory to be patched. A longer one closes the connection. */
+const BODY_BYTES_MAX = 32 * 1024 * 1024;
+
+/** One of the faults of a proxy. */
+export interface AppliedFault {
+  readonly fault: HttpFault;
+  readonly matches: (request: IncomingMessage) => boolean;
+  /** Releases the messages that the fault delays. */
+  readonly removed: AbortController;
+  /** How many messages it has hit. */
+  struck: number;
+}
+
 /** A proxy in front of a pod's port that makes some requests, or the responses to them, fail, wait or change. */
 export class HttpProxy {
   readonly server: TcpServer;
-  struck = 0;
-  private readonly fault: HttpFault;
+  private readonly port: number;
+  private readonly faults = new Set<AppliedFault>();
   private readonly clock: Clock;
   private readonly http: Server;
   private readonly agent: Agent;
@@ -27,15 +39,13 @@ export class HttpProxy {
   private readonly connect: Connect;
   private readonly hasTls: boolean;
   private readonly sockets = new Set<Socket>();
-  private readonly closed = new AbortController();
-  private readonly isHit: (request: IncomingMessage) => boolean;
 
   /**
    * @param tls ends TLS here, and begins it again on the way to the pod. Clients then speak HTTP/1, also if they know HTTP/2
    * @param open connects to the pod
    */
-  constructor(fault: HttpFault, clock: Clock, tls?: TlsFiles, open: Connect = connect) {
-    this.fault = fault;
+  constructor(port: number, clock: Clock, tls?: TlsFiles, open: Connect = connect) {
+    this.port = port;
     this.clock = clock;
     this.hasTls = tls !== undefined;
     // The proxy knows that it connects to the pod, whatever name the pod's certificate has.
@@ -43,7 +53,6 @@ export class HttpProxy {
     this.connect = tls ? (to) => connectTls({ ...options, socket: open(to) }) : open;
     this.agent = new Agent({ keepAlive: true });
     this.agent.createConnection = (to) => this.connect(to as { host: string; port: number });
-    this.isHit = requestRule(fault);
     this.http = createServer({ requestTimeout: 0, headersTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
       this.forward(request, response).catch((error: Error) => {
         if (this.hasTls && !response.headersSent && !response.destroyed) response.writeHead(502).end(`${error.message}\n`);
@@ -59,8 +68,24 @@ export class HttpProxy {
     this.server = tls ? createTlsServer({ cert: tls.cert, key: tls.key, ALPNProtocols: ["http/1.1"] }, accept) : createTcpServer(accept);
   }
 
+  get isIdle(): boolean {
+    return this.faults.size === 0;
+  }
+
+  /** Each fault is matched against the original message. Those that match change it in the order in which they were added. */
+  add(fault: HttpFault): AppliedFault {
+    const applied = { fault, matches: requestRule(fault), removed: new AbortController(), struck: 0 };
+    this.faults.add(applied);
+    return applied;
+  }
+
+  remove(applied: AppliedFault): void {
+    this.faults.delete(applied);
+    applied.removed.abort();
+  }
+
   close(): void {
-    this.closed.abort();
+    for (const applied of this.faults) this.remove(applied);
     this.server.close();
     this.agent.destroy();
     for (const socket of this.sockets) socket.destroy();
@@ -85,7 +110,7 @@ export class HttpProxy {
 
   /** Passes on a connection without looking at it. */
   private tunnel(socket: Socket, first: Buffer): void {
-    const other = this.connect({ port: this.fault.port, host: socket.localAddress! });
+    const other = this.connect({ port: this.port, host: socket.localAddress! });
     this.sockets.add(other);
     other.once("close", () => {
       this.sockets.delete(other);
@@ -98,61 +123,79 @@ export class HttpProxy {
   }
 
   private async forward(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
-    const { fault } = this;
-    const isHit = this.isHit(incoming);
-    const change = isHit && !fault.responses ? fault : undefined;
-    if (change && !(await this.pass(incoming.socket))) return;
-    const { headers, body } = await rewrite(incoming, change);
+    const matching = [...this.faults].filter(({ matches }) => matches(incoming));
+    const hits = matching.filter(({ fault }) => !fault.responses);
+    if (!(await this.pass(hits, incoming.socket))) return;
+    const changes = hits.map(({ fault }) => fault);
+    const { headers, body } = await rewrite(incoming, changes);
     const upstream = request({
       agent: this.agent,
       host: incoming.socket.localAddress!,
-      port: fault.port,
-      method: change?.replace?.method || incoming.method!,
-      path: change ? changeUrl(incoming.url!, change) : incoming.url!,
+      port: this.port,
+      method: changes.reduce((method, { replace }) => replace?.method || method, incoming.method!),
+      path: changes.reduce(changeUrl, incoming.url!),
       headers: headers.flat() as unknown as Record<string, string>, // node:http also takes a flat list, which its types lack
       setHost: false,
     });
     const reply = new Promise<IncomingMessage>((resolve, reject) => upstream.once("response", resolve).once("error", reject));
     outgoing.once("close", () => upstream.destroy());
-    await Promise.all([pipeline(body, upstream), reply.then((response) => this.answer(response, outgoing, isHit))]);
+    await Promise.all([pipeline(body, upstream), reply.then((response) => this.answer(response, outgoing, matching))]);
   }
 
-  private async answer(response: IncomingMessage, outgoing: ServerResponse, isHit: boolean): Promise<void> {
-    const { fault } = this;
+  /** @param matching the faults that the request has matched */
+  private async answer(response: IncomingMessage, outgoing: ServerResponse, matching: readonly AppliedFault[]): Promise<void> {
     const { statusCode = 200, statusMessage } = response;
-    const change = isHit && fault.responses && matchesResponse(fault, statusCode, response.headers) ? fault : undefined;
-    if (change && !(await this.pass(outgoing.socket))) return;
-    const { headers, body } = await rewrite(response, change);
-    const code = change?.replace?.code || statusCode;
+    const active = matching.filter((applied) => this.faults.has(applied));
+    const hits = active.filter(({ fault }) => fault.responses && matchesResponse(fault, statusCode, response.headers));
+    if (!(await this.pass(hits, outgoing.socket))) return;
+    const changes = hits.map(({ fault }) => fault);
+    const { headers, body } = await rewrite(response, changes);
+    const code = changes.reduce((last, { replace }) => replace?.code || last, statusCode);
     outgoing.sendDate = false;
     outgoing.writeHead(code, code === statusCode ? statusMessage : undefined, headers.flat());
     await pipeline(body, outgoing);
   }
 
-  /** Carries out what happens to a whole message. @returns false if the connection was closed */
-  private async pass(socket: Socket | null): Promise<boolean> {
-    this.struck += 1;
-    if (this.fault.abort) socket?.destroy();
-    else if (this.fault.delayMs > 0) await sleep(this.clock, this.fault.delayMs, this.closed.signal);
+  /** Carries out what happens to a whole message. Delays add up. @returns false if the connection was closed */
+  private async pass(hits: readonly AppliedFault[], socket: Socket | null): Promise<boolean> {
+    for (const applied of hits) {
+      if (!socket || socket.destroyed) break;
+      const { abort, delayMs } = applied.fault;
+      applied.struck += 1;
+      if (abort) socket.destroy();
+      else if (delayMs > 0) await sleep(this.clock, delayMs, applied.removed.signal);
+    }
     return socket !== null && !socket.destroyed;
   }
 }
 
-/** Returns the changed headers and body of a message. @param change undefined if the message passes as it is */
+/** Returns the changed headers and body of a message. */
 async function rewrite(
   message: IncomingMessage,
-  change: HttpFault | undefined,
+  changes: readonly HttpFault[],
 ): Promise<{ headers: HeaderList; body: AsyncIterable<Buffer> }> {
-  const headers = headerList(message.rawHeaders);
-  if (!change) return { headers, body: message };
-  const changed = changeHeaders(headers, change);
-  if (!changesBody(change)) return { headers: changed, body: message };
-  const body = changeBody(await buffer(message), change);
-  const rest = changed.filter(([name]) => !LENGTH.test(name));
+  const headers = changes.reduce(changeHeaders, headerList(message.rawHeaders));
+  if (!changes.some(changesBody)) return { headers, body: message };
+  const isReplaced = changes.some(({ replace }) => replace?.hasBody);
+  const body = changes.reduce(changeBody, await readBody(message, isReplaced));
+  const rest = headers.filter(([name]) => !LENGTH.test(name));
   return {
     headers: [...rest, ["Content-Length", String(body.length)]],
     body: (async function* () {
       yield body;
     })(),
   };
+}
+
+/** @param discard whether the body is only read to its end, because it will be replaced */
+async function readBody(message: AsyncIterable<Buffer>, discard: boolean): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of message) {
+    if (discard) continue;
+    bytes += chunk.length;
+    if (bytes > BODY_BYTES_MAX) throw new Error(`a body of more than ${BODY_BYTES_MAX} bytes can't be patched`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }

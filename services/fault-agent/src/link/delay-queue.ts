@@ -3,10 +3,8 @@ import type { DelayedFrame } from "./emulated-link.ts";
 
 /** A full queue loses packets, as every link does. This is a second of traffic at 100 Mbit/s. */
 const PACKETS_MAX = 10_000;
-/** Timers are good to a millisecond. A packet that is due within half of that leaves at once, so that delays are right on average. */
-const EARLY_MS = 0.5;
 
-/** Holds packets back until it is time for them to leave. */
+/** Holds packets back until it is time for them to leave. As with netem, none leaves early. */
 export class DelayQueue {
   private readonly clock: Clock;
   private readonly write: (frame: Buffer) => void;
@@ -47,13 +45,13 @@ export class DelayQueue {
     const next = this.queue[0];
     if (!next || (this.timer && this.timer.at_ms <= next.at_ms)) return;
     this.timer?.timer.cancel();
-    const wait_ms = Math.max(0, Math.round(next.at_ms - this.clock.monotonic()));
+    const wait_ms = Math.max(0, Math.ceil(next.at_ms - this.clock.monotonic()));
     this.timer = { at_ms: next.at_ms, timer: this.clock.setTimeout(() => this.depart(), wait_ms) };
   }
 
   private depart(): void {
     this.timer = undefined;
-    const until_ms = this.clock.monotonic() + EARLY_MS;
+    const until_ms = this.clock.monotonic();
     const due = this.queue.findIndex(({ at_ms }) => at_ms > until_ms);
     for (const { frame } of this.queue.splice(0, due < 0 ? this.queue.length : due)) this.write(frame);
     this.schedule();
