@@ -20,7 +20,7 @@ spec:
         templateType: PodChaos
         deadline: 10s
         podChaos:
-          action: pod-failure
+          action: pod-pause
           mode: one
           selector: &api-servers
             namespaces: [kube-system]

@@ -18,7 +18,7 @@ spec:
         templateType: PodChaos
         deadline: 40s
         podChaos:
-          action: pod-failure
+          action: pod-pause
           mode: one
           selector:
             namespaces: [kube-system]

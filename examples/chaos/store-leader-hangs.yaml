@@ -17,7 +17,7 @@ spec:
         templateType: PodChaos
         deadline: 10s
         podChaos:
-          action: pod-failure
+          action: pod-pause
           mode: one
           selector:
             namespaces: [kube-system]

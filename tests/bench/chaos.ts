@@ -32,7 +32,7 @@ const between = { ...pod("asker"), target: pod("server") };
 /** A fault of each kind. */
 const FAULTS: Record<string, { templateType: string; [field: string]: unknown }> = {
   kill: { templateType: "PodChaos", podChaos: { action: "pod-kill", ...component("kube-scheduler") } },
-  freeze: { templateType: "PodChaos", podChaos: { action: "pod-failure", ...pod("server") } },
+  freeze: { templateType: "PodChaos", podChaos: { action: "pod-pause", ...pod("server") } },
   partition: {
     templateType: "PhysicalMachineChaos",
     physicalmachineChaos: {

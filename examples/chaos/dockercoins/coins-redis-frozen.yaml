@@ -20,7 +20,7 @@ spec:
         templateType: PodChaos
         deadline: 10s
         podChaos:
-          action: pod-failure
+          action: pod-pause
           mode: one
           selector: { namespaces: [default], labelSelectors: { app: redis } }
   expect:

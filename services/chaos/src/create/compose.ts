@@ -103,6 +103,6 @@ export function podFault(action: string, lasting: string, selector: object): obj
     case "slow-disk":
       return workflow(lasting, "IOChaos", "ioChaos", { action: "latency", delay: "300ms", volumePath: "/var/lib/etcd", ...selected });
     default:
-      return workflow(lasting, "PodChaos", "podChaos", { action: action === "kill" ? "pod-kill" : "pod-failure", ...selected });
+      return workflow(lasting, "PodChaos", "podChaos", { action: action === "kill" ? "pod-kill" : "pod-pause", ...selected });
   }
 }

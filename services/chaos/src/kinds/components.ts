@@ -1,11 +1,13 @@
 import type { Pod } from "@flotilla/api";
 import type { Component, PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
+import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
 import type { Choice, PodSelector } from "./selector.ts";
-import { choose, selectPods } from "./selector.ts";
+import { choose, namespacesOf, selectPods } from "./selector.ts";
 
 /** This label finds the pods of the leading member of the store, scheduler and controller manager. */
 export const LEADER_LABEL = "flotilla.dev/leader";
+
+const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 
 export interface PodTarget {
   pod: Pod;
@@ -14,24 +16,51 @@ export interface PodTarget {
 }
 
 /** Selects pods that run, and chooses some of them. The others have nothing that could be hit. @throws NoTargetError if none is found */
-export function runningTargets(targets: Choice & { selector: PodSelector }, context: FaultContext): PodTarget[] {
-  return podTargets(targets, context, "Running");
+export function runningTargets(targets: Choice & { selector: PodSelector }, context: FaultContext, key: SelectorKey = "."): PodTarget[] {
+  return podTargets(targets, context, "Running", key);
 }
 
 /** Selects pods and chooses some of them. @param phase the only phase that counts, except for components @throws NoTargetError */
-export function podTargets(targets: Choice & { selector: PodSelector }, context: FaultContext, phase?: "Running"): PodTarget[] {
+export function podTargets(
+  targets: Choice & { selector: PodSelector },
+  context: FaultContext,
+  phase?: "Running",
+  key: SelectorKey = ".",
+): PodTarget[] {
   const components = new Map(context.components.map((component) => [component.name, component]));
   const componentOf = ({ metadata }: Pod) => (metadata.namespace === "kube-system" ? components.get(metadata.name!) : undefined);
   const labelled = context.pods.map((pod) => (componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod));
-  const selected = selectPods(labelled, context.nodes, targets.selector, context.namespace);
+  const selected = context.chosen
+    ? chosenPods(targets.selector, context, key)
+    : selectPods(labelled, context.nodes, targets.selector, context.namespace);
   // What the API says of a component may be old, since the fault before may have hit the API.
   const usable = phase
     ? selected.filter((pod) => componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp))
     : selected;
-  const found = choose(usable, targets, context.random);
+  const found = context.chosen ? usable : choose(usable, targets, context.random);
   if (found.length === 0) throw new NoTargetError(`the selector finds no pod${selected.length > 0 ? " that runs" : ""}`);
   return found.map((pod) => ({ pod, component: componentOf(pod) }));
 }
+
+/** Users can edit the records of chosen targets, so only pods in the namespaces that the author was authorized for count. */
+function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: FaultContext, key: SelectorKey): Pod[] {
+  const namespaces = new Set(namespacesOf(selector, namespace));
+  const ids = new Set(chosen.filter(({ selectorKey }) => selectorKey === key).map(({ id }) => id));
+  return pods.filter((pod) => namespaces.has(pod.metadata.namespace!) && ids.has(idOf(pod)));
+}
+
+/** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
+export const placeOf = (pod: Pod): PodPlace => ({
+  machine: pod.spec?.nodeName ?? "",
+  uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid!,
+});
+
+/**
+ * Whether this is the mirror of a static pod. Anybody who can create pods can write the annotation, and so name the UID of a foreign pod
+ * in it. So it only counts in kube-system, where only administrators create pods.
+ */
+export const isStaticPod = ({ metadata }: Pod): boolean =>
+  metadata.namespace === "kube-system" && metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
 /** Selects pods with a network of their own. @param why says why components of the control plane can't be hit @throws NoTargetError */
 export function ordinaryPods(
@@ -43,7 +72,7 @@ export function ordinaryPods(
     const id = idOf(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
     if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the network of its machine, which others use, too`);
-    return { id, place: { machine: pod.spec?.nodeName ?? "", uid: pod.metadata.uid! } };
+    return { id, place: placeOf(pod) };
   });
 }
 

@@ -11,6 +11,8 @@ export interface FaultContext {
   random: Random;
   /** The namespace in which to look if a selector names none. */
   namespace: string;
+  /** The targets that were chosen when the fault began. If set, no others are chosen, whatever the selectors find now. */
+  chosen?: readonly { id: string; selectorKey: string }[];
   api: ApiClient;
   pods: readonly Pod[];
   nodes: readonly Node[];
@@ -24,6 +26,9 @@ export interface FaultContext {
   /** Unix time in milliseconds. */
   now(): number;
 }
+
+/** Chaos Mesh's names for the selector of a fault, and for the second one in its field `target`. */
+export type SelectorKey = "." | ".Target";
 
 /** What a strike will hit. The measurements depend on it: only a killed leader is followed by an election. */
 export interface Hits {
@@ -49,6 +54,8 @@ export type Strike = {
   /** The target for people. */
   what: string;
   hits: Hits;
+  /** Identifies the pods at the other end, which the selector in `target` has chosen. */
+  peers?: readonly string[];
 } & (
   | {
       kind: "once";

@@ -1,7 +1,7 @@
 import { parseDuration } from "@flotilla/process";
 import { describe, hitsOf, idOf, podTargets } from "./components.ts";
 import { type FaultKind, NoTargetError } from "./fault-kind.ts";
-import { needs, refuses } from "./rules.ts";
+import { needs } from "./rules.ts";
 import { choice, duration, object, text, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
@@ -52,13 +52,7 @@ export const ioChaos: FaultKind<IoChaos> = {
         message: "only members of the store can be hit, which can have slow, failing and full disks",
         fieldPath: ".action",
       },
-      refuses("path", "true", "the fault hits all files of a member of the store"),
       needs("delay", "self.action == 'latency'", "for the action latency"),
-      {
-        rule: "self.action != 'latency' || !has(self.percent) || self.percent == 100",
-        message: "delays hit every sync of the store",
-        fieldPath: ".percent",
-      },
       {
         rule: `self.action != 'fault' || (has(self.errno) && self.errno in [${EIO}, ${ENOSPC}])`,
         message: `the store can have ${EIO} (EIO, for syncs) and ${ENOSPC} (ENOSPC, for writes)`,
@@ -79,6 +73,10 @@ export const ioChaos: FaultKind<IoChaos> = {
     else disk.syncFailurePermille = spec.percent * 10;
     return podTargets(spec, context).map(({ pod, component }) => {
       if (component?.component !== "etcd") throw new NoTargetError(`${idOf(pod)}: ${WHY_NOT}`);
+      if (spec.path) throw new NoTargetError(`${idOf(pod)}: path is not supported, because the fault hits all files of an etcd member`);
+      if (spec.action === "latency" && spec.percent !== 100) {
+        throw new NoTargetError(`${idOf(pod)}: percent must be 100, because latency hits every fsync of an etcd member`);
+      }
       const faults = { disk, network: undefined, clock: undefined };
       const fault = { kind: { $case: "store" as const, value: { machine: component.machine, faults } } };
       return { id: idOf(pod), what: `disk of ${describe(component)}`, hits: hitsOf(component), kind: "lasting", fault };

@@ -48,14 +48,20 @@ export const machineChaos: FaultKind<PhysicalMachineChaos> = {
   isInstant: ({ process }) => process?.signal === SIGKILL,
   strikes(spec, context) {
     for (const action of NETWORK_ACTIONS) find(spec[action]?.address ?? [], context); // fails if one of them doesn't run
-    return choose(find(spec.address, context), spec, context.random).map((machine): Strike => {
+    const { chosen } = context;
+    const runs = (name: string) => context.machines.some((machine) => machine.name === name && machine.state === "running");
+    const names = chosen ? spec.address.filter((name) => runs(name) && chosen.some(({ id }) => id === name)) : spec.address;
+    const found = find([...new Set(names)], context);
+    const machines = chosen ? found : choose(found, spec, context.random);
+    const all = machines.map(({ name }) => name);
+    return machines.map((machine): Strike => {
       if (spec.process) return hitProcess(spec.process, machine, context);
       return {
         id: machine.name,
         what: describe(spec, machine.name),
         hits: LOST.has(spec.action) ? hitsOf(machine, context) : NOTHING_HIT,
         kind: "lasting",
-        fault: faultOf(spec, machine.name),
+        fault: faultOf(spec, machine.name, all),
       };
     });
   },
@@ -93,7 +99,8 @@ function hitProcess({ process, signal }: NonNullable<PhysicalMachineChaos["proce
 
 export const stop = (target: string, state: ProcessFault_State): Fault => ({ kind: { $case: "process", value: { target, state } } });
 
-function faultOf(spec: PhysicalMachineChaos, name: string): Fault {
+/** @param all the nodes that the fault has chosen */
+function faultOf(spec: PhysicalMachineChaos, name: string, all: readonly string[]): Fault {
   switch (spec.action) {
     case "power-off":
       return stop(name, ProcessFault_State.DOWN);
@@ -105,8 +112,8 @@ function faultOf(spec: PhysicalMachineChaos, name: string): Fault {
     case "stale-reads":
       return { kind: { $case: "staleReads", value: { machine: name } } };
     case "network-down":
-      return networkFault({ "network-partition": { direction: "both" } }, "network-partition", name);
+      return networkFault({ "network-partition": { direction: "both" } }, "network-partition", name, all);
     default:
-      return networkFault(spec, spec.action, name);
+      return networkFault(spec, spec.action, name, all);
   }
 }

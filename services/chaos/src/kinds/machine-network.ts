@@ -62,12 +62,19 @@ function packetSpec(action: (typeof NETWORK_ACTIONS)[number], effect: Effect): P
   }
 }
 
-/** The fault of one machine's network. */
-export function networkFault(spec: MachineNetwork, action: (typeof NETWORK_ACTIONS)[number], name: string): Fault {
+/** The fault of one machine's network. @param chosen all nodes that get this fault */
+export function networkFault(
+  spec: MachineNetwork,
+  action: (typeof NETWORK_ACTIONS)[number],
+  name: string,
+  chosen: readonly string[],
+): Fault {
   const effect = spec[action]!;
   const others = effect.address?.filter((other) => other !== name) ?? [""];
   const flow = (from: string, to: string): Flow => ({ from, to, fromPorts: [], toPorts: [] });
   const out = effect.direction === "from" ? [] : others.map((other) => flow(name, other));
-  const back = effect.direction === "to" ? [] : others.map((other) => flow(other, name));
+  // The fault of another chosen node already hits what that node sends to this one.
+  const isCovered = (other: string) => effect.direction === "both" && chosen.includes(other) && effect.address?.includes(name);
+  const back = effect.direction === "to" ? [] : others.filter((other) => !isCovered(other)).map((other) => flow(other, name));
   return { kind: { $case: "network", value: { ...packetsOf(packetSpec(action, effect)), flows: [...out, ...back], podFlows: [] } } };
 }

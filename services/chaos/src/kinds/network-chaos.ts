@@ -39,6 +39,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     const sources = runningTargets(spec, context);
     const ends = sources.map((source) => endOf(source, context));
     const others = othersOf(spec, context);
+    const peers = (others ?? []).flatMap((other) => (other.kind === "outside" ? [] : [other.id]));
     const packets = packetsOf(spec);
     const component = ends.find(({ kind }) => kind === "component");
     if (component && spec.externalTargets) {
@@ -46,13 +47,12 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     }
     const strikes = sources.flatMap(({ component }, i): Strike[] => {
       const source = ends[i]!;
-      const direct = flowsBetween(source, others, spec.direction);
-      const { flows, podFlows } = join(direct, byService(source, ends, others, spec.direction, context));
+      const { flows, podFlows } = flowsOf(source, ends, others, spec, context);
       if (flows.length + podFlows.length === 0) return [];
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
       const what = `network between ${component ? describe(component) : source.name} and ${names?.join(", ") ?? "everything else"}`;
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
-      return [{ id: idOfEnd(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "lasting", fault }];
+      return [{ id: idOfEnd(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "lasting", fault }];
     });
     if (strikes.length > 0) return strikes;
     throw new NoTargetError("no network lies between the selected pods, because they run on the same machine or are the same");
@@ -65,31 +65,51 @@ const idOfEnd = (end: End): string => (end.kind === "outside" ? end.name : end.i
 function othersOf({ target, externalTargets }: NetworkChaos, context: FaultContext): End[] | undefined {
   if (!target && !externalTargets) return undefined;
   return [
-    ...(target ? runningTargets(target, context).map((each) => endOf(each, context)) : []),
-    ...(externalTargets ?? []).map(outsideEnd),
+    ...(target ? runningTargets(target, context, ".Target").map((each) => endOf(each, context)) : []),
+    ...(externalTargets ?? []).map((text) => outsideEnd(text, context)),
   ];
 }
 
-/**
- * The packets of connections through Services. Their addresses are only seen at the card of the pod that asks, which may be the source
- * or one of the others. The flows of the others belong to the first source, so that they are hit once.
- */
-function byService(
+/** The flows of one source. Except for a partition, where it makes no difference, no packet may match the flows of two sources. */
+function flowsOf(
   source: End,
   sources: readonly End[],
   others: readonly End[] | undefined,
-  direction: Direction,
+  spec: NetworkChaos,
   context: FaultContext,
 ): Flows {
-  const result: Flows = { flows: [], podFlows: [] };
-  if (!others) return result;
-  const add = (asking: End, asked: readonly End[], way: Direction) => {
-    const addresses = serviceAddresses(asked, context.services);
-    if (asking.kind === "pod" && addresses.length > 0) result.podFlows.push(...podFlows(asking, { addresses, ports: [] }, way));
-  };
-  add(source, others, direction);
-  if (source === sources[0]) for (const other of others) add(other, sources, reverse(direction));
-  return result;
+  const { direction } = spec;
+  if (!others) return flowsBetween(source, undefined, direction);
+  const isAmong = (end: End, ends: readonly End[]) => end.kind !== "outside" && ends.some((each) => idOfEnd(each) === end.id);
+  const isPartition = spec.action === "partition";
+  // If this source is a target, too, the other sources already hit what they send to it.
+  const senders = direction === "both" && !isPartition && isAmong(source, others) ? others.filter((end) => !isAmong(end, sources)) : others;
+  const parts: Flows[] = [];
+  if (direction !== "from") parts.push(flowsBetween(source, others, "to"), byService(source, others, "to", context));
+  if (direction !== "to") parts.push(flowsBetween(source, senders, "from"), byService(source, senders, "from", context));
+  if (source === sources[0]) {
+    // What the others send to the Services of the sources. A pod already hits these packets at its own interface, where a partition
+    // would come too late: kube-proxy has accepted the connection by then.
+    const asked = isPartition ? sources : sources.filter(({ kind }) => kind === "component");
+    parts.push(...others.map((other) => byService(other, asked, reverse(direction), context)));
+  }
+  if (isPartition && source.kind === "pod") {
+    // If a Service also has other endpoints, only the target can tell which packets are for it. Chaos Mesh has rules there, too.
+    const served = others.filter((other) => other.kind === "pod" && isEndpoint(other, context));
+    parts.push(...served.map((other) => flowsBetween(other, [source], reverse(direction))));
+  }
+  return { flows: parts.flatMap(({ flows }) => flows), podFlows: parts.flatMap(({ podFlows }) => podFlows) };
 }
 
-const join = (a: Flows, b: Flows): Flows => ({ flows: [...a.flows, ...b.flows], podFlows: [...a.podFlows, ...b.podFlows] });
+/** The packets between a pod and the Services behind which only `asked` answer. Only the pod's own interface sees their addresses. */
+function byService(asking: End, asked: readonly End[], direction: Direction, { services }: FaultContext): Flows {
+  const addresses = serviceAddresses(asked, services);
+  return {
+    flows: [],
+    podFlows: asking.kind === "pod" && addresses.length > 0 ? podFlows(asking, { addresses, ports: [] }, direction) : [],
+  };
+}
+
+/** Whether a cluster IP leads to this end. */
+const isEndpoint = (end: End, { services }: FaultContext): boolean =>
+  services.some(({ addresses, endpoints }) => addresses.length > 0 && endpoints.some(({ address }) => end.addresses.includes(address)));

@@ -1,25 +1,36 @@
-import { isNotFound, type Pod, Pods } from "@flotilla/api";
+import { isMirrorPod, isNotFound, type Pod, Pods } from "@flotilla/api";
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { describe, hitsOf, idOf, type PodTarget, podTargets, requireContainers, runningTargets, targetOf } from "./components.ts";
-import { type Done, type FaultContext, type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
+import {
+  describe,
+  hitsOf,
+  idOf,
+  isStaticPod,
+  type PodTarget,
+  placeOf,
+  podTargets,
+  requireContainers,
+  runningTargets,
+  targetOf,
+} from "./components.ts";
+import { type Done, type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { needs, refuses } from "./rules.ts";
 import { choice, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface PodChaos extends PodTargets {
-  action: "pod-kill" | "pod-failure" | "container-kill";
+  action: "pod-kill" | "pod-failure" | "pod-pause" | "container-kill";
   gracePeriod: number;
   containerNames?: string[];
 }
 
-/** Kills pods, or lets them fail for a while. */
+/** Kills pods, keeps their containers stopped for a while, or freezes them. Chaos Mesh has no action "pod-pause". */
 export const podChaos: FaultKind<PodChaos> = {
   name: "PodChaos",
   field: "podChaos",
   schema: object(
     {
       ...POD_TARGETS,
-      action: choice("pod-kill", "pod-failure", "container-kill"),
+      action: choice("pod-kill", "pod-failure", "pod-pause", "container-kill"),
       gracePeriod: { type: "integer", minimum: 0, default: 0 },
       containerNames: { ...texts, minItems: 1 },
     },
@@ -36,7 +47,7 @@ export const podChaos: FaultKind<PodChaos> = {
       },
     ],
   ),
-  isInstant: ({ action }) => action !== "pod-failure",
+  isInstant: ({ action }) => action === "pod-kill" || action === "container-kill",
   strikes(spec, context) {
     const targets = spec.action === "pod-kill" ? podTargets(spec, context) : runningTargets(spec, context);
     return targets.map((target) => (target.component ? onComponent(spec, target, context) : onPod(spec, target, context)));
@@ -44,36 +55,51 @@ export const podChaos: FaultKind<PodChaos> = {
 };
 
 /** A static pod can't be deleted, because its kubelet would go on running it. So its process is hit. */
-function onComponent({ action }: PodChaos, { pod, component }: PodTarget, context: FaultContext): Strike {
+function onComponent({ action, containerNames = [] }: PodChaos, { pod, component }: PodTarget, context: FaultContext): Strike {
+  requireContainers(pod, containerNames);
   const target = targetOf(component!);
   const strike = { id: idOf(pod), what: describe(component!), hits: hitsOf(component!) };
-  if (action !== "pod-failure") return { ...strike, kind: "once", run: () => context.kill(target) };
-  const value = { target, state: ProcessFault_State.PAUSED };
-  return { ...strike, kind: "lasting", fault: { kind: { $case: "process", value } } };
-}
-
-function onPod(spec: PodChaos, { pod }: PodTarget, context: FaultContext): Strike {
-  const id = idOf(pod);
-  const { uid } = pod.metadata;
-  const { containerNames = [], action } = spec;
-  requireContainers(pod, containerNames);
-  const fault = (state: ProcessFault_State): Fault => ({
-    kind: { $case: "container", value: { machine: pod.spec?.nodeName ?? "", podUid: uid!, containers: containerNames, state } },
-  });
   switch (action) {
     case "pod-kill":
-      return {
-        id,
-        what: `pod ${id}`,
-        hits: { ...NOTHING_HIT, pods: [uid!] },
-        kind: "once",
-        run: () => deletePod(pod, spec.gracePeriod, context),
-      };
     case "container-kill":
-      return { id, what: `pod ${id}`, hits: NOTHING_HIT, kind: "once", run: () => context.injectOnce(fault(ProcessFault_State.DOWN)) };
+      return { ...strike, kind: "once", run: () => context.kill(target) };
     case "pod-failure":
-      return { id, what: `pod ${id}`, hits: NOTHING_HIT, kind: "lasting", fault: fault(ProcessFault_State.PAUSED) };
+      return { ...strike, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
+    case "pod-pause":
+      return { ...strike, kind: "lasting", fault: { kind: { $case: "process", value: { target, state: ProcessFault_State.PAUSED } } } };
   }
+}
+
+function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: PodTarget, context: FaultContext): Strike {
+  const id = idOf(pod);
+  requireContainers(pod, containerNames);
+  if (isMirrorPod(pod) && !isStaticPod(pod)) throw new NoTargetError(`${id} is a static pod; these can only be hit in kube-system`);
+  const strike = { id, what: `pod ${id}`, hits: NOTHING_HIT };
+  const killContainers = () => context.injectOnce(containerFault(pod, containerNames, "kill"));
+  switch (action) {
+    case "pod-kill": {
+      // Deleting a mirror pod would leave its containers running.
+      if (isStaticPod(pod)) return { ...strike, kind: "once", run: killContainers };
+      const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid!] };
+      return { ...strike, hits, kind: "once", run: () => deletePod(pod, gracePeriod, context) };
+    }
+    case "container-kill":
+      return { ...strike, kind: "once", run: killContainers };
+    case "pod-failure":
+      if (pod.spec?.restartPolicy === "Never") {
+        throw new NoTargetError(`${id} has the restartPolicy Never, so it would not recover; use pod-pause or pod-kill`);
+      }
+      return { ...strike, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
+    case "pod-pause":
+      return { ...strike, kind: "lasting", fault: containerFault(pod, containerNames, "pause") };
+  }
+}
+
+/** @param containers their names; none means all */
+function containerFault(pod: Pod, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
+  const { machine, uid: podUid } = placeOf(pod);
+  const state = effect === "pause" ? ProcessFault_State.PAUSED : ProcessFault_State.DOWN;
+  return { kind: { $case: "container", value: { machine, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
 }
 
 async function deletePod(

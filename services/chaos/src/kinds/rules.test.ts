@@ -26,7 +26,16 @@ const WRONG: [kind: string, spec: object, error: string][] = [
   ["PodChaos", { ...one, action: "container-kill" }, "spec.containerNames: Required value: for the action container-kill"],
   ["PodChaos", { ...one, action: "pod-kill", containerNames: ["a"] }, "spec.containerNames: Forbidden: pod-kill deletes the whole pod"],
   ["NetworkChaos", { ...one, action: "delay" }, "spec.delay: Required value: for the action delay"],
-  ["NetworkChaos", { ...one, action: "loss", loss: { loss: "0" } }, 'spec.loss.loss: Invalid value: "0": must be at least 0.1 percent'],
+  [
+    "NetworkChaos",
+    { ...one, action: "loss", loss: { loss: "0.01" } },
+    'spec.loss.loss: Invalid value: "0.01": must be zero or at least 0.1 percent',
+  ],
+  [
+    "PodChaos",
+    { ...one, mode: "fixed-percent", value: "", action: "pod-kill" },
+    'spec.value: Invalid value: "": must be at least 1, for this mode',
+  ],
   ["NetworkChaos", { ...one, action: "partition", delay: { latency: "1s" } }, "spec.delay: Forbidden: doesn't belong to this action"],
   [
     "NetworkChaos",
@@ -79,6 +88,9 @@ test("what a fault can have is accepted", () => {
   const spec = (kind: string, more: object) => checkSpec(FAULT_KINDS.find(({ name }) => name === kind)!, { ...one, ...more }, kind, errors);
   for (const size of ["256MB", "1.5 GiB", "4096", "100%"]) spec("StressChaos", { stressors: { memory: { workers: 1, size } } });
   for (const timeOffset of ["-10m100ns", "1h", "1ms"]) spec("TimeChaos", { timeOffset });
+  spec("PodChaos", { action: "pod-failure", value: "" });
+  spec("NetworkChaos", { action: "netem", delay: { latency: "0ms" }, loss: { loss: "0" } });
+  spec("IOChaos", { action: "latency", delay: "1s", volumePath: "/data", path: "/data/**/*", percent: 50 });
   spec("IOChaos", { action: "fault", errno: 28, volumePath: "/", methods: ["write"] });
   spec("IOChaos", { action: "latency", delay: "1s", volumePath: "/", methods: ["fsync"] });
   spec("PhysicalMachineChaos", { address: ["a"], action: "network-delay", "network-delay": { latency: "1s" } });

@@ -31,14 +31,20 @@ export interface PodTargets extends Choice {
 
 const CHOICE = {
   mode: choice("one", "all", "fixed", "fixed-percent", "random-max-percent"),
-  value: { type: "string", pattern: "^[1-9][0-9]{0,8}$" },
+  // The modes one and all ignore it. Chaos Mesh's dashboard writes an empty one for them.
+  value: { type: "string", maxLength: 9, pattern: "^[0-9]*$" },
 };
 
 /** Rules for objects with the fields `mode` and `value`. */
 export const CHOICE_RULES: Rule[] = [
   needs("value", "!(self.mode in ['one', 'all'])", "how many of the targets that are found, for this mode"),
   {
-    rule: "!self.mode.endsWith('percent') || !has(self.value) || int(self.value) <= 100",
+    rule: "self.mode in ['one', 'all'] || !has(self.value) || (self.value != '' && int(self.value) > 0)",
+    message: "must be at least 1, for this mode",
+    fieldPath: ".value",
+  },
+  {
+    rule: "!self.mode.endsWith('percent') || !has(self.value) || self.value == '' || int(self.value) <= 100",
     message: "must be at most 100, for this mode",
     fieldPath: ".value",
   },
@@ -85,11 +91,17 @@ const SELECTOR = object({
 export const POD_TARGETS: Record<string, JsonSchema> = { ...CHOICE, selector: SELECTOR };
 export const CHOICE_FIELDS: Record<string, JsonSchema> = CHOICE;
 
+/** The namespaces in which a selector finds pods. objects/authorization.ts checks the same ones. @param own used if it names none */
+export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, own: string): string[] {
+  if (Object.keys(pods).length > 0) return Object.keys(pods);
+  return namespaces.length > 0 ? namespaces : [own];
+}
+
 /** @param own the namespace in which to look if the selector names none */
 export function selectPods(pods: readonly Pod[], nodes: readonly Node[], selector: PodSelector, own: string): Pod[] {
-  const { pods: named } = selector;
-  if (named) return pods.filter(({ metadata }) => named[metadata.namespace!]?.includes(metadata.name!));
-  const namespaces = selector.namespaces?.length ? selector.namespaces : [own];
+  const named = new Map(Object.entries(selector.pods ?? {}));
+  if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace!)?.includes(metadata.name!));
+  const namespaces = namespacesOf(selector, own);
   const machines = nodesOf(nodes, selector);
   return pods.filter(
     (pod) =>
@@ -104,9 +116,10 @@ export function selectPods(pods: readonly Pod[], nodes: readonly Node[], selecto
 }
 
 /** The nodes that `nodes` names or `nodeSelectors` finds; undefined if both are absent. */
-function nodesOf(nodes: readonly Node[], { nodes: named = [], nodeSelectors }: PodSelector): Set<string> | undefined {
-  if (named.length === 0 && !nodeSelectors) return undefined;
-  const found = nodeSelectors ? nodes.filter((node) => matchesLabels(nodeSelectors, node.metadata.labels)) : [];
+function nodesOf(nodes: readonly Node[], { nodes: named = [], nodeSelectors = {} }: PodSelector): Set<string> | undefined {
+  const hasLabels = Object.keys(nodeSelectors).length > 0;
+  if (named.length === 0 && !hasLabels) return undefined;
+  const found = hasLabels ? nodes.filter((node) => matchesLabels(nodeSelectors, node.metadata.labels)) : [];
   return new Set([...named, ...found.map((node) => node.metadata.name!)]);
 }
 

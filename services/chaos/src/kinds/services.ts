@@ -1,7 +1,9 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 
-/** A Service with an address of its own. */
 export interface ServiceAddresses {
+  namespace: string;
+  name: string;
+  /** The cluster IPs. A headless Service has none. */
   addresses: string[];
   /** The pods that answer at these addresses. */
   endpoints: Endpoint[];
@@ -9,22 +11,48 @@ export interface ServiceAddresses {
 
 export interface Endpoint {
   address: string;
+  /** 0 if the Service has no ports. */
   port: number;
+  /** Set for the pods of a StatefulSet, which have DNS names of their own. */
+  hostname?: string;
 }
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
+/** What may follow "service.namespace" in a name that a pod looks up. */
+const CLUSTER_SUFFIX = /\.svc(\.cluster\.local\.?)?$/;
 
 export function servicesOf(services: readonly Service[], slices: readonly EndpointSlice[]): ServiceAddresses[] {
   const keyOf = (namespace: string | undefined, name: string | undefined) => `${namespace}/${name}`;
   const byService = Map.groupBy(slices, ({ metadata }) => keyOf(metadata.namespace, metadata.labels?.[SERVICE_LABEL]));
-  return services.flatMap(({ metadata, spec }) => {
-    const addresses = (spec?.clusterIPs ?? []).filter((address) => address !== "None");
-    if (addresses.length === 0) return [];
-    const endpoints = (byService.get(keyOf(metadata.namespace, metadata.name)) ?? []).flatMap((slice) =>
-      (slice.endpoints ?? []).flatMap(({ addresses: own }) =>
-        own.flatMap((address) => (slice.ports ?? []).map(({ port }) => ({ address, port: port ?? 0 }))),
-      ),
-    );
-    return [{ addresses, endpoints }];
-  });
+  return services.map(({ metadata, spec }) => ({
+    namespace: metadata.namespace!,
+    name: metadata.name!,
+    addresses: (spec?.clusterIPs ?? []).filter((address) => address !== "None"),
+    endpoints: (byService.get(keyOf(metadata.namespace, metadata.name)) ?? []).flatMap(endpointsOf),
+  }));
+}
+
+function endpointsOf(slice: EndpointSlice): Endpoint[] {
+  if (slice.addressType === "FQDN") return [];
+  const ports = slice.ports?.length ? slice.ports.map(({ port }) => port ?? 0) : [0];
+  return (slice.endpoints ?? []).flatMap(({ addresses, hostname }) =>
+    addresses.flatMap((address) => ports.map((port) => ({ address, port, ...(hostname ? { hostname } : {}) }))),
+  );
+}
+
+/**
+ * Looks up the name of a Service, or of a pod behind one, as a pod in `namespace` would: "web", "web.shop", "web.shop.svc.cluster.local"
+ * or "db-0.db.shop.svc". Returns no address for other names.
+ */
+export function resolveInCluster(host: string, services: readonly ServiceAddresses[], namespace: string): string[] {
+  const short = host.toLowerCase().replace(CLUSTER_SUFFIX, "");
+  for (const candidate of CLUSTER_SUFFIX.test(host) ? [short] : [`${short}.${namespace}`, short]) {
+    const [inNamespace, name, hostname, ...rest] = candidate.split(".").reverse();
+    const service = services.find((each) => each.namespace === inNamespace && each.name === name);
+    if (!service || rest.length > 0) continue;
+    if (hostname === undefined && service.addresses.length > 0) return service.addresses;
+    const endpoints = service.endpoints.filter((endpoint) => hostname === undefined || endpoint.hostname === hostname);
+    if (endpoints.length > 0) return [...new Set(endpoints.map(({ address }) => address))];
+  }
+  return [];
 }

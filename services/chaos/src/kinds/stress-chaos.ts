@@ -1,6 +1,6 @@
 import type { Rule } from "@flotilla/api/custom/structural.ts";
 import type { Fault, StressFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { describe, hitsOf, idOf, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
+import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
 import { refuses } from "./rules.ts";
 import { object, text, texts } from "./schema.ts";
@@ -15,7 +15,8 @@ interface StressChaos extends PodTargets {
   stressngStressors?: string;
 }
 
-const workers = { type: "integer", minimum: 1, maximum: 64 };
+/** Each worker is a process on the host, so Chaos Mesh's limit of 8192 would be too high. */
+const workers = { type: "integer", minimum: 1, maximum: 256 };
 const NOT_STRESS_NG = "the load comes from Flotilla's own programs, not from stress-ng";
 const NO_OPTIONS: Rule = {
   rule: "!has(self.options) || size(self.options) == 0",
@@ -81,7 +82,7 @@ function stress({ stressors, containerNames }: StressChaos, { pod, component }: 
   requireContainers(pod, containerNames ?? []);
   const value: StressFault = {
     target: component ? targetOf(component) : "",
-    pod: component ? undefined : { machine: pod.spec?.nodeName ?? "", uid: pod.metadata.uid! },
+    pod: component ? undefined : placeOf(pod),
     containers: containerNames ?? [pod.spec!.containers[0]!.name],
     cpuWorkers: cpu?.workers ?? 0,
     cpuLoadPercent: cpu?.load ?? 0,

@@ -1,7 +1,7 @@
 import type { Pod } from "@flotilla/api";
 import { parseDuration } from "@flotilla/process";
 import type { Component, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { describe, hitsOf, idOf, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
+import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
 import { choice, list, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -37,7 +37,8 @@ export const timeChaos: FaultKind<TimeChaos> = {
   strikes: (spec, context) => runningTargets(spec, context).map((target) => shift(spec, target)),
 };
 
-function shift({ timeOffset, containerNames = [] }: TimeChaos, { pod, component }: PodTarget): Strike {
+function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Strike {
+  const containerNames = named ?? [pod.spec!.containers[0]!.name];
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : idOf(pod)}`;
   const fault = faultOf(pod, component, containerNames, Math.round(parseDuration(timeOffset)!));
@@ -51,6 +52,6 @@ function faultOf(pod: Pod, component: Component | undefined, containers: string[
     return { kind: { $case: "store", value: { machine: component.machine, faults } } };
   }
   const target = component ? targetOf(component) : "";
-  const place = component ? undefined : { machine: pod.spec?.nodeName ?? "", uid: pod.metadata.uid! };
+  const place = component ? undefined : placeOf(pod);
   return { kind: { $case: "clock", value: { target, pod: place, containers, offsetMs } } };
 }

@@ -15,16 +15,24 @@ import { CHAOS_TYPES, PAUSE } from "./types.ts";
 const NAMESPACE = "default";
 const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 
+/** The fake API server takes the status of custom resources only as a subresource, and faults have none. */
+class FakeApi extends FakeApiClient {
+  override patch: FakeApiClient["patch"] = (type, name, patch, options) =>
+    super.patch(type, name, patch, { ...options, ...("status" in (patch.body as object) ? { subresource: "status" } : {}) });
+}
+
 /** Lets two pods fail at the same time. `active` has the faults that flotillad holds, and `stopped` those that a user has healed. */
-async function failTwoPods(more: object = {}) {
+async function failTwoPods(more: object = {}, annotations: Record<string, string> = {}) {
   const clock = new FakeClock();
-  const api = new FakeApiClient(clock);
+  const api = new FakeApi(clock);
   const active = new Map<string, ActiveFault>();
   const stopped = new Set<string>();
   let injected = 0;
+  const refusal = { message: "" };
   const control = {
     status: async () => ({ machines: [], components: [] }),
     inject: async (fault: Fault) => {
+      if (refusal.message) throw new Error(refusal.message);
       const id = String(injected++);
       const found = { id, fault, owner: "", sinceMs: 0, expiresMs: 0, struck: 1, effect: "paused it" };
       active.set(id, found);
@@ -41,7 +49,7 @@ async function failTwoPods(more: object = {}) {
   active.set("old", { id: "old" } as ActiveFault); // an earlier controller has died
   for (const name of ["a", "b"]) {
     const spec = { nodeName: "worker1", containers: [{ name: "c", image: "i" }] };
-    api.seed(Pods, { metadata: { name, namespace: NAMESPACE }, spec, status: { phase: "Running" } } as Pod);
+    api.seed(Pods, { metadata: { name, namespace: NAMESPACE, labels: { app: "web" } }, spec, status: { phase: "Running" } } as Pod);
   }
   const ports = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestPorts };
   const informers = createInformerFactory({ client: api, ...ports });
@@ -50,9 +58,20 @@ async function failTwoPods(more: object = {}) {
   new FaultController(podChaos, PodChaos, { ...ports, informers, events }).start(over.signal);
   informers.start(over.signal);
   const spec = { action: "pod-failure", mode: "all", selector: {}, gracePeriod: 0, ...more };
-  await api.create(PodChaos, { metadata: { name: "fail", namespace: NAMESPACE }, spec });
+  await api.create(PodChaos, { metadata: { name: "fail", namespace: NAMESPACE, annotations }, spec });
   await clock.advanceAsync(3000);
-  return { clock, api, active, stopped, over, injected: () => injected };
+  const pause = async (value: string | null) => {
+    await api.patch(PodChaos, "fail", { type: "merge", body: { metadata: { annotations: { [PAUSE]: value } } } }, { namespace: NAMESPACE });
+    await clock.advanceAsync(3000);
+  };
+  const status = async () => {
+    const { conditions, experiment } = (await api.get(PodChaos, "fail", { namespace: NAMESPACE })).status!;
+    return {
+      conditions: conditions.filter(({ status }) => status === "True").map(({ type }) => type),
+      records: experiment.containerRecords!,
+    };
+  };
+  return { clock, api, active, stopped, over, refusal, pause, status, injected: () => injected };
 }
 
 test("each target of a fault is hit once, and all are healed when the object is deleted", async () => {
@@ -79,6 +98,59 @@ test("a container that the pods don't have is an error, also if they have the ot
   const { clock, api, over, injected } = await failTwoPods({ containerNames: ["c", "cc"] });
   await clock.advanceAsync(3000);
   assert.equal(injected(), 0);
-  assert.match(api.all(Events)[0]?.message ?? "", /default\/[ab] has no container "cc"; it has c$/);
+  assert.match(api.all(Events).find(({ type }) => type === "Warning")?.message ?? "", /default\/[ab] has no container "cc"; it has c$/);
+  over.abort();
+});
+
+test("a fault that is created paused is injected when it is resumed", async () => {
+  const { active, over, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  assert.deepEqual((await status()).conditions, ["Selected", "AllRecovered", "Paused"]);
+  await pause(null);
+  assert.deepEqual((await status()).conditions, ["Selected", "AllInjected"]);
+  assert.equal(active.size, 2);
+  over.abort();
+});
+
+test("a resumed fault hits the same pod, also if the selector doesn't find it any more", async () => {
+  const { api, active, over, pause, status } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
+  const before = [...active.values()].map(({ fault }) => fault);
+  await pause("true");
+  const name = (await status()).records[0]!.id.split("/")[1]!;
+  await api.patch(Pods, name, { type: "merge", body: { metadata: { labels: { app: "other" } } } }, { namespace: NAMESPACE });
+  await pause(null);
+  assert.deepEqual(
+    [...active.values()].map(({ fault }) => fault),
+    before,
+  );
+  const { phase, injectedCount, recoveredCount } = (await status()).records[0]!;
+  assert.deepEqual([phase, injectedCount, recoveredCount], ["Injected", 2, 1]);
+  over.abort();
+});
+
+test("a pod that was deleted is no longer reported as injected", async () => {
+  const { clock, api, active, over, status } = await failTwoPods();
+  await api.delete(Pods, "a", { namespace: NAMESPACE, gracePeriodSeconds: 0 });
+  await clock.advanceAsync(3000);
+  assert.deepEqual((await status()).records.map(({ id, phase }) => `${id} ${phase}`).sort(), [
+    "default/a Not Injected",
+    "default/b Injected",
+  ]);
+  assert.equal(active.size, 1);
+  over.abort();
+});
+
+test("a refused fault is recorded once, and retried until it works", async () => {
+  const { clock, over, refusal, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  refusal.message = "it has another fault";
+  await pause(null);
+  const { conditions, records } = await status();
+  assert.ok(!conditions.includes("AllInjected"));
+  assert.deepEqual(
+    records[0]!.events.map(({ message }) => message),
+    ["it has another fault"],
+  );
+  refusal.message = "";
+  await clock.advanceAsync(3000);
+  assert.ok((await status()).conditions.includes("AllInjected"));
   over.abort();
 });

@@ -1,16 +1,44 @@
-import type { KubeObject, ResourceType } from "@flotilla/api";
-import { FieldErrors, isNotFound } from "@flotilla/api";
+import type { Pod, ResourceType } from "@flotilla/api";
+import { FieldErrors, isMirrorPod, Pods, undefinedIfGone } from "@flotilla/api";
+import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
-import { ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { idOf } from "../kinds/components.ts";
 import { checkSpec, type FaultKind, NoTargetError, type Strike } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
 import { HeldFault } from "../run/held-fault.ts";
-import { FINALIZER, mayGo, newRecord, recorded, statusOf, type Wish, wishOf } from "./life.ts";
+import { FINALIZER, isPaused, mayGo, newRecord, recorded, statusOf, type Wish, wishOf } from "./life.ts";
 import type { ObjectPorts } from "./ports.ts";
-import { type ChaosObject, type ChaosStatus, PAUSE, type TargetRecord } from "./types.ts";
+import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
 
-/** The faults of one object that last, by the id of their target. */
-type Held = Map<string, HeldFault>;
+/** What this process has done to the targets of one object. All maps are by the id of the target. */
+interface Injections {
+  /** The UID of the object. Another one may get its name later. */
+  uid: string;
+  held: Map<string, HeldFault>;
+  /** What one-shot faults have done. It keeps them from striking twice if the status could not be written. */
+  done: Map<string, string>;
+  /** The UIDs of the pods that were last found. */
+  pods: Map<string, string>;
+  /** Targets whose pod was deleted during the fault. A new pod with the same name is left alone, unless the fault is resumed. */
+  deleted: Set<string>;
+}
+
+/** The strikes that are possible now, and why there are none for the other targets. */
+interface Found {
+  strikes: readonly Strike[];
+  whyNot: string;
+}
+
+const NOT_FOUND: Found = { strikes: [], whyNot: "the target is gone or not running" };
+
+/** The events with which Chaos Mesh announces a change of the desired phase. */
+const ANNOUNCEMENTS = {
+  started: ["Started", "Experiment has started"],
+  paused: ["Paused", "Experiment has been paused"],
+  deleted: ["Deleted", "Experiment has been deleted"],
+  over: ["TimeUp", "Time up according to the duration"],
+} as const;
 
 /** How often a fault that could not be injected or healed is tried again. */
 const RETRY_MS = 1000;
@@ -20,13 +48,15 @@ export class FaultController {
   private readonly kind: FaultKind<unknown>;
   private readonly type: ResourceType<ChaosObject>;
   private readonly ports: ObjectPorts;
-  private readonly held = new Map<string, Held>();
+  private readonly injections = new Map<string, Injections>();
+  private readonly ownWrites: OwnWrites<ChaosObject>;
   private reconciler: Reconciler | undefined;
 
   constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, ports: ObjectPorts) {
     this.kind = kind;
     this.type = type;
     this.ports = ports;
+    this.ownWrites = new OwnWrites(ports.informers.informer(type));
   }
 
   start(signal: AbortSignal): Reconciler {
@@ -38,10 +68,16 @@ export class FaultController {
       reconcile: (key) => {
         const { name, namespace } = splitKey(key);
         const object = objects.lister.get(name, namespace);
-        return object ? this.reconcile(object) : this.forget(key);
+        return object ? this.reconcile(this.ownWrites.latest(object)) : this.forget(key);
       },
     });
     reconciler.watch(objects, ownKey);
+    this.ports.informers.informer(Pods).subscribe({
+      delete: (pod) => this.podDeleted(pod),
+      update: (pod, old) => {
+        if (pod.metadata.uid !== old.metadata.uid) this.podDeleted(old);
+      },
+    });
     reconciler.start(signal);
     this.reconciler = reconciler;
     return reconciler;
@@ -49,97 +85,144 @@ export class FaultController {
 
   /** Heals everything, when this process ends in order. */
   async stop(): Promise<void> {
-    await Promise.all([...this.held.keys()].map((key) => this.forget(key)));
+    await Promise.all([...this.injections.keys()].map((key) => this.forget(key)));
+  }
+
+  private podDeleted(pod: Pod): void {
+    const id = idOf(pod);
+    for (const [key, { pods, deleted }] of this.injections) {
+      if (!pods.has(id) || pods.get(id) !== pod.metadata.uid) continue;
+      deleted.add(id);
+      this.reconciler?.queue.add(key);
+    }
   }
 
   private async reconcile(object: ChaosObject): Promise<Result> {
-    const { clock, events, control } = this.ports;
-    const key = ownKey(object) as string;
-    // The faults of an earlier process, which has died, last until their leases run out. The object might be gone before.
-    if (!this.held.has(key)) await control.healOwned(this.ownerOf(key));
-    const held = this.heldBy(key);
+    const { clock, events } = this.ports;
+    const injections = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
     const wish = wishOf(object, isInstant, clock.now());
-    if (!object.metadata.deletionTimestamp && !object.metadata.finalizers?.includes(FINALIZER)) {
-      await this.patch(object, { metadata: { finalizers: [...(object.metadata.finalizers ?? []), FINALIZER] } });
+    const { deletionTimestamp, finalizers = [] } = object.metadata;
+    if (!deletionTimestamp && !finalizers.includes(FINALIZER)) {
+      await this.patch(object, { metadata: { finalizers: [...finalizers, FINALIZER] } });
       return undefined; // the change comes back as an event
     }
-    if (wish.phase === "Run" && [...held.values()].some(({ stopped }) => stopped.aborted)) {
+    if (wish.phase === "Run" && [...injections.held.values()].some(({ stopped }) => stopped.aborted)) {
       events.event(object, "Normal", "Paused", `Somebody has healed the fault. It goes on without the annotation ${PAUSE}`);
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
     }
-    const before = object.status?.experiment.containerRecords;
-    if (object.status && !before && !object.metadata.deletionTimestamp) return undefined; // no target was found, and there is no second try
-    let records = before;
-    let strikes: Strike[] = [];
-    if (wish.phase === "Run" && !(isInstant && before?.every(({ phase }) => phase === "Injected"))) {
-      try {
-        strikes = await this.strikes(object, before);
-        records ??= strikes.map(({ id }) => newRecord(id));
-      } catch (error) {
-        if (!(error instanceof NoTargetError)) throw error;
-        events.event(object, "Warning", "Failed", `Failed to select targets: ${error.message}`);
-        await this.writeStatus(object, statusOf(wish, undefined));
-        return undefined;
-      }
+    if (wish.phase === "Stop") injections.deleted.clear();
+    const isNewPhase = object.status?.experiment.desiredPhase !== wish.phase;
+    if (isNewPhase) {
+      const [reason, message] = ANNOUNCEMENTS[wish.phase === "Run" ? "started" : wish.why];
+      events.event(object, "Normal", reason, message);
     }
-    const after = await Promise.all((records ?? []).map((record) => this.bring(object, wish, record, strikes)));
-    this.tell(object, wish, before, after);
-    const status = statusOf(wish, after);
-    if (!semanticEqual(status, object.status ?? {})) await this.writeStatus(object, status);
-    if (object.metadata.deletionTimestamp && mayGo({ ...object, status }, isInstant)) {
-      await this.patch(object, { metadata: { finalizers: (object.metadata.finalizers ?? []).filter((name) => name !== FINALIZER) } });
+    let before = object.status?.experiment.containerRecords;
+    let written = object.status;
+    const write = async (records: readonly TargetRecord[] | undefined) => {
+      const status = statusOf(wish, records, isPaused(object));
+      if (!semanticEqual(status, written ?? {})) await this.patch(object, { status });
+      written = status;
+    };
+    const isPending = ({ id, selectorKey, phase }: TargetRecord) =>
+      selectorKey === "." && (isInstant ? phase !== "Injected" : !injections.held.has(id) && !injections.deleted.has(id));
+    let found = NOT_FOUND;
+    // If no target was found, there is no second try until the object is paused and resumed.
+    if (!before && !deletionTimestamp && (!object.status || (isNewPhase && wish.phase === "Run"))) {
+      found = await this.find(object, injections, undefined);
+      if (found.strikes.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.whyNot}`);
+      else {
+        before = recordsOf(found.strikes);
+        // The choice is stored before anything is hit. Otherwise a failed write would be followed by another choice.
+        await write(before);
+      }
+    } else if (wish.phase === "Run" && before?.some(isPending)) found = await this.find(object, injections, before);
+    const after = before && (await this.bringAll(object, injections, wish, before, found));
+    this.tell(object, before, after);
+    await write(after);
+    if (deletionTimestamp && mayGo({ ...object, status: written! }, isInstant)) {
+      await this.patch(object, { metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) } });
       return undefined;
     }
-    const wanted = wish.phase === "Run" ? "Injected" : "Not Injected";
-    if (!isInstant && after.some(({ phase }) => phase !== wanted)) return { requeueAfter_ms: RETRY_MS };
+    const isUnfinished = wish.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
+    if (!isInstant && after?.some(isUnfinished)) return { requeueAfter_ms: RETRY_MS };
     return wish.phase === "Run" && wish.end_ms !== undefined ? { requeueAfter_ms: wish.end_ms - clock.now() } : undefined;
   }
 
-  /** Finds the targets at the first time, and the same ones again afterwards. */
-  private async strikes(object: ChaosObject, chosen: readonly TargetRecord[] | undefined): Promise<Strike[]> {
+  /** Chooses the targets at the first time, and finds the same ones again afterwards. */
+  private async find(object: ChaosObject, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
-    if (!errors.empty) throw new NoTargetError(errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "));
+    if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
     const context = await readContext(this.ports, object.metadata.namespace!, listedObjects(this.ports.api));
-    if (!chosen) return this.kind.strikes(object.spec, context);
     try {
-      return this.kind.strikes({ ...object.spec, mode: "all" }, context).filter(({ id }) => chosen.some((record) => record.id === id));
+      const all = this.kind.strikes(object.spec, chosen ? { ...context, chosen } : context);
+      // A static pod goes on when its mirror pod is deleted.
+      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid!]));
+      // A kill that is retried must not hit the replacement of its pod, which may have the same name.
+      const isReplaced = ({ id, kind }: Strike) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
+      const strikes = all.filter((strike) => !isReplaced(strike) && (!chosen || chosen.some(({ id }) => id === strike.id)));
+      for (const { id } of strikes) if (!held.has(id) && uids.has(id)) pods.set(id, uids.get(id)!);
+      return { ...NOT_FOUND, strikes };
     } catch (error) {
-      if (error instanceof NoTargetError) return []; // all of them are gone, or not back yet
-      throw error;
+      if (!(error instanceof NoTargetError)) throw error;
+      return { strikes: [], whyNot: error.message };
     }
   }
 
+  /** The pods of `target` have no faults of their own, so their records follow those of the sources. */
+  private async bringAll(object: ChaosObject, injections: Injections, wish: Wish, records: readonly TargetRecord[], found: Found) {
+    const isSource = ({ selectorKey }: TargetRecord) => selectorKey === ".";
+    const sources = await Promise.all(records.filter(isSource).map((record) => this.bring(object, injections, wish, record, found)));
+    const isInjected = sources.some(({ phase }) => phase === "Injected");
+    const follow = (record: TargetRecord) => {
+      if ((record.phase === "Injected") === isInjected) return record;
+      const message = `${isInjected ? "hit" : "healed"} as a target of the selected pods`;
+      return recorded(record, isInjected ? "Apply" : "Recover", message, false, this.ports.clock.now());
+    };
+    return [...sources, ...records.filter((record) => !isSource(record)).map(follow)];
+  }
+
   /** Brings one target to the phase that is wished. */
-  private async bring(object: ChaosObject, wish: Wish, record: TargetRecord, strikes: readonly Strike[]): Promise<TargetRecord> {
+  private async bring(object: ChaosObject, injections: Injections, wish: Wish, record: TargetRecord, found: Found): Promise<TargetRecord> {
     const { clock, control } = this.ports;
+    const { held, done, deleted } = injections;
+    const { id } = record;
     const key = ownKey(object) as string;
-    const held = this.heldBy(key);
-    const fault = held.get(record.id);
-    const run = wish.phase === "Run";
-    try {
-      if (run && !fault) {
-        const strike = strikes.find(({ id }) => id === record.id);
-        // A target that is gone counts as recovered. One that was hit at once needs nothing more.
-        if (!strike || (strike.kind === "once" && record.phase === "Injected")) return record;
-        if (strike.kind === "once") return recorded(record, "Apply", (await strike.run()).message, false, clock.now());
-        const begun = await HeldFault.begin(control, clock, strike.fault, this.ownerOf(key));
-        held.set(record.id, begun);
-        begun.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
-        const message = begun.struck ? begun.effect : strike.what;
-        return record.phase === "Injected" ? record : recorded(record, "Apply", message, false, clock.now());
-      }
-      if (!run && record.phase === "Injected") {
+    const fault = held.get(id);
+    const isInjected = record.phase === "Injected";
+    const applied = (message: string) => (isInjected ? record : recorded(record, "Apply", message, false, clock.now()));
+    const isInstant = this.kind.isInstant(object.spec);
+    if (wish.phase === "Stop" || (deleted.has(id) && !isInstant)) {
+      try {
         // An earlier process may have injected it. flotillad has healed it then, because nobody renewed the lease.
         const { effect } = fault ? await fault.release() : { effect: "it had ended by itself" };
-        held.delete(record.id);
-        return recorded(record, "Recover", `healed: ${effect}`, false, clock.now());
+        held.delete(id);
+        const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;
+        return isInjected ? recorded(record, "Recover", message, false, clock.now()) : record;
+      } catch (error) {
+        return recorded(record, "Recover", errorMessage(error), true, clock.now());
       }
-      return record;
+    }
+    if (fault) return applied(fault.effect);
+    if (isInjected && isInstant) return record;
+    if (done.has(id)) return applied(done.get(id)!);
+    try {
+      const strike = found.strikes.find((each) => each.id === id);
+      if (!strike) throw new NoTargetError(found.whyNot);
+      if (strike.kind === "once") {
+        const { message } = await strike.run();
+        done.set(id, message);
+        return applied(message);
+      }
+      const begun = await HeldFault.begin(control, clock, strike.fault, this.ownerOf(key));
+      held.set(id, begun);
+      begun.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
+      return applied(begun.struck ? begun.effect : strike.what);
     } catch (error) {
-      return recorded(record, run ? "Apply" : "Recover", (error as Error).message, true, clock.now());
+      // The record may say "Injected" for the fault of an earlier process, which has ended with it.
+      return recorded({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
     }
   }
 
@@ -148,47 +231,46 @@ export class FaultController {
     return `${this.kind.name} ${key}`;
   }
 
-  /** The targets of an object are hit at the same time, so they must share this map from the start. */
-  private heldBy(key: string): Held {
-    const held: Held = this.held.get(key) ?? new Map();
-    this.held.set(key, held);
-    return held;
+  private async injectionsOf(object: ChaosObject): Promise<Injections> {
+    const key = ownKey(object) as string;
+    const uid = object.metadata.uid!;
+    const known = this.injections.get(key);
+    if (known?.uid === uid) return known;
+    await this.forget(key);
+    // The faults of an earlier process, which has died, last until their leases run out. The object might be gone before.
+    await this.ports.control.healOwned(this.ownerOf(key));
+    const injections: Injections = { uid, held: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
+    this.injections.set(key, injections);
+    return injections;
   }
 
   /** Writes events about what has changed. */
-  private tell(object: ChaosObject, wish: Wish, before: readonly TargetRecord[] = [], after: readonly TargetRecord[] = []): void {
-    const { events } = this.ports;
-    for (const record of after) {
-      const old = before.find(({ id }) => id === record.id);
-      const last = record.events.at(-1);
-      if (!last || (old?.events.length === record.events.length && old.events.at(-1)?.timestamp === last.timestamp)) continue;
+  private tell(object: ChaosObject, before: readonly TargetRecord[] = [], after: readonly TargetRecord[] = []): void {
+    const known = new Set(before.map(({ events }) => events.at(-1)));
+    for (const { id, events } of after) {
+      const last = events.at(-1);
+      if (!last || known.has(last)) continue;
       const reason = last.type === "Failed" ? "Failed" : last.operation === "Apply" ? "Applied" : "Recovered";
-      events.event(
-        object,
-        last.type === "Failed" ? "Warning" : "Normal",
-        reason,
-        last.message?.includes(record.id) ? last.message : `${record.id}: ${last.message}`,
-      );
+      const message = last.message?.includes(id) ? last.message : `${id}: ${last.message}`;
+      this.ports.events.event(object, last.type === "Failed" ? "Warning" : "Normal", reason, message);
     }
-    const ended = before.some(({ phase }) => phase === "Injected") && !after.some(({ phase }) => phase === "Injected");
-    if (ended && wish.phase === "Stop" && wish.why === "over")
-      events.event(object, "Normal", "TimeUp", "Time up according to the duration");
   }
 
   private async forget(key: string): Promise<undefined> {
-    const faults = [...(this.held.get(key)?.values() ?? [])];
-    this.held.delete(key);
+    const faults = [...(this.injections.get(key)?.held.values() ?? [])];
+    this.injections.delete(key);
     await Promise.all(faults.map((fault) => fault.release()));
     return undefined;
   }
 
-  private writeStatus(object: ChaosObject, status: ChaosStatus): Promise<void> {
-    return this.patch(object, { status });
+  private async patch({ metadata }: ChaosObject, body: object): Promise<void> {
+    const options = { namespace: metadata.namespace! };
+    const written = await this.ports.api.patch(this.type, metadata.name!, { type: "merge", body }, options).catch(undefinedIfGone);
+    if (written) this.ownWrites.wrote(written);
   }
+}
 
-  private async patch({ metadata }: KubeObject, body: object): Promise<void> {
-    await this.ports.api.patch(this.type, metadata.name!, { type: "merge", body }, { namespace: metadata.namespace! }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
-  }
+function recordsOf(strikes: readonly Strike[]): TargetRecord[] {
+  const peers = new Set(strikes.flatMap(({ peers = [] }) => peers));
+  return [...strikes.map(({ id }) => newRecord(id)), ...[...peers].map((id) => newRecord(id, ".Target"))];
 }

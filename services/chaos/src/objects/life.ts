@@ -1,5 +1,6 @@
 import { rfc3339 } from "@flotilla/base";
 import { parseDuration } from "@flotilla/process";
+import type { SelectorKey } from "../kinds/fault-kind.ts";
 import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type TargetRecord } from "./types.ts";
 
 /** Holds the object until its fault is healed. */
@@ -18,11 +19,13 @@ export type Wish = { phase: "Run"; end_ms?: number } | { phase: "Stop"; why: "de
 export function wishOf({ metadata, spec }: ChaosObject, isInstant: boolean, now_ms: number): Wish {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
-  if (metadata.annotations?.[PAUSE] === "true") return { phase: "Stop", why: "paused" };
-  if (spec.duration === undefined) return { phase: "Run" };
-  const end_ms = Date.parse(metadata.creationTimestamp!) + parseDuration(spec.duration)!;
-  return now_ms < end_ms ? { phase: "Run", end_ms } : { phase: "Stop", why: "over" };
+  const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp!) + parseDuration(spec.duration)!;
+  if (end_ms !== undefined && now_ms >= end_ms) return { phase: "Stop", why: "over" };
+  if (isPaused({ metadata })) return { phase: "Stop", why: "paused" };
+  return end_ms === undefined ? { phase: "Run" } : { phase: "Run", end_ms };
 }
+
+export const isPaused = ({ metadata }: Pick<ChaosObject, "metadata">): boolean => metadata.annotations?.[PAUSE] === "true";
 
 /** Whether a deleted object may go. */
 export const mayGo = ({ metadata, status }: ChaosObject, isInstant: boolean): boolean =>
@@ -30,9 +33,9 @@ export const mayGo = ({ metadata, status }: ChaosObject, isInstant: boolean): bo
   isInstant ||
   !(status?.experiment.containerRecords ?? []).some(({ phase }) => phase === "Injected");
 
-export const newRecord = (id: string): TargetRecord => ({
+export const newRecord = (id: string, selectorKey: SelectorKey = "."): TargetRecord => ({
   id,
-  selectorKey: ".",
+  selectorKey,
   phase: "Not Injected",
   injectedCount: 0,
   recoveredCount: 0,
@@ -47,6 +50,9 @@ export function recorded(
   failed: boolean,
   now_ms: number,
 ): TargetRecord {
+  const last = record.events.at(-1);
+  // Each change of the status causes another attempt at once, so a failure that repeats is recorded only the first time.
+  if (failed && last?.type === "Failed" && last.operation === operation && last.message === message) return record;
   const event = { type: failed ? "Failed" : "Succeeded", operation, message, timestamp: rfc3339(now_ms) } as const;
   const events = [...record.events, event].slice(-EVENTS_MAX);
   if (failed) return { ...record, events };
@@ -55,8 +61,12 @@ export function recorded(
     : { ...record, events, phase: "Not Injected", recoveredCount: record.recoveredCount + 1 };
 }
 
-/** @param records undefined if no target was found */
-export function statusOf(wish: Wish, records: readonly TargetRecord[] | undefined): ChaosStatus {
+/** @param records undefined if no target was found @param paused whether the object has the annotation, also after its time is over */
+export function statusOf(
+  wish: Wish,
+  records: readonly TargetRecord[] | undefined,
+  paused = wish.phase === "Stop" && wish.why === "paused",
+): ChaosStatus {
   const condition = (type: ChaosCondition["type"], isTrue: boolean): ChaosCondition => ({ type, status: isTrue ? "True" : "False" });
   const all = (phase: TargetRecord["phase"]) => records?.every((record) => record.phase === phase) === true;
   return {
@@ -64,7 +74,7 @@ export function statusOf(wish: Wish, records: readonly TargetRecord[] | undefine
       condition("Selected", records !== undefined && records.length > 0),
       condition("AllInjected", all("Injected")),
       condition("AllRecovered", all("Not Injected")),
-      condition("Paused", wish.phase === "Stop" && wish.why === "paused"),
+      condition("Paused", paused),
     ],
     experiment: { desiredPhase: wish.phase, ...(records ? { containerRecords: [...records] } : {}) },
   };

@@ -37,7 +37,10 @@ const CLOCK = 'process.stdin.on("data", () => console.log(Date.now() / 1000))';
 const node = (t: TestContext) => start(t, process.execPath, "-e", CLOCK);
 
 const begin = (pid: number, offsetMs: number, seed = 1) =>
-  startClockFault({ clock: systemClock, random: seededRandom(seed), log: silentLogger }, { pids: [pid], offsetMs });
+  startClockFault(
+    { clock: systemClock, random: seededRandom(seed), log: silentLogger },
+    { processes: [{ pid, startTicks: readStat(pid)?.start_ticks ?? "" }], offsetMs },
+  );
 
 test("a running process reads a wrong time until the fault ends", { skip }, async (t) => {
   const { child, offBy, errors } = node(t);

@@ -9,14 +9,15 @@ const LOOK_MS = 250;
 const LEASE_S = 5;
 
 /** Makes the time of day wrong for some processes and their children. Monotonic clocks, and with them timers, don't change. */
-export async function startClockFault({ clock, random, log }: AgentPorts, { pids, offsetMs }: ClockTask): Promise<RunningFault> {
+export async function startClockFault({ clock, random, log }: AgentPorts, { processes, offsetMs }: ClockTask): Promise<RunningFault> {
   if (process.arch !== "x64") throw new Error("only processors of the type x86-64 can give single processes a wrong clock");
   const owner = Buffer.from(random.bytes(8)).readBigInt64LE();
+  const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, start_ticks: startTicks }));
   const shifted = new Map<string, { id: ProcessId; name: string }>();
   const problems = new Set<string>();
   const look = () => {
     const now_s = Math.floor(clock.now() / 1000);
-    for (const id of pids.flatMap(familyOf)) {
+    for (const id of roots.flatMap(familyOf)) {
       try {
         shiftClock(id, { until_s: now_s + LEASE_S, offset_ms: offsetMs, owner }, now_s);
         shifted.set(`${id.pid}/${id.start_ticks}`, { id, name: nameOf(id) });
@@ -36,9 +37,8 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { pids
     },
     async stop() {
       timer.cancel();
-      const all = new Map([...shifted.values()].map(({ id }) => [id.pid, id]));
       // Children may have started since the last look, and have their parent's clock.
-      for (const id of [...all.values()].flatMap(({ pid }) => familyOf(pid))) all.set(id.pid, id);
+      const all = new Map([...shifted.values()].flatMap(({ id }) => familyOf(id)).map((id) => [id.pid, id]));
       for (const id of all.values()) {
         try {
           restoreClock(id, owner);
@@ -51,10 +51,11 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { pids
   };
 }
 
-/** Returns a process with all that it has started, and what these have started. */
-function familyOf(pid: number): ProcessId[] {
-  const stat = readStat(pid);
-  return stat && isAlive(stat) ? [stat, ...childrenOf(pid).flatMap(familyOf)] : [];
+/** Returns a process with all that it has started, and what these have started. Returns none if its pid is another's by now. */
+function familyOf(id: ProcessId): ProcessId[] {
+  if (!isAlive(id)) return [];
+  const children = childrenOf(id.pid).flatMap((pid) => readStat(pid) ?? []);
+  return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(familyOf)];
 }
 
 const nameOf = ({ pid }: ProcessId): string => commandLine(pid).split(/[\0 ]/)[0]!.split("/").at(-1)!;

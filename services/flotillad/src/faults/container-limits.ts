@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { join } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
 import type { StressedContainer } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
 import { UsageError } from "../errors.ts";
 
@@ -35,10 +36,6 @@ function groupsOf(pid: number | "self"): Map<string, string> {
   return new Map(used.map(([, names = "", ...path]) => [names, path.join(":")]));
 }
 
-function readOr(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8").trim();
-  } catch {
-    return undefined;
-  }
-}
+/** Returns undefined if this version of cgroups has no such file, or if the process or its cgroup has just ended. */
+const readOr = (path: string): string | undefined =>
+  unlessErrorCode(["ENOENT", "ESRCH", "ENODEV"], () => readFileSync(path, "utf8").trim());

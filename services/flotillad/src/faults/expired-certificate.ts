@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import type { Clock, Random } from "@flotilla/base";
+import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
@@ -67,8 +67,12 @@ export class ExpiredCertificate implements Injected {
   }
 
   async effect(): Promise<Effect> {
-    const end = await this.servedUntil().catch(() => undefined);
-    if (end === undefined) return { struck: 0, text: "the component does not answer" };
+    let end: number;
+    try {
+      end = await this.servedUntil();
+    } catch (error) {
+      return { struck: 0, text: `the component does not answer: ${errorMessage(error)}` };
+    }
     const day = new Date(end).toISOString().slice(0, 10);
     return end < this.ports.clock.now()
       ? { struck: 1, text: `the certificate expired on ${day}` }

@@ -47,7 +47,9 @@ export class FaultAgent {
     const agent = this.start();
     this.endLater();
     // Its first output says that it waits for tasks.
-    if (!agent.stdout!.readableDidRead) await Promise.race([once(agent.stdout!, "data"), once(agent, "close")]).catch(() => {});
+    if (agent.stdout!.readableDidRead) return;
+    // If it can't be started, the first fault that needs it reports why.
+    await Promise.allSettled([Promise.race([once(agent.stdout!, "data"), once(agent, "close")])]);
   }
 
   /** Resolves when the fault takes effect. @throws UsageError if it can't */

@@ -10,6 +10,11 @@ export interface Effect {
 export interface Injected {
   /** Unix time at which the fault began to take effect, if that takes a moment. */
   readonly since_ms?: number | undefined;
+  /**
+   * Names what only one fault can control at a time, such as "the disk of etcd@cp1". A second fault would replace the first one, or be
+   * taken back with it, so it is refused.
+   */
+  readonly exclusive?: readonly string[];
   /** Makes the target fail. It is called again and again while the fault lasts, to hit what has started again since. */
   strike(): Promise<void>;
   effect(): Promise<Effect>;

@@ -42,6 +42,16 @@ function setup(injected: Injected, leftovers: readonly SavedFault[] = []) {
   return { clock, disk, leases };
 }
 
+test("a second fault of what only one can control is refused, and leaves the first alone", async () => {
+  const { seen, injected } = target();
+  const { disk, leases } = setup({ ...injected, exclusive: ["the disk of etcd@cp1"] });
+  const { id } = await leases.inject(FAULT, "the first", 1000);
+  await assert.rejects(leases.inject(FAULT, "the second", 1000), /the disk of etcd@cp1 already has the fault \w+ of the first/);
+  assert.deepEqual([seen, disk.faults.length], [{ strikes: 1, healed: false }, 1]);
+  await leases.heal([id]);
+  await leases.inject(FAULT, "the second", 1000);
+});
+
 test("a fault is struck again while its lease is renewed, and ends when nobody renews it", async () => {
   const { seen, injected } = target();
   const { clock, disk, leases } = setup(injected);

@@ -1,6 +1,6 @@
 import { Backoff, type Clock, type Logger, type Random, randomName, type Timer } from "@flotilla/base";
 import type { ActiveFault, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { HealedFaultError, NoSuchFaultError } from "../errors.ts";
+import { HealedFaultError, NoSuchFaultError, UsageError } from "../errors.ts";
 import type { Effect, Injected } from "./injected.ts";
 import { Leftover } from "./leftover.ts";
 
@@ -91,6 +91,7 @@ export class FaultLeases {
     const id = randomName(random);
     const fault = await this.ports.settle(wanted);
     const injected = await this.ports.prepare(id, fault);
+    this.refuseOverlap(injected);
     const [since_ms, expires_ms] = [clock.now(), this.expiry(lease_ms)];
     const entry: Entry = {
       id,
@@ -113,13 +114,20 @@ export class FaultLeases {
       await entry.striking;
     } catch (error) {
       entry.striking = undefined;
-      await this.end(entry);
+      await Promise.allSettled([this.end(entry)]); // a failure is logged and retried, and must not hide why the fault failed
       throw error;
     }
     entry.striking = undefined;
     entry.since_ms = injected.since_ms ?? since_ms;
     log.warn("injected a fault", { id, owner, fault });
     return this.answer(entry, lease_ms);
+  }
+
+  private refuseOverlap({ exclusive = [] }: Injected): void {
+    for (const { id, owner, injected } of this.entries.values()) {
+      const taken = exclusive.find((name) => injected.exclusive?.includes(name));
+      if (taken) throw new UsageError(`${taken} already has the fault ${id} of ${owner}, and can't have both at once`);
+    }
   }
 
   /** Makes leases begin anew. @throws HealedFaultError if somebody has healed a fault, NoSuchFaultError if it ended otherwise */

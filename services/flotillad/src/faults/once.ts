@@ -4,6 +4,7 @@ export function once<K, T>(make: (key: K) => T, name: (key: K) => string = Strin
   return (key) => {
     const value = made.get(name(key)) ?? make(key);
     made.set(name(key), value);
+    // The caller gets the error from `value` itself.
     Promise.resolve(value).catch(() => made.delete(name(key)));
     return value;
   };

@@ -1,4 +1,5 @@
-import { readdirSync, readlinkSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { unlessErrorCode } from "@flotilla/base";
 import { isAlive, namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
 import { ContainerState, RuntimeServiceService as Cri } from "@flotilla/rpc/gen/cri/v1/api.ts";
@@ -22,7 +23,9 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
   const wanted = containers.filter(({ metadata }) => names.length === 0 || names.includes(metadata?.name ?? ""));
   const found = await Promise.all(
     wanted.map(async ({ id, metadata }): Promise<PodContainer | undefined> => {
-      const { info } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeout_ms: TIMEOUT_MS });
+      const { info, status } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeout_ms: TIMEOUT_MS });
+      // The container may have ended since it was listed, and its pid may belong to another process.
+      if (status?.state !== ContainerState.CONTAINER_RUNNING) return undefined;
       const { pid = 0 } = JSON.parse(info["info"] ?? "{}") as { pid?: number };
       const main = pid > 0 ? readStat(pid) : undefined;
       return main && { name: metadata?.name ?? id, main };
@@ -33,7 +36,7 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
 
 /**
  * Returns all processes of a container: those in the pid namespace of its first one. If that is the namespace of the whole machine, only
- * the first one is returned.
+ * the first one is returned. If the pod's containers share it, their mount namespaces tell their processes apart.
  * @param machine the file of the machine's process namespace
  */
 export function processesOf({ main }: PodContainer, machine: string | undefined): ProcessId[] {
@@ -41,5 +44,13 @@ export function processesOf({ main }: PodContainer, machine: string | undefined)
   const shared = [undefined, namespaceOf("self", "pid"), machine && readlinkSync(machine)];
   if (!isAlive(main) || shared.includes(namespace)) return [main];
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && namespaceOf(Number(name), "pid") === namespace);
-  return pids.flatMap((pid) => readStat(Number(pid)) ?? []);
+  const mounts = namespaceOf(main.pid, "mnt");
+  const isAlone = isFirstInNamespace(main.pid);
+  return pids.filter((pid) => isAlone || namespaceOf(Number(pid), "mnt") === mounts).flatMap((pid) => readStat(Number(pid)) ?? []);
+}
+
+/** Whether a process is number 1 in its own pid namespace, see NSpid in proc_pid_status(5). */
+function isFirstInNamespace(pid: number): boolean {
+  const status = unlessErrorCode(["ENOENT", "ESRCH"], () => readFileSync(`/proc/${pid}/status`, "utf8"));
+  return /^NSpid:.*\t1$/m.test(status ?? "");
 }

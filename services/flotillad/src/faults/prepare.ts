@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { readStat } from "@flotilla/process/proc.ts";
+import { isAlive, readStat } from "@flotilla/process/proc.ts";
 import {
   type ContainerFault,
   type Fault,
@@ -17,11 +17,13 @@ import type { Injected } from "./injected.ts";
 import { PacketLoss } from "./network-fault.ts";
 import { isLossOnly } from "./network-rules.ts";
 import { type PodContainer, podContainers, processesOf } from "./pod-containers.ts";
+import { hasSandbox } from "./pod-place.ts";
 import type { FaultPorts } from "./ports.ts";
-import { MachineFault, ProcessesFault } from "./process-fault.ts";
+import { MachineFault, type NamedProcess, ProcessesFault } from "./process-fault.ts";
 import { RestartFault } from "./restart-fault.ts";
 import { revisionsOf } from "./revisions.ts";
 import { StaleReads } from "./stale-reads.ts";
+import { StoppedContainers } from "./stopped-containers.ts";
 import { MemberFault } from "./store-fault.ts";
 import { planAgent } from "./with-agent.ts";
 
@@ -44,7 +46,7 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
       const machine = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.machine);
       if (!machine) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a machine of the control plane`);
       const holding = new AgentFault(id, () => planAgent(cluster, ports, kind), ports);
-      return new StaleReads(holding, revisionsOf(machine, ports));
+      return exclusively(new StaleReads(holding, revisionsOf(machine, ports)), [`the watch of kube-apiserver@${machine.name}`]);
     }
     case "store": {
       const { machine, faults } = kind.value;
@@ -63,14 +65,17 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
         const components = await cluster.components(({ name }) => name === machine);
         return components.some(({ component, pid }) => component === "etcd" && pid > 0 && readStat(pid) !== undefined);
       };
-      return new MemberFault(faults, await ports.member(machine), ports.clock, runs);
+      const parts = Object.entries({ disk, network, clock }).flatMap(([part, set]) => (set ? [`the ${part} of etcd@${machine}`] : []));
+      return exclusively(new MemberFault(faults, await ports.member(machine), ports.clock, runs), parts);
     }
-    case "certificate":
-      return new ExpiredCertificate(ports.layout, cluster.spec, kind.value, ports);
+    case "certificate": {
+      const certificate = `the certificate of ${kind.value.component}@${kind.value.machine}`;
+      return exclusively(new ExpiredCertificate(ports.layout, cluster.spec, kind.value, ports), [certificate]);
+    }
     case "cloud":
       return cloudFault(cluster, id, kind.value);
     case "container":
-      return containerFault(cluster, ports, kind.value);
+      return containerFault(cluster, ports, id, kind.value);
     case "restart": {
       const { machine } = kind.value;
       if (!cluster.machine(machine)) throw new UsageError(`there is no machine "${machine}"`);
@@ -83,27 +88,36 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
   }
 }
 
+const exclusively = (injected: Injected, exclusive: readonly string[]): Injected => Object.assign(injected, { exclusive });
+
 async function processFault(cluster: Cluster, clock: Clock, { target: text, state }: ProcessFault): Promise<Injected> {
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "machine") return new MachineFault(cluster, cluster.machine(target.name)!, state);
+  if (target.kind === "machine") {
+    return exclusively(new MachineFault(cluster, cluster.machine(target.name)!, state), [`the node ${target.name}`]);
+  }
   const hit = new Set(target.components.map(({ name }) => name));
   const machines = new Set(target.components.map(({ machine }) => machine));
-  let found = target.components;
+  const identify = (components: readonly { name: string; pid: number }[]): NamedProcess[] =>
+    components.flatMap(({ name, pid }) => {
+      const id = pid > 0 ? readStat(pid) : undefined;
+      return id ? [{ name, id }] : [];
+    });
+  let found = identify(target.components);
   const present = async () => {
     // To look for the components again takes some time, and frozen ones don't change.
-    if (!found.every(({ pid }) => readStat(pid)?.state === "T")) {
-      found = (await cluster.components(({ name }) => machines.has(name))).filter(({ name }) => hit.has(name));
+    if (found.length < hit.size || !found.every(({ id }) => isAlive(id) && readStat(id.pid)?.state === "T")) {
+      found = identify((await cluster.components(({ name }) => machines.has(name))).filter(({ name }) => hit.has(name)));
     }
     return found;
   };
-  return new ProcessesFault(present, state, clock);
+  return exclusively(new ProcessesFault(present, state, clock), state === ProcessFault_State.PAUSED ? [...hit] : []);
 }
 
 /** The containers are looked for again after this time, because the kubelet may have started them again. */
 const CONTAINERS_MS = 1000;
 
-async function containerFault(cluster: Cluster, ports: FaultPorts, fault: ContainerFault): Promise<Injected> {
+async function containerFault(cluster: Cluster, ports: FaultPorts, id: string, fault: ContainerFault): Promise<Injected> {
   const { machine, podUid, containers, state } = fault;
   const host = cluster.machine(machine);
   if (!host) throw new UsageError(`there is no machine "${machine}"`);
@@ -112,15 +126,21 @@ async function containerFault(cluster: Cluster, ports: FaultPorts, fault: Contai
     const found = await podContainers(runtime, podUid, containers);
     const processes = (container: PodContainer) =>
       state === ProcessFault_State.PAUSED ? processesOf(container, host.processNamespace) : [container.main];
-    return found.flatMap((container) => processes(container).map(({ pid }) => ({ name: `container ${container.name}`, pid })));
+    return found.flatMap((container) => processes(container).map((id) => ({ name: `container ${container.name}`, id })));
   };
   let [last, looked_ms] = [await look(), ports.clock.monotonic()];
-  if (last.length === 0) throw new UsageError(`no container of the pod runs on ${machine}`);
+  // Another fault may keep the containers stopped, which this one then does, too.
+  if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${machine}`);
   const recent = async () => {
     if (ports.clock.monotonic() - looked_ms > CONTAINERS_MS) [last, looked_ms] = [await look(), ports.clock.monotonic()];
     return last;
   };
-  return new ProcessesFault(recent, state, ports.clock);
+  const signaling = new ProcessesFault(recent, state, ports.clock);
+  if (state === ProcessFault_State.PAUSED)
+    return exclusively(signaling, [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))]);
+  if (!fault.keepStopped) return signaling;
+  if (last.length === 0 && !(await hasSandbox(runtime, podUid))) throw new UsageError(`the pod does not run on ${machine}`);
+  return new StoppedContainers(id, fault, cluster.layout.machine(machine).kubelet, signaling, ports.clock);
 }
 
 function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {

@@ -8,18 +8,24 @@ import type { Effect, Injected } from "./injected.ts";
 /** How long to wait for the kernel to carry out a signal before looking at its result. */
 const SIGNAL_MS = 500;
 
+/** A process to hit, with the name of the component or container that it belongs to. */
+export interface NamedProcess {
+  name: string;
+  id: ProcessId;
+}
+
 /** Keeps components or containers paused, or kills them each time they come back. */
 export class ProcessesFault implements Injected {
-  private readonly processes: () => Promise<{ name: string; pid: number }[]>;
+  private readonly processes: () => Promise<NamedProcess[]>;
   private readonly state: ProcessFault_State;
   private readonly clock: Clock;
   /** The processes that were hit, by pid. */
-  private readonly hit = new Map<number, { id: ProcessId; name: string }>();
+  private readonly hit = new Map<number, NamedProcess>();
   private hasStruck = false;
   since_ms: number | undefined;
 
-  /** @param processes returns the processes to hit, each with the name of what it belongs to. A pid is 0 if there is none now */
-  constructor(processes: () => Promise<{ name: string; pid: number }[]>, state: ProcessFault_State, clock: Clock) {
+  /** @param processes returns the processes to hit. They may have ended since they were found */
+  constructor(processes: () => Promise<NamedProcess[]>, state: ProcessFault_State, clock: Clock) {
     this.processes = processes;
     this.state = state;
     this.clock = clock;
@@ -27,10 +33,7 @@ export class ProcessesFault implements Injected {
 
   async strike(): Promise<void> {
     this.hasStruck = true;
-    const targets = (await this.processes()).flatMap(({ name, pid }) => {
-      const id = pid > 0 ? readStat(pid) : undefined;
-      return id && isAlive(id) && !this.isHit(id) ? [{ id, name }] : [];
-    });
+    const targets = (await this.processes()).filter(({ id }) => isAlive(id) && !this.isHit(id));
     for (const { id } of targets) signal(id, this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL");
     const end_ms = this.clock.monotonic() + SIGNAL_MS;
     while (!targets.every(({ id }) => this.isHit(id)) && this.clock.monotonic() < end_ms) await sleep(this.clock, 1);
@@ -51,7 +54,7 @@ export class ProcessesFault implements Injected {
     if (this.state !== ProcessFault_State.PAUSED) return; // a killed component is started again by its kubelet or by flotillad
     for (const { id } of this.hit.values()) signal(id, "SIGCONT");
     // A flotillad that has died may have paused processes that this object doesn't know. To find them takes longer, and may fail.
-    const found = (await this.processes()).flatMap(({ pid }) => (pid > 0 ? (readStat(pid) ?? []) : []));
+    const found = (await this.processes()).map(({ id }) => id).filter(isAlive);
     for (const id of found) signal(id, "SIGCONT");
     // A container runtime that has just started may not have said yet which processes there are.
     if (!this.hasStruck && found.length === 0) throw new Error("no process of the target is known yet");

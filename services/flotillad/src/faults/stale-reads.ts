@@ -1,3 +1,4 @@
+import { errorMessage } from "@flotilla/base";
 import type { Effect, Injected } from "./injected.ts";
 
 /** The revisions that prove the fault. */
@@ -33,8 +34,9 @@ export class StaleReads implements Injected {
       const stored = await this.revisions.stored();
       const served = await this.revisions.served();
       if (served < stored) this.last = { struck: stored - served, text: `answers from revision ${served}, and the store has ${stored}` };
-    } catch {
-      // The server or the store doesn't answer now. What was seen before still counts.
+    } catch (error) {
+      // The server or etcd doesn't answer now. What was seen before still counts.
+      if (this.last.struck === 0) return { struck: 0, text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}` };
     }
     return this.last;
   }

@@ -57,6 +57,7 @@ export class MemberFault implements Injected {
   }
 
   async effect(): Promise<Effect> {
+    // The fault may have ended the member. Whatever the error is, the counts from before still hold, and healing must go on.
     const reply = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
     if (reply) this.count(reply.struck);
     else await this.hasEnded();
@@ -78,15 +79,20 @@ export class MemberFault implements Injected {
         return;
       } catch (error) {
         // The faults have ended with the process. Kubelets may wait for minutes before they start it again.
-        if (!(await this.runs().catch(() => true))) return;
+        if (!(await this.mayRun())) return;
         if (this.clock.monotonic() > end_ms) throw error;
       }
     }
   }
 
+  /** If its node doesn't answer, for whatever reason, the member may still run and have the fault. */
+  private mayRun(): Promise<boolean> {
+    return this.runs().catch(() => true);
+  }
+
   /** Whether the member has ended and not started again. Kubelets may wait for minutes before they start it. */
   private async hasEnded(): Promise<boolean> {
-    if (await this.runs().catch(() => true)) return false;
+    if (await this.mayRun()) return false;
     this.countEnd();
     this.isDown = true;
     return true;

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { join } from "node:path";
-import type { Clock } from "@flotilla/base";
-import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { type Clock, errorMessage } from "@flotilla/base";
+import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type {
   ClockFault,
   DnsFault,
@@ -40,6 +40,11 @@ export type AgentKind =
 const identify = (processes: readonly (ProcessId | string | undefined)[]): string =>
   processes.map((each) => (typeof each === "object" ? `${each.pid}/${each.start_ticks}` : each)).join(" ");
 
+/** Tasks name network namespaces by a pid. If its process has ended meanwhile, the rules could end up in a foreign network. */
+function requireAlive(processes: readonly ProcessId[]): void {
+  if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
+}
+
 /** Finds the targets of a fault that an agent carries out. @throws UsageError if there are none */
 export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: AgentKind): Promise<AgentPlan> {
   const { driver } = ports;
@@ -64,6 +69,7 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
           })),
         );
         const cards = await cardsOf({ ...fault, podFlows }, findCables(cluster, driver, holder));
+        requireAlive(pods);
         return { $case: "link", value: { cards, fault } };
       };
       return { identity: identify([...pods, ...networks]), task };
@@ -76,6 +82,7 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
           throw new UsageError(`nothing listens on port ${fault.port} of the pod; name the port of its container, not that of a Service`);
         }
         const tls = fault.tls && (await tlsFiles(cluster.apiClient(), fault.tls));
+        requireAlive([process]);
         return { $case: "http", value: { fault, tls, network: networkOf(process) } };
       };
       return { identity: identify([process]), task };
@@ -86,6 +93,7 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
       const task = async (): Promise<Task> => {
         const { inside, outside } = await findCables(cluster, driver, holder).pod(pod);
         const questions = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
+        requireAlive([await holder(pod)]);
         return { $case: "dns", value: { questions, answers: { ...outside, matches: [] }, fault } };
       };
       return { identity: identify([await holder(pod)]), task };
@@ -100,7 +108,8 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
     }
     case "clock": {
       const found = await containersOf(cluster, ports, kind.value);
-      const value = { pids: found.map(({ main }) => main.pid), offsetMs: kind.value.offsetMs };
+      const processes = found.map(({ main }) => ({ pid: main.pid, startTicks: main.start_ticks }));
+      const value = { processes, offsetMs: kind.value.offsetMs };
       return { identity: identify(found.map(({ main }) => main)), task: async () => ({ $case: "clock", value }) };
     }
     case "staleReads": {
@@ -125,15 +134,16 @@ function storeWatchTask({ spec }: Cluster, { layout, driver }: FaultPorts, machi
 }
 
 /**
- * Replaces names by their addresses. The host looks them up, so names of Services in the cluster are unknown here. HOST_NAME, by which
+ * Replaces names by their addresses. The host looks them up; the caller has replaced the names of Services. HOST_NAME, by which
  * pods reach the host, is known as well.
  */
 async function resolve(texts: readonly string[], hostAddress: string): Promise<string[]> {
   const found = texts.map(async (text) => {
     if (isAddressOrRange(text)) return [text];
     if (text === HOST_NAME) return [hostAddress];
-    const addresses = await lookup(text, { all: true }).catch(() => []);
-    if (addresses.length === 0) throw new UsageError(`this machine finds no address of "${text}"`);
+    const addresses = await lookup(text, { all: true }).catch((cause) => {
+      throw new UsageError(`"${text}" is no Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
+    });
     return addresses.map(({ address }) => address);
   });
   return (await Promise.all(found)).flat();

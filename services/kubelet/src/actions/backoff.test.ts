@@ -47,3 +47,18 @@ test("an experiment can suspend the delays for a while, and its restarts don't c
   clock.advance(5000);
   assert.equal(left_ms(), 10_000);
 });
+
+test("a fault keeps the containers of one pod stopped until it expires", (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "kubelet-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const clock = new FakeClock();
+  const delays = new RestartDelays(clock, directory, 300_000);
+  const held = (uid: string) => ["a", "b"].filter((container) => delays.isHeld(uid, container));
+  writeFileSync(join(directory, "keep-stopped.u1.first"), `${clock.now() + 1000}`);
+  writeFileSync(join(directory, "keep-stopped.u1.second"), `${clock.now() + 2000} b`);
+  assert.deepEqual([held("u1"), held("u")], [["a", "b"], []]);
+  clock.advance(1000);
+  assert.deepEqual(held("u1"), ["b"]);
+  clock.advance(1000);
+  assert.deepEqual(held("u1"), []);
+});

@@ -1,7 +1,8 @@
-import { readFileSync, watch } from "node:fs";
+import { existsSync, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { KeyedBackoff } from "./backoff.ts";
+import { HOLD_PREFIX, isHeld } from "./container-holds.ts";
 
 /** Holds the Unix time in milliseconds until which containers start again at once. */
 const FILE = "restart-at-once";
@@ -29,11 +30,16 @@ export class RestartDelays extends KeyedBackoff {
     if (!this.areSuspended()) super.next(key, event_ms);
   }
 
-  /** Calls `changed` when the delays are suspended, because containers may be waiting. */
+  /** Whether a fault keeps this container stopped. */
+  isHeld(podUid: string, container: string): boolean {
+    return isHeld(this.directory, podUid, container, this.clock.now());
+  }
+
+  /** Calls `changed` when the delays are suspended or a fault has released containers, because containers may be waiting. */
   follow(changed: () => void, signal: AbortSignal): void {
     try {
       watch(this.directory, { signal, persistent: false }, (_, name) => {
-        if (name === FILE) changed();
+        if (name === FILE || (name?.startsWith(HOLD_PREFIX) && !existsSync(join(this.directory, name)))) changed();
       }).on("error", () => {});
     } catch {
       // Without the notice, waiting containers start at the end of their back-off.

@@ -222,6 +222,9 @@ async function start(
     init.includes(container) ? "init_container" : mainContainers(pod).includes(container) ? "container" : "ephemeral_container";
   const one = async (container: Container) => {
     try {
+      if (typeOf(container) !== "ephemeral_container" && kit.restarts.isHeld(pod.metadata.uid!, container.name)) {
+        throw new StartError("RunContainerError", "the fault pod-failure keeps this container stopped");
+      }
       await startContainer(kit, pod, container, observed, context, (id) => memory.resources.started(container, id));
       memory.failures.delete(container.name);
       kit.work?.containerStarted(typeOf(container));

@@ -1,7 +1,7 @@
 import type { Component, PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { idOf, type PodTarget } from "../components.ts";
+import { idOf, type PodTarget, placeOf } from "../components.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
-import type { ServiceAddresses } from "../services.ts";
+import { resolveInCluster, type ServiceAddresses } from "../services.ts";
 
 /** One end of a connection. */
 export type End =
@@ -29,14 +29,15 @@ export function endOf({ pod, component }: PodTarget, { machines }: FaultContext)
   if (hostNetwork) throw new NoTargetError(`${id} uses the network of its machine; hit ${nodeName} by a PhysicalMachineChaos instead`);
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
   if (addresses.length === 0) throw new NoTargetError(`${id} has no address yet`);
-  return { kind: "pod", id, name, place: { machine: nodeName, uid: pod.metadata.uid! }, addresses };
+  return { kind: "pod", id, name, place: placeOf(pod), addresses };
 }
 
-/** Reads an entry of `externalTargets`: an address, a range or a name, each with or without a port. */
-export function outsideEnd(text: string): End {
+/** Reads an entry of `externalTargets`: an address, a range or a name, each with or without a port. flotillad resolves external names. */
+export function outsideEnd(text: string, { services, namespace }: FaultContext): End {
   // More than one colon belongs to an IPv6 address.
   const [, address = text, port] = /^([^:]*):(\d+)$/.exec(text) ?? [];
-  return { kind: "outside", name: text, addresses: [address], ports: port ? [Number(port)] : [] };
+  const inCluster = resolveInCluster(address, services, namespace);
+  return { kind: "outside", name: text, addresses: inCluster.length > 0 ? inCluster : [address], ports: port ? [Number(port)] : [] };
 }
 
 /**

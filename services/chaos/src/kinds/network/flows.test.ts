@@ -37,13 +37,21 @@ const WORLD: FaultContext = {
   ],
   nodes: [],
   services: [
-    { addresses: ["10.96.0.5"], endpoints: [{ address: "10.244.4.2", port: 5432 }] },
+    { namespace: "default", name: "db", addresses: ["10.96.0.5"], endpoints: [{ address: "10.244.4.2", port: 5432 }] },
     {
+      namespace: "shop",
+      name: "shared",
       addresses: ["10.96.0.6"],
       endpoints: [
         { address: "10.244.4.2", port: 80 },
         { address: "10.244.9.9", port: 80 },
       ],
+    },
+    {
+      namespace: "shop",
+      name: "set",
+      addresses: [],
+      endpoints: [0, 1].map((i) => ({ address: `10.244.7.${i}`, port: 0, hostname: `set-${i}` })),
     },
   ],
   machines: ["cp1", "cp2"].map((name, i) => ({ name, role: "", address: `172.30.0.${11 + i}`, state: "running", runtime: "" })),
@@ -53,16 +61,23 @@ const WORLD: FaultContext = {
   now: () => 0,
 };
 
-const named = (name: string) => ({
+/** @param names of pods, separated by spaces */
+const named = (names: string) => ({
   mode: "all" as const,
-  selector: { pods: { default: [name], "kube-system": [name] } },
+  selector: { pods: { default: names.split(" "), "kube-system": names.split(" ") } },
 });
 
-/** Returns the flows of a partition in the form "where: from > to". */
-function flows(from: string, to: string | undefined, direction: "to" | "from" | "both", externalTargets?: string[]): string[] {
+/** Returns the flows of a fault in the form "where: from > to". */
+function flows(
+  from: string,
+  to: string | undefined,
+  direction: "to" | "from" | "both",
+  externalTargets?: string[],
+  action: "partition" | "delay" = "partition",
+): string[] {
   const spec = {
     ...named(from),
-    action: "partition" as const,
+    action,
     direction,
     ...(to ? { target: named(to) } : {}),
     ...(externalTargets ? { externalTargets } : {}),
@@ -80,11 +95,42 @@ function flows(from: string, to: string | undefined, direction: "to" | "from" | 
   });
 }
 
-test("packets between two pods are hit at the first one, also if it asks by a Service that only the other serves", () => {
-  assert.deepEqual(flows("web", "db", "to"), ["uid-web: pod > 10.244.4.2:", "uid-web: pod > 10.96.0.5:"]);
-  // The database answers at its Service, so what the web server gets comes from the Service's address.
+const delayed = (from: string, to: string, direction: "to" | "from" | "both") => flows(from, to, direction, undefined, "delay").sort();
+
+test("packets between two pods are delayed at the first one, also if it asks by a Service that only the other serves", () => {
+  assert.deepEqual(delayed("web", "db", "to"), ["uid-web: pod > 10.244.4.2:", "uid-web: pod > 10.96.0.5:"]);
+  assert.deepEqual(delayed("web", "db", "from"), ["uid-web: 10.244.4.2: > pod", "uid-web: 10.96.0.5: > pod"]);
+  // The database sees its client's address, also through the Service. A second rule at the client would delay its responses twice.
+  assert.deepEqual(delayed("db", "web", "to"), ["uid-db: pod > 10.244.3.2:"]);
+});
+
+test("pods that are both source and target are delayed once each way", () => {
+  assert.deepEqual(delayed("web db", "web db", "both"), [
+    "uid-db: pod > 10.244.3.2:",
+    "uid-db: pod > 10.96.0.5:",
+    "uid-web: pod > 10.244.4.2:",
+    "uid-web: pod > 10.96.0.5:",
+  ]);
+  assert.deepEqual(delayed("etcd-cp1 etcd-cp2", "etcd-cp1 etcd-cp2", "both"), [
+    "cp1:2379,2380 > cp2:2379,2380",
+    "cp2:2379,2380 > cp1:2379,2380",
+  ]);
+});
+
+test("a partition also has rules at a target behind a Service, which may have other endpoints", () => {
+  assert.deepEqual(flows("web", "db", "to"), ["uid-web: pod > 10.244.4.2:", "uid-web: pod > 10.96.0.5:", "uid-db: 10.244.3.2: > pod"]);
+  assert.deepEqual(flows("web", "db", "from"), ["uid-web: 10.244.4.2: > pod", "uid-web: 10.96.0.5: > pod", "uid-db: pod > 10.244.3.2:"]);
   assert.deepEqual(flows("db", "web", "to"), ["uid-db: pod > 10.244.3.2:", "uid-web: 10.96.0.5: > pod"]);
-  assert.deepEqual(flows("web", "db", "from"), ["uid-web: 10.244.4.2: > pod", "uid-web: 10.96.0.5: > pod"]);
+});
+
+test("externalTargets can name Services and the pods of headless ones", () => {
+  const to = (name: string) => flows("web", undefined, "to", [name]).join();
+  for (const name of ["db", "db.default", "db.default.svc", "db.default.svc.cluster.local."])
+    assert.equal(to(name), "uid-web: pod > 10.96.0.5:");
+  assert.equal(to("shared.shop.svc.cluster.local:80"), "uid-web: pod > 10.96.0.6:80");
+  assert.equal(to("set.shop"), "uid-web: pod > 10.244.7.0+10.244.7.1:");
+  assert.equal(to("set-1.set.shop.svc.cluster.local"), "uid-web: pod > 10.244.7.1:");
+  assert.equal(to("db.example.com"), "uid-web: pod > db.example.com:");
 });
 
 test("packets between a component and a pod are hit at the pod, whichever was selected first", () => {

@@ -33,18 +33,20 @@ const BYTES: Record<string, number> = {
 };
 const percent: JsonSchema = { type: "string", pattern: "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$" };
 const correlation: JsonSchema = { ...percent, default: "0" };
-const rate: JsonSchema = { type: "string", pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).join("|")})$` };
+/** Chaos Mesh ignores the case of units, so "1Mbps" is a megabyte per second, as for tc. */
+const anyCase = (unit: string): string => [...unit].map((letter) => `[${letter}${letter.toUpperCase()}]`).join("");
+const rate: JsonSchema = { type: "string", pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).map(anyCase).join("|")})$` };
 const bytes: JsonSchema = { type: "integer", minimum: 1 };
 
-/** Delays are set in whole milliseconds, so a shorter one would have no effect. */
+/** Delays are set in whole milliseconds, so a shorter one would have no effect. Zero asks for none, as in the first step of a series. */
 export const LATENCY_RULE: Rule = {
-  rule: "duration(self.latency) >= duration('1ms')",
-  message: "must be at least a millisecond",
+  rule: "duration(self.latency) == duration('0s') || duration(self.latency) >= duration('1ms')",
+  message: "must be zero or at least a millisecond",
   fieldPath: ".latency",
 };
 export const shareRule = (field: string): Rule => ({
-  rule: `double(self.${field}) >= 0.1`,
-  message: "must be at least 0.1 percent",
+  rule: `double(self.${field}) == 0.0 || double(self.${field}) >= 0.1`,
+  message: "must be zero or at least 0.1 percent",
   fieldPath: `.${field}`,
 });
 
@@ -90,7 +92,7 @@ const millis = (text: string): number => Math.round(parseDuration(text)!);
 
 function bytesPerSecond(text: string): number {
   const [, amount, unit] = /^(\d+) ?(\w+)$/.exec(text)!;
-  return Math.max(1, Math.round(Number(amount) * BYTES[unit!]!));
+  return Math.max(1, Math.round(Number(amount) * BYTES[unit!.toLowerCase()]!));
 }
 
 /** Translates what happens to packets. */

@@ -86,10 +86,16 @@ export interface StressedContainer {
 export const StressedContainer: MessageCodec<StressedContainer> = /* @__PURE__ */ new MessageCodec("name:1 string, cgroups:2 [string], memoryBytes:3 int, usedBytes:4 int");
 
 export interface ClockTask {
-  pids: number[];
+  processes: TargetProcess[];
   offsetMs: number;
 }
-export const ClockTask: MessageCodec<ClockTask> = /* @__PURE__ */ new MessageCodec("pids:1 [int], offsetMs:2 int");
+export const ClockTask: MessageCodec<ClockTask> = /* @__PURE__ */ new MessageCodec("processes:1 [TargetProcess], offsetMs:2 int", () => ({ TargetProcess }));
+
+export interface TargetProcess {
+  pid: number;
+  startTicks: string;
+}
+export const TargetProcess: MessageCodec<TargetProcess> = /* @__PURE__ */ new MessageCodec("pid:1 int, startTicks:2 string");
 
 export interface AgentReport {
   id: string;

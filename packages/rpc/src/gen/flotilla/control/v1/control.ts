@@ -195,8 +195,9 @@ export interface ContainerFault {
   podUid: string;
   containers: string[];
   state: ProcessFault_State;
+  keepStopped: boolean;
 }
-export const ContainerFault: MessageCodec<ContainerFault> = /* @__PURE__ */ new MessageCodec("machine:1 string, podUid:2 string, containers:3 [string], state:4 int");
+export const ContainerFault: MessageCodec<ContainerFault> = /* @__PURE__ */ new MessageCodec("machine:1 string, podUid:2 string, containers:3 [string], state:4 int, keepStopped:5 bool");
 
 export interface ProcessFault {
   target: string;
