@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { FieldErrors } from "@flotilla/api";
 import { expressionError, holds } from "./branches.ts";
 import { planSchedule } from "./plan-schedule.ts";
 import { advance, begin, isTrue, matchesStatus, nextCheck_ms, type Outcome } from "./status-check.ts";
 import type { ScheduleSpec, StatusCheckSpec } from "./types.ts";
+import { validateWorkflow } from "./validate.ts";
 
 const at = (time: string) => Date.parse(`2026-01-01T${time}Z`);
 
@@ -85,4 +87,12 @@ test("a status is compared with a number or a range", () => {
     [200, 201].map((status) => matchesStatus(status, { statusCode: "200" })),
     [true, false],
   );
+});
+
+test("the search for cycles visits each template once, although there are 2^40 paths", () => {
+  const levels = Array.from({ length: 40 }, (_, i) => ({ name: `t${i}`, templateType: "Serial", children: [`t${i + 1}`, `t${i + 1}`] }));
+  const templates = [...levels, { name: "t40", templateType: "Suspend", deadline: "1s" }];
+  const errors = new FieldErrors();
+  validateWorkflow({ entry: "t0", templates }, "spec", errors, { faultsNeedEnd: false });
+  assert.deepEqual(errors.list, []);
 });

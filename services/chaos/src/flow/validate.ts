@@ -28,7 +28,7 @@ export function validateWorkflow({ entry, templates }: Workflow, path: string, e
     });
     validateTemplate(template, at, errors, rules);
   });
-  const circle = findCircle(templates, entry, []);
+  const circle = findCircle(templates, entry, [], new Set());
   if (circle) errors.invalid(`${path}.templates`, circle.join(" -> "), "templates must not contain themselves");
 }
 
@@ -77,13 +77,18 @@ function validateStarted(spec: ScheduleSpec, path: string, errors: FieldErrors):
 
 const kindOf = (name: string) => FAULT_KINDS.find((kind) => kind.name === name);
 
-/** Finds a way from a template to itself. */
-function findCircle(templates: readonly Template[], name: string, way: readonly string[]): string[] | undefined {
+/**
+ * Finds a path from a template to itself.
+ * @param acyclic the templates that have been searched already. Without it, templates that share children take exponential time
+ */
+function findCircle(templates: readonly Template[], name: string, way: readonly string[], acyclic: Set<string>): string[] | undefined {
+  if (acyclic.has(name)) return undefined;
   if (way.includes(name)) return [...way.slice(way.indexOf(name)), name];
   const template = templates.find((each) => each.name === name);
   for (const next of [...(template?.children ?? []), ...(template?.conditionalBranches ?? []).map(({ target }) => target)]) {
-    const circle = findCircle(templates, next, [...way, name]);
+    const circle = findCircle(templates, next, [...way, name], acyclic);
     if (circle) return circle;
   }
+  acyclic.add(name);
   return undefined;
 }

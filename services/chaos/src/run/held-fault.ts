@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@flotilla/base";
+import { type Clock, errorMessage, type Timer } from "@flotilla/base";
 import type { ActiveFault, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Control } from "./control.ts";
 
@@ -17,6 +17,8 @@ export class HeldFault {
   private renewing: Promise<void> | undefined;
   /** Effects of the earlier times, if flotillad ended meanwhile and the fault was injected again. */
   private struckBefore = 0;
+  /** Why the latest renewal failed; undefined if it worked. */
+  private renewalError: string | undefined;
   private readonly stop = new AbortController();
 
   private constructor(control: Control, clock: Clock, fault: Fault, owner: string, first: ActiveFault) {
@@ -27,7 +29,12 @@ export class HeldFault {
     // A failed renewal isn't an error yet: flotillad may be starting again.
     this.timer = clock.setInterval(() => {
       this.renewing ??= this.renew()
-        .catch(() => {})
+        .then(() => {
+          this.renewalError = undefined;
+        })
+        .catch((error) => {
+          this.renewalError = errorMessage(error);
+        })
         .finally(() => {
           this.renewing = undefined;
         });
@@ -56,12 +63,14 @@ export class HeldFault {
     return this.last.effect;
   }
 
-  /** Heals the fault. Resolves to what it did. */
-  async release(): Promise<{ effect: string; struck: boolean }> {
+  /** Heals the fault. Resolves to what it did. `lostBecause` is set if it had ended early and could not be injected again. */
+  async release(): Promise<{ effect: string; struck: boolean; lostBecause?: string }> {
     this.timer.cancel();
     await this.renewing; // it may be injecting the fault again
-    this.last = (await this.control.heal(this.last.id)) ?? this.last;
-    return { effect: this.last.effect, struck: this.struckBefore + this.last.struck > 0 };
+    const healed = await this.control.heal(this.last.id);
+    this.last = healed ?? this.last;
+    const lost = !healed && this.renewalError !== undefined ? { lostBecause: this.renewalError } : {};
+    return { effect: this.last.effect, struck: this.struckBefore + this.last.struck > 0, ...lost };
   }
 
   private async renew(): Promise<void> {

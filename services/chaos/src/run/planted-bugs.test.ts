@@ -335,6 +335,16 @@ test("inconclusive: the fault has no effect", async () => {
   assert.equal((await run(cluster, {})).verdict, "inconclusive");
 });
 
+test("inconclusive: the fault is lost and can't be injected again", async () => {
+  const cluster = new SimulatedCluster();
+  cluster.onFault = () => {
+    if (cluster.isFaultLost) throw new Error("the node is gone");
+    cluster.isFaultLost = true;
+  };
+  const { verdict, reasons } = await run(cluster, {});
+  assert.deepEqual([verdict, reasons], ["inconclusive", ["the fault on worker1 ended early: the node is gone"]]);
+});
+
 test("aborted: a fault on a leader can't be injected", async () => {
   const cluster = new SimulatedCluster();
   cluster.onFault = () => assert.fail("nft is not installed");

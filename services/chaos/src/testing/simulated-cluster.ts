@@ -27,6 +27,8 @@ export class SimulatedCluster {
   etcdLeader = "cp1";
   /** How often a lasting fault has had an effect. */
   faultEffects = 1;
+  /** Whether flotillad has forgotten the fault, as after a restart. */
+  isFaultLost = false;
 
   constructor() {
     for (const name of ["cp1", "worker1"]) this.seed(Nodes, { metadata: { name }, status: ready("True") });
@@ -114,10 +116,10 @@ export class SimulatedCluster {
         sinceMs = this.clock.now();
         return fault();
       },
-      renew: async () => fault(),
+      renew: async () => (this.isFaultLost ? "lost" : fault()),
       heal: async () => {
         this.state = "healed";
-        return fault();
+        return this.isFaultLost ? undefined : fault();
       },
     };
     // It only has what experiments on this cluster ask for.

@@ -61,7 +61,8 @@ async function begin(strike: Strike, start_ms: number, ports: StepPorts): Promis
   say(fault.struck ? `${what}: ${fault.effect}` : what, at_ms);
   const end = async () => {
     const end_ms = clock.monotonic();
-    const { effect, struck } = await fault.release();
+    const { effect, struck, lostBecause } = await fault.release();
+    if (lostBecause) ports.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
     const heal_ms = clock.monotonic() - end_ms;
     watched.healed();
     say(`healed ${what}: ${effect}`);
