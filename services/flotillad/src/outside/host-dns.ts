@@ -55,6 +55,7 @@ export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
   try {
     return nameServers(readFileSync(resolvConf, "utf8"));
   } catch {
+    // As for the C library's resolver, a file that is missing or unreadable lists no servers.
     return [];
   }
 }
@@ -80,6 +81,7 @@ export function createAsker(clock: Clock, ask: (server: string, question: Buffer
         silent.delete(server);
         return answer;
       } catch {
+        // Whatever kept this server from answering, the next one may. If none does, the client gets SERVFAIL.
         miss(server);
       }
     }

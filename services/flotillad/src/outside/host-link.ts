@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import type { Logger } from "@flotilla/base";
+import { type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
 import { run } from "../command.ts";
 import { familiesOf, gatewayOf, hostAddressOf, ipv6MachineSubnet, type Network, rangesOf } from "../config/index.ts";
 import { closeFirewall, type FirewallScope, LINK_PREFIX, openFirewall } from "./firewall.ts";
+import { FIND_GUARD, FORWARDING, INSTALL_GUARD, needsForwarding, REMOVE_GUARD } from "./forwarding.ts";
 import { overlapsAny, routedRanges } from "./host-routes.ts";
 import type { WayOut } from "./way-out.ts";
 
 const DEVICES = "/sys/class/net";
-const FORWARDING = "/proc/sys/net/ipv4/ip_forward";
 const FORWARDING_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
 /** Text in a link's alias. It says that the host didn't forward packets before, so the last cluster turns that off again. */
 const TURNED_ON = "turned on ip_forward";
@@ -43,11 +43,11 @@ export class HostLink implements WayOut {
     const ranges = rangesOf(network, "IPv4");
     const blocked = ranges.filter((range) => overlapsAny(range, taken));
     const routes = [network.machineSubnet, ...ranges.filter((range) => !blocked.includes(range))];
-    const inside = `nsenter --net='${this.outer}'`;
+    const inside = `nsenter --net=${shellQuote(this.outer)}`;
     await run(["sh", "-eu"], {
       stdin: `
 if ! [ -e ${DEVICES}/${this.name} ]; then
-  ip link add ${this.name} type veth peer name uplink netns '${this.outer}'
+  ip link add ${this.name} type veth peer name uplink netns ${shellQuote(this.outer)}
 fi
 ip link set ${this.name} addrgenmode none up
 ip address replace ${host}/32 dev ${this.name}
@@ -60,16 +60,18 @@ END
 ${inside} sh -c 'echo 1 > ${FORWARDING}'
 ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.name} onlink src ${host} metric ${METRIC}`).join("\n")}`,
     });
-    this.forwardPackets();
+    const changes = [`network interface ${this.name}`, `routes to ${routes.join(", ")}`];
     const ipv6 = familiesOf(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
     const messages = blocked.map((range) => `The host has other routes to ${range}, so it doesn't reach these addresses of the cluster`);
     try {
       await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, machineSubnet: network.machineSubnet }) });
+      changes.push("firewall rules for this interface");
+      if (await this.forwardPackets()) changes.push("IP forwarding, with a rule against routing between the host's other networks");
     } catch (error) {
       this.log.warn("could not set up the firewall", { error });
       messages.push(`Pods reach this host but nothing beyond it: ${reasonOf(error as Error)}`);
     }
-    return [...messages, ...(ipv6 ? [ipv6] : [])];
+    return [`Changes to this host while the cluster runs: ${changes.join("; ")}`, ...messages, ...(ipv6 ? [ipv6] : [])];
   }
 
   /**
@@ -85,7 +87,7 @@ ip -6 -batch - <<'END'
 address replace fe80::2/64 dev ${this.name} nodad
 address replace ${host}/128 dev ${this.name} nodad
 END
-nsenter --net='${this.outer}' ip -6 -batch - <<'END'
+nsenter --net=${shellQuote(this.outer)} ip -6 -batch - <<'END'
 address replace fe80::1/64 dev uplink nodad
 address replace ${gateway}/128 dev uplink nodad
 route replace ${host} dev uplink src ${gateway}
@@ -120,24 +122,33 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     for (const link of links) {
       await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));
     }
-    if (!existsSync(`${DEVICES}/${this.name}`)) return;
-    this.stopForwarding();
-    await run(["ip", "link", "delete", this.name]); // its routes go with it
+    await this.stopForwarding().catch((error) => this.log.warn("could not turn IP forwarding off", { error }));
+    if (existsSync(`${DEVICES}/${this.name}`)) await run(["ip", "link", "delete", this.name]); // its routes go with it
   }
 
-  private forwardPackets(): void {
-    if (readFileSync(FORWARDING, "utf8").trim() === "1") return;
+  /** Whether this cluster or another one has turned forwarding on. The guard outlasts a crash, and the alias a reload of the firewall. */
+  private async ownsForwarding(): Promise<boolean> {
+    const alias = unlessErrorCode(["ENOENT"], () => readFileSync(aliasOf(this.name), "utf8"));
+    return alias?.trim() === TURNED_ON || (await run(["sh", "-c", FIND_GUARD])) !== "";
+  }
+
+  /** Turns forwarding on for the clusters only. Returns false if the host forwards packets by its own settings, which stay as they are. */
+  private async forwardPackets(): Promise<boolean> {
+    if (readFileSync(FORWARDING, "utf8").trim() === "1" && !(await this.ownsForwarding())) return false;
+    await run(["sh", "-eu"], { stdin: INSTALL_GUARD });
     writeFileSync(aliasOf(this.name), TURNED_ON);
     writeFileSync(FORWARDING, "1");
+    return true;
   }
 
   /** Turns forwarding off if a cluster has turned it on and nobody else needs it: neither clusters nor containers nor virtual machines. */
-  private stopForwarding(): void {
-    if (readFileSync(aliasOf(this.name), "utf8").trim() !== TURNED_ON) return;
-    const devices = readdirSync(DEVICES);
-    const heir = devices.find((device) => device.startsWith(LINK_PREFIX) && device !== this.name);
-    if (heir) writeFileSync(aliasOf(heir), TURNED_ON);
-    else if (!devices.some((device) => existsSync(`${DEVICES}/${device}/bridge`))) writeFileSync(FORWARDING, "0");
+  private async stopForwarding(): Promise<void> {
+    if (!(await this.ownsForwarding())) return;
+    const others = readdirSync(DEVICES).filter((device) => device !== this.name);
+    const heir = others.find((device) => device.startsWith(LINK_PREFIX));
+    if (heir) return writeFileSync(aliasOf(heir), TURNED_ON);
+    if (!others.some(needsForwarding)) writeFileSync(FORWARDING, "0");
+    await run(["sh", "-eu"], { stdin: REMOVE_GUARD });
   }
 }
 

@@ -16,6 +16,7 @@ interface Route {
  * them, though they may be behind the default route: in a pod of another Kubernetes cluster, they have an address of its Services.
  */
 export async function routedRanges(except?: string): Promise<string[]> {
+  // Without iproute2 no routes are known. The commands that need it report that it is missing.
   const text = await run(["ip", "-4", "-json", "route", "show", "table", "all"]).catch(() => "[]");
   const nameServers = hostNameServers().filter((address) => familyOf(address) === "IPv4");
   return [...rangesOf(JSON.parse(text || "[]"), except), ...nameServers.map((address) => `${address}/32`)];

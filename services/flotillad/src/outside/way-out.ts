@@ -3,7 +3,7 @@ import type { Network } from "../config/index.ts";
 
 /** Connects the machines' network with the host and what the host reaches. */
 export interface WayOut {
-  /** Makes what is missing, so it may be called again. Resolves to messages for the user about what doesn't work, and why. */
+  /** Makes what is missing, so it may be called again. Resolves to messages for the user about changes to the host, and what doesn't work. */
   open(network: Network): Promise<string[]>;
   /** Removes everything outside of the cluster's own network, also what an earlier flotillad has made. */
   close(network: Network): Promise<void>;
