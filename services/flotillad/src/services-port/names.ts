@@ -21,7 +21,7 @@ export function hostOf(text = ""): string {
   return host.toLowerCase().replace(/\.$/, "");
 }
 
-/** Browsers never ask a DNS server for these, so nobody else can have a web site under them. */
+/** Browsers never ask a DNS server for these, so DNS rebinding can't lead them to this host. */
 export const isLocal = (host: string): boolean => host === "localhost" || host.endsWith(LOCAL) || isIP(host) !== 0;
 
 /** Reads "web.default.svc.localhost" and "8080.web.default.svc.localhost". A missing namespace is "default", as in kubectl. */

@@ -60,8 +60,9 @@ export class Router {
     throw outside(host);
   }
 
-  /** Whether a web site belongs to this machine or the cluster. */
+  /** Whether a web site belongs to this machine or the cluster. Anybody can serve one at an IP address, unless it is a loopback address. */
   async isOwn(site: string): Promise<boolean> {
+    if (isIP(site)) return site === "::1" || (familyOf(site) === "IPv4" && site.startsWith("127."));
     if (isLocal(site) || clusterService(site)) return true;
     return site !== "" && Boolean((await this.directory.front(site))?.host);
   }

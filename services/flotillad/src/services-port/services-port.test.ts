@@ -216,6 +216,10 @@ test("other hosts get nothing, whatever address their DNS server gives them", as
   const form = { method: "POST", headers: { origin: "https://evil.example" } };
   assert.match((await ask("web.default.svc.localhost", "/", form)).text, /as evil\.example does/);
   assert.equal((await ask("web.default.svc.localhost", "/", { ...form, headers: { origin: "http://localhost:3000" } })).code, 200);
+  const origins = { "http://127.0.0.1:3000": 200, "http://[::1]:3000": 200, "http://198.51.100.2": 403, "http://[2001:db8::1]": 403 };
+  for (const [origin, expected] of Object.entries(origins)) {
+    assert.equal((await ask("web.default.svc.localhost", "/", { headers: { origin } })).code, expected, origin);
+  }
 });
 
 test("what can't be opened says why, and what to type next", async () => {
