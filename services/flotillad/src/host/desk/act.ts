@@ -20,7 +20,7 @@ export async function actOn(hosts: Hosts, components: Component[], action: ActRe
     // Commands get to another host by its kubelet, and run in its pod of pod-network.
     const isWay = ["kubelet", "pod-network"].includes(component) && machine !== hosts.self;
     if (signal === "STOP" || signal === "CONT") checkWay(each, hosts.self);
-    const pids = (await hosts.run(machine, isWay ? signalWay(signal, component) : signalCommand(signal, component))).trim();
+    const pids = (await hosts.run(machine, isWay ? signalWay(signal, each) : signalCommand(signal, each))).trim();
     if (!pids) throw new UsageError(`${name} does not run right now`);
     names.push(`${name} (pid ${pids.replaceAll("\n", ", ")})`);
   }

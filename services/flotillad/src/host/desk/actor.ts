@@ -38,7 +38,7 @@ export class HostActor {
     const { clock } = this.desk;
     const atMs = clock.now();
     if (target.startsWith("pod/")) {
-      const message = await actOnPod(clock, this.api, this.hosts, target, action);
+      const message = await actOnPod(this.desk, this.api, this.hosts, target, action);
       this.page?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets: [target as Key<"pod">] });
       return { components: [], message, atMs };
     }

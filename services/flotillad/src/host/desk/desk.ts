@@ -1,5 +1,5 @@
-import { Leases, Pods } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import { Leases, Pods, undefinedIfGone } from "@flotilla/api";
+import type { Clock, Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { UsageError } from "../../errors.ts";
@@ -14,11 +14,13 @@ import { componentsOf, type Seen } from "./status.ts";
 /** What is known about the cluster now, and which host has what. */
 export class Desk {
   readonly clock: Clock;
+  readonly log: Logger;
   private readonly api: ApiClient;
   readonly hosts: Hosts;
 
-  constructor(clock: Clock, api: ApiClient, hosts: Hosts) {
+  constructor({ clock, log }: { clock: Clock; log: Logger }, api: ApiClient, hosts: Hosts) {
     this.clock = clock;
+    this.log = log;
     this.api = api;
     this.hosts = hosts;
   }
@@ -32,13 +34,14 @@ export class Desk {
   /** The hosts on which the leaders are. A component without a leader is left out. */
   async leaders(): Promise<Leaders> {
     const holder = async (name: string) => {
-      const lease = await this.api.get(Leases, name, { namespace: "kube-system" }).catch(() => undefined);
+      const lease = await this.api.get(Leases, name, { namespace: "kube-system" }).catch(undefinedIfGone);
       return lease?.spec?.holderIdentity?.split("_")[0] ?? "";
     };
     const self = (await this.hosts.nodes()).find(({ metadata }) => metadata.name === this.hosts.self);
     const [scheduler, manager, etcd] = await Promise.all([
       holder("kube-scheduler"),
       holder("kube-controller-manager"),
+      // The local etcd member may be the very component that is paused or killed. No leader is known then.
       self ? storeLeader(this.clock, addressOf(self)).catch(() => "") : "",
     ]);
     return { "kube-scheduler": scheduler, "kube-controller-manager": manager, etcd };

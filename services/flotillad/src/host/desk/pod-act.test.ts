@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Pods } from "@flotilla/api";
+import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { FakeClock, until } from "@flotilla/testing";
@@ -24,7 +25,7 @@ test("the containers of a pod get the signal on the pod's host, and those that a
     sent.push([host, ...command.slice(4)]);
     return "12\n13\n";
   };
-  const said = await actOnPod(clock, api, { run } as unknown as Hosts, "pod/default/web", ActRequest_Action.RESTART);
+  const said = await actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/web", ActRequest_Action.RESTART);
   assert.equal(said, "restarted pod/default/web (pid 12, 13)");
   await clock.advanceAsync(5_000);
   assert.deepEqual(sent, [
@@ -32,7 +33,7 @@ test("the containers of a pod get the signal on the pod's host, and those that a
     ["madrid", "KILL", "-e", ID],
   ]);
   await assert.rejects(
-    actOnPod(clock, api, { run } as unknown as Hosts, "pod/default/gone", ActRequest_Action.KILL),
+    actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/gone", ActRequest_Action.KILL),
     /no container of pod\/default\/gone runs just now/,
   );
 });

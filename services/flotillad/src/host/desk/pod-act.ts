@@ -1,5 +1,5 @@
 import { Pods, undefinedIfGone } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { UsageError } from "../../errors.ts";
@@ -34,7 +34,13 @@ const SIGNALS = {
 } as const;
 
 /** Kills, pauses or restarts the containers of a pod on any host. The kubelet starts them again if the pod wants that. @throws UsageError */
-export async function actOnPod(clock: Clock, api: ApiClient, hosts: Hosts, key: string, action: ActRequest_Action): Promise<string> {
+export async function actOnPod(
+  { clock, log }: { clock: Clock; log: Logger },
+  api: ApiClient,
+  hosts: Hosts,
+  key: string,
+  action: ActRequest_Action,
+): Promise<string> {
   const [, namespace = "", name = ""] = key.split("/");
   const pod = await api.get(Pods, name, { namespace }).catch(undefinedIfGone);
   const ids = (pod?.status?.containerStatuses ?? []).flatMap(
@@ -46,6 +52,10 @@ export async function actOnPod(clock: Clock, api: ApiClient, hosts: Hosts, key: 
   const pids = (await send(signal)).trim().split("\n").filter(Boolean);
   if (pids.length === 0) throw new UsageError(`the processes of ${key} were not found on ${pod.spec!.nodeName}`);
   // A container that starts anew has another id, so this only hits what has not ended.
-  if (action === ActRequest_Action.RESTART) void sleep(clock, GRACE_MS).then(() => send("KILL").catch(() => {}));
+  if (action === ActRequest_Action.RESTART) {
+    sleep(clock, GRACE_MS)
+      .then(() => send("KILL"))
+      .catch((error) => log.warn("could not kill the containers after their grace period", { pod: key, error }));
+  }
   return `${done} ${key} (pid ${pids.join(", ")})`;
 }

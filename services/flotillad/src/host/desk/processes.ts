@@ -4,6 +4,8 @@ import { run } from "../../command.ts";
 import { UsageError } from "../../errors.ts";
 import { bundleOf } from "../../install.ts";
 import type { Target } from "../../targets.ts";
+import { hostLayout, KUBERNETES } from "../layout.ts";
+import { hostInstall } from "../program.ts";
 import type { Holding } from "./held-fault.ts";
 import type { componentsOf } from "./status.ts";
 
@@ -11,11 +13,27 @@ import type { componentsOf } from "./status.ts";
 type Signal = "KILL" | "TERM" | "STOP" | "CONT";
 export type Component = ReturnType<typeof componentsOf>[number];
 
-/** Defines a function that sends a signal to all processes of a component, Flotilla's or upstream's, and prints their numbers. */
-const EACH = `each() {
+/** What identifies the processes of a component on its host. */
+type Identity = Pick<Component, "component" | "podUid">;
+
+/**
+ * Defines `each SIGNAL BUNDLE NAME POD DIST`, which sends a signal to all processes of a component and prints their pids. A name proves
+ * nothing: the user may run an etcd too, in a pod or beside the cluster. So a process with that name must also do one of the following:
+ * - run the bundle that is installed on this host, and not a copy at the same path in a nested cluster
+ * - be in the cgroup of the component's pod
+ * - be the kubelet that has this host's network and credentials
+ */
+const EACH = `owned() {
+  case "$line" in *" $5/$2.mjs "*) [ "$process/root$5" -ef "/proc/1/root$5" ] && return ;; esac
+  [ -n "$4" ] && grep -q "$4" $process/cgroup && return
+  case "$3 $line" in "kubelet "*" --kubeconfig=${KUBERNETES}/kubelet.conf "*) [ $process/ns/net -ef /proc/1/ns/net ] && return ;; esac
+  return 1
+}
+each() {
   for process in /proc/[0-9]*; do
     line=$(tr '\\0' ' ' <$process/cmdline)
     case "$line" in *"/$2.mjs "*) ;; *) case "\${line%% *}" in "$3" | */"$3") ;; *) continue ;; esac ;; esac
+    owned "$@" || continue
     kill -$1 \${process#/proc/} && echo \${process#/proc/}
   done 2>/dev/null
 }
@@ -29,24 +47,26 @@ while kill -0 $! 2>/dev/null; do
   each "$@"
   sleep 0.3
 done
-[ "$1" != STOP ] || each CONT "$2" "$3"`;
+[ "$1" != STOP ] || each CONT "$2" "$3" "$4" "$5"`;
 
 /**
  * Waits until the caller has got the numbers. The kubelet passes them on, so it can't end before. The second shell has a session of its own,
  * because all other processes of this command end with it.
  */
-const SOON = `${EACH}each 0 "$2" "$3"
+const SOON = `${EACH}each 0 "$2" "$3" "$4" "$5"
 setsid sh -c ${shellQuote(`sleep 0.5; ${ONCE}`)} sh "$@" >/dev/null 2>&1 </dev/null &`;
 
-const command = (script: string, signal: Signal, component: string): string[] => [
-  ...["sh", "-c", script, "sh", signal],
-  ...[bundleOf(component), component],
-];
+function command(script: string, signal: Signal, { component, podUid }: Identity, dist = hostInstall(hostLayout("")).dist): string[] {
+  // The systemd cgroup driver writes the dashes of a UID as underscores.
+  const podPattern = podUid.replaceAll("-", "[-_]");
+  return ["sh", "-c", script, "sh", signal, bundleOf(component), component, podPattern, dist];
+}
 
-export const signalCommand = (signal: Signal, component: string): string[] => command(ONCE, signal, component);
+/** @param dist the directory of the installed bundles */
+export const signalCommand = (signal: Signal, component: Identity, dist?: string): string[] => command(ONCE, signal, component, dist);
 
 /** The same for a part of another host that this command itself needs to get there. */
-export const signalWay = (signal: Signal, component: string): string[] => command(SOON, signal, component);
+export const signalWay = (signal: Signal, component: Identity): string[] => command(SOON, signal, component);
 
 /** @throws UsageError if a component is the only way to its host, so that nobody could let it go on */
 export function checkWay({ component, machine }: Component, self: string): void {
@@ -56,7 +76,7 @@ export function checkWay({ component, machine }: Component, self: string): void 
 
 /** Ends a component of this host, which then starts again by itself. Resolves to the numbers of its processes. */
 export const stopHere = async (component: string): Promise<string> =>
-  (await run(signalCommand("TERM", component))).trim().replaceAll("\n", ", ");
+  (await run(signalCommand("TERM", { component, podUid: "" }))).trim().replaceAll("\n", ", ");
 
 /** Returns the components that a target means. @throws UsageError if it means none, or a whole host */
 export function componentsIn(target: Target<Component>): Component[] {
@@ -65,7 +85,8 @@ export function componentsIn(target: Target<Component>): Component[] {
 }
 
 /** Keeps a component paused, or kills it each time it comes back. */
-export function holdProcesses({ name, component, machine }: Component, { state }: ProcessFault): Holding {
+export function holdProcesses(component: Component, { state }: ProcessFault): Holding {
+  const { name, machine } = component;
   const [signal, word] = state === ProcessFault_State.PAUSED ? (["STOP", "paused"] as const) : (["KILL", "killed"] as const);
   return {
     host: machine,

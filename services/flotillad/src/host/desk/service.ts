@@ -42,7 +42,7 @@ export async function serveDesk(
   const access = loadKubeconfig(ADMIN, readFile);
   const api = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla" });
   const hosts = new Hosts(api, access, self);
-  const desk = new Desk(ports.clock, api, hosts);
+  const desk = new Desk(ports, api, hosts);
   const faults = new FaultLeases({
     ...ports,
     settle: (fault) => settleTarget(fault, desk.find),

@@ -35,14 +35,22 @@ export const machinesOf = (nodes: readonly Node[]): Machine[] =>
 /** Static pods have the label `component`, and add-ons `k8s-app`. */
 const nameOf = ({ metadata }: Pod): string | undefined => metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 
-export function componentsOf({ nodes, pods, leaders }: Seen): Component[] {
-  const kubelets = machinesOf(nodes).map(({ name, state }) => ({ component: "kubelet", machine: name, state, restarts: 0 }));
+/** The UID by which the kubelet knows a pod. A mirror pod has another one than the static pod that it stands for. */
+function kubeletUidOf({ metadata }: Pod): string {
+  const uid = metadata.annotations?.["kubernetes.io/config.mirror"] ?? metadata.uid ?? "";
+  // It is searched for in the paths of cgroups, where a short text or a pattern would match other pods too.
+  return /^[0-9a-f-]{16,}$/.test(uid) ? uid : "";
+}
+
+/** `podUid` is empty for components that don't run in a pod. */
+export function componentsOf({ nodes, pods, leaders }: Seen): (Component & { podUid: string })[] {
+  const kubelets = machinesOf(nodes).map(({ name, state }) => ({ component: "kubelet", machine: name, state, restarts: 0, podUid: "" }));
   const others = pods.flatMap((pod) => {
     const [component, machine] = [nameOf(pod), pod.spec?.nodeName];
     if (!component || !machine) return [];
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
     const restarts = (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount = 0 }) => sum + restartCount, 0);
-    return [{ component, machine, state, restarts }];
+    return [{ component, machine, state, restarts, podUid: kubeletUidOf(pod) }];
   });
   const rank = (component: string) => (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) % (COMPONENT_ORDER.length + 1);
   return [...others, ...kubelets]
