@@ -14,10 +14,21 @@
 # for all of this.
 set -eu
 dir=${HOSTS_DIR:-/var/lib/flotilla-hosts}
+case $dir in /*) ;; *) dir=$PWD/$dir ;; esac
 OWN="/etc /var/log /var/lib" # /var/lib comes last, because it may hide HOSTS_DIR
+MARKER=.flotilla-hosts
+
+# `down` deletes the directory, so it must be empty or have the marker that `up` writes.
+check_directory() {
+  [ ! -e "$dir" ] || [ -e "$dir/$MARKER" ] || { [ -d "$dir" ] && [ -z "$(ls -A "$dir/")" ]; } && return
+  echo "flotilla hosts: $dir isn't empty and wasn't created by 'flotilla hosts up'. Nothing was changed; set HOSTS_DIR to another directory" >&2
+  exit 1
+}
 
 pid() { cat "$dir/$1/pid"; }
-runs() { [ -e "$dir/$1/pid" ] && [ -e "/proc/$(pid "$1")" ]; }
+# Pids are reused, so a process is identified by the boot and its start time too.
+identity() { echo "$(cat /proc/sys/kernel/random/boot_id) $(sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f20)"; }
+runs() { [ -s "$dir/$1/started" ] && [ -e "/proc/$(pid "$1")/ns/net" ] && [ "$(identity "$(pid "$1")")" = "$(cat "$dir/$1/started")" ]; }
 folder() { echo "$dir/$1/$(echo "$2" | tr / _)"; }
 
 inside() { # NAME COMMAND…
@@ -27,11 +38,12 @@ inside() { # NAME COMMAND…
 }
 
 # Starts the first process of a host, or the router, and writes down its number. Further flags are those of unshare.
+# The script finds its directory in HOST_DIR.
 start() { # NAME SCRIPT FLAGS…
   name=$1 script=$2
   shift 2
-  rm -f "$dir/$name/ready"
-  setsid unshare --net "$@" sh -c "$script" >"$dir/$name/log" 2>&1 </dev/null &
+  rm -f "$dir/$name/ready" "$dir/$name/started"
+  HOST_DIR=$dir/$name setsid unshare --net "$@" sh -c "$script" >"$dir/$name/log" 2>&1 </dev/null &
   holder=$!
   until [ -e "$dir/$name/ready" ]; do
     kill -0 $holder 2>/dev/null || { cat "$dir/$name/log" >&2; exit 1; }
@@ -40,13 +52,14 @@ start() { # NAME SCRIPT FLAGS…
   child=$(cat "/proc/$holder/task/$holder/children")
   echo "${child%% *}" >"$dir/$name/pid"
   [ "$child" ] || echo $holder >"$dir/$name/pid"
+  identity "$(pid "$name")" >"$dir/$name/started"
 }
 
 # Starts a router, unless it runs already.
 router() { # NAME
   runs "$1" && return
   mkdir -p "$dir/$1"
-  start "$1" "ip link set lo up && echo 1 >/proc/sys/net/ipv4/ip_forward && touch '$dir/$1/ready' && exec sleep infinity"
+  start "$1" 'ip link set lo up && echo 1 >/proc/sys/net/ipv4/ip_forward && touch "$HOST_DIR/ready" && exec sleep infinity'
 }
 
 on_network_of() { # NAME COMMAND…
@@ -89,17 +102,17 @@ up() {
   mounts=
   for path in $OWN; do
     own=$(folder "$name" "$path")
-    mounts="$mounts && mount --bind '$own' $path"
+    mounts="$mounts && mount --bind \"\$HOST_DIR/${own##*/}\" $path"
     [ -d "$own" ] && continue
     mkdir -p "$own"
-    # Networks of containers on this machine don't exist there.
-    [ "$path" != /etc ] || { cp -a /etc/. "$own" && rm -rf "$own/cni"; }
+    # Networks of containers on this machine don't exist there. The two files are written below, which must not follow a symlink.
+    [ "$path" != /etc ] || { cp -a /etc/. "$own" && rm -rf "$own/cni" "$own/hostname" "$own/hosts"; }
   done
   mkdir -p "$dir/$name/cgroup"
   # A new sysfs shows the host's own network cards. The file `ready` is in the working folder, whose path may lead elsewhere after the mounts.
   # The shell takes note of processes that end and have lost their parent, as an init system does.
-  start "$name" "cd '$dir/$name' && mount --make-rprivate / && mount --rbind /sys/fs/cgroup '$dir/$name/cgroup' && mount -t sysfs sysfs /sys &&
-    mount --rbind '$dir/$name/cgroup' /sys/fs/cgroup $mounts && mount -t tmpfs tmpfs /run && hostname $name &&
+  start "$name" "cd \"\$HOST_DIR\" && mount --make-rprivate / && mount --rbind /sys/fs/cgroup cgroup && mount -t sysfs sysfs /sys &&
+    mount --rbind cgroup /sys/fs/cgroup $mounts && mount -t tmpfs tmpfs /run && hostname $name &&
     echo $name >/etc/hostname && echo 127.0.0.1 localhost $name >/etc/hosts && ip link set lo up && touch ready &&
     while :; do sleep 2147483647 & wait; done" --mount --uts --pid --fork --kill-child --mount-proc
   subnet=10.61.$number
@@ -134,17 +147,27 @@ END
 off() { runs "$1" && kill -9 "$(pid "$1")" || true; }
 
 down() {
+  check_directory
+  [ -d "$dir" ] || return 0
   for path in "$dir"/*/ "$dir"/.[!.]*/; do [ -d "$path" ] && off "$(basename "$path")"; done
   # All hosts share this machine's cgroups. They can be removed as soon as the last process is gone.
   for path in "$dir"/*/; do
+    [ -e "$path/number" ] || continue
+    cgroup="*/flotilla-host-$(basename "$path")"
     for try in 1 2 3 4 5 6 7 8 9 10; do
-      left=$(find /sys/fs/cgroup -depth -type d -path "*/flotilla-host-$(basename "$path")*" 2>/dev/null)
+      left=$(find /sys/fs/cgroup -depth -type d \( -path "$cgroup" -o -path "$cgroup/*" -o -path "$cgroup-pods" -o -path "$cgroup-pods/*" \) 2>/dev/null) || true
       [ "$left" ] || break
       [ $try = 1 ] || sleep 0.5
       echo "$left" | xargs rmdir 2>/dev/null || true
     done
   done
-  rm -rf "$dir"
+  # Only hosts and routers are deleted, and not what the user has put beside them.
+  for path in "$dir"/* "$dir"/.router "$dir"/.home-*; do
+    case ${path##*/} in .*) ;; *) [ -e "$path/number" ] || continue ;; esac
+    rm -rf "$path"
+  done
+  rm -f "$dir/$MARKER"
+  rmdir "$dir" 2>/dev/null || echo "flotilla hosts: kept $dir" >&2
 }
 
 command=${1:-}
@@ -153,7 +176,8 @@ case $command in
   up)
     nat=
     [ "${1:-}" != --nat ] || { nat=yes && shift; }
-    mkdir -p "$dir" && router .router && for name in "$@"; do up "$name"; done
+    check_directory
+    mkdir -p "$dir" && touch "$dir/$MARKER" && router .router && for name in "$@"; do up "$name"; done
     ;;
   enter)
     name=${1:?which host?}

@@ -22,6 +22,11 @@ describe("a cluster over several hosts", { concurrency: 1, skip: process.getuid?
 
   before(async () => {
     [control, worker] = [await lan.addHost("berlin"), await lan.addHost("madrid")];
+    // `reset` must keep these, although they are where kubeadm and Flotilla have their own.
+    await worker.sh(`for file in /var/lib/etcd/db /var/lib/kubelet/.keep /var/lib/flotilla/dev/cluster.json /etc/kubernetes/pki/mine.key; do
+  mkdir -p $(dirname $file); echo mine >$file
+done
+nft add table ip flotilla-mine`);
     clean = await worker.traces();
   });
   after(async () => {

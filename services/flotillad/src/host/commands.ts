@@ -61,8 +61,10 @@ export function hostCommands(ports: HostPorts, stacks: (level: string) => void):
 const allCommands = ({ commands }: Command): Command[] => commands.flatMap((command) => [command, ...allCommands(command)]);
 
 const defaultAddress = (): Promise<string> =>
-  addressToward().catch(() => {
-    throw new Error("unable to select an IP from default routes. Pass the address of this host with --apiserver-advertise-address");
+  addressToward().catch((cause) => {
+    throw new Error("unable to select an IP from default routes. Pass the address of this host with --apiserver-advertise-address", {
+      cause,
+    });
   });
 
 const ownName = (): string => hostname().toLowerCase();

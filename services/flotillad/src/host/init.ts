@@ -7,6 +7,7 @@ import { applyAddons, clusterInfo, ENCRYPTION_KEY, kubeadmConfig } from "../addo
 import type { ClusterSpec } from "../config/index.ts";
 import { foldersOf } from "../install.ts";
 import { componentImage } from "../machines/index.ts";
+import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
 import { adminBinding, BOOTSTRAP_PERMISSIONS, kubeletConfigObjects, kubeletConfiguration, putAll } from "./cluster-objects.ts";
 import {
   type ClusterFacts,
@@ -59,6 +60,7 @@ export async function init(ports: HostPorts, options: InitOptions): Promise<void
   const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(ports.random)) : undefined;
   terminal.say(`[init] Using Kubernetes version: ${GIT_VERSION}`);
   await phase("preflight", () => preflight(ports, layout, options.ignored));
+  await phase("preflight", () => claimHost(terminal, layout, node.name, true));
   await phase("certs", () => writeAccess(ports, spec, options.certificateNames));
   terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   await phase("control-plane", () => writeManifests(ports, layout, spec));
@@ -101,7 +103,7 @@ async function preflight({ terminal, path }: HostPorts, layout: HostLayout, igno
   terminal.say("[preflight] Running pre-flight checks");
   await runChecks([isRoot], ignored, terminal);
   const checks = [...controlPlaneChecks(layout), fileAvailable(join(KUBERNETES, "kubelet.conf")), ...nodeChecks(path)];
-  await runChecks(checks, ignored, terminal);
+  await runChecks([...checks, ...foreignNodeChecks(layout), ...foreignKeyChecks(layout, false)], ignored, terminal);
 }
 
 async function createToken(

@@ -5,6 +5,7 @@ import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { type BootstrapToken, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { POD_NETWORK } from "../addons/index.ts";
+import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
 import { controlPlaneChecks, specOf } from "./control-plane.ts";
 import { type DiscoveredCluster, discover } from "./discovery.ts";
 import { addressToward } from "./host-address.ts";
@@ -56,6 +57,7 @@ export async function join(ports: HostPorts, options: JoinOptions): Promise<void
   const client = ports.connect(found.access);
   try {
     await phase("kubelet-start", () => refuseKnownNode(client, options.nodeName));
+    await phase("preflight", () => claimHost(ports.terminal, layout, node.name, options.controlPlane !== undefined));
     if (options.controlPlane) await joinControlPlane(ports, layout, client, start, found, options.controlPlane);
     else await joinWorker(ports, layout, start, found.access);
   } finally {
@@ -124,8 +126,10 @@ async function preflight(ports: HostPorts, layout: HostLayout, options: JoinOpti
   terminal.say("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
   const files = [joinPath(KUBERNETES, "kubelet.conf"), layout.bootstrapKubeconfig];
-  const more = options.controlPlane ? controlPlaneChecks(layout) : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
-  await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path)], options.ignored, terminal);
+  const more = options.controlPlane
+    ? [...controlPlaneChecks(layout), ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined)]
+    : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
+  await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
   const { endpoint, discoveryToken: token, hashes, discoveryLimit_ms: limit_ms } = options;
   const cluster = await discover(ports, { endpoint, token, hashes, limit_ms }).catch((error) => {
     throw because("couldn't validate the identity of the API Server", error);

@@ -1,14 +1,17 @@
-import { existsSync, readdirSync, rmdirSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { errorMessage, unlessErrorCode } from "@flotilla/base";
+import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { removeTree } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
 import { RuntimeServiceService as Cri } from "@flotilla/rpc/gen/cri/v1/api.ts";
-import { run } from "../command.ts";
 import { unmountAll } from "../machines/index.ts";
 import { removeCgroups } from "../processes/index.ts";
-import { type HostLayout, hostLayout, KUBELET, KUBERNETES, STATE } from "./layout.ts";
+import { type HostLayout, hostLayout } from "./layout.ts";
+import { networkObjects, removeMarkedRules, removeNetworkObject, stopForwarding } from "./network-objects.ts";
 import { readNode } from "./node-file.ts";
-import { phase } from "./output.ts";
+import { phase, type Terminal } from "./output.ts";
+import { nodePaths, OWNERSHIP_FILE, type Ownership, ownedPaths, readOwnership } from "./ownership.ts";
 import { isMember } from "./pod/first-start.ts";
 import type { HostPorts } from "./ports.ts";
 import { isRoot, runChecks } from "./preflight.ts";
@@ -38,13 +41,27 @@ export async function reset(ports: HostPorts, { force, ignored }: ResetOptions):
     terminal.say("[preflight] Running pre-flight checks");
     await runChecks([isRoot], ignored, terminal);
   });
-  const layout = hostLayout(readNode(hostLayout("").nodeFile)?.name ?? "");
-  await phase("cleanup-node", () => cleanUp(ports, layout));
+  const ownership = await phase("cleanup-node", () => readOwnership() ?? ownershipOfOlderNode());
+  if (!ownership) {
+    terminal.say(`[reset] Nothing was changed: 'flotilla init' and 'flotilla join' have not run on this host (no ${OWNERSHIP_FILE})`);
+    return;
+  }
+  await phase("cleanup-node", () => cleanUp(ports, ownership));
   terminal.say(HINT);
 }
 
-async function cleanUp(ports: HostPorts, layout: HostLayout): Promise<void> {
-  const { clock, log, terminal } = ports;
+/** Earlier versions wrote no record. Their node file proves that this host is a node, but not what was on it before. */
+function ownershipOfOlderNode(): Ownership | undefined {
+  const node = readNode(hostLayout("").nodeFile);
+  if (!node) return undefined;
+  const layout = hostLayout(node.name);
+  const isControlPlane = existsSync(join(layout.host.manifests, "etcd.yaml"));
+  return { node: node.name, paths: nodePaths(layout, isControlPlane), foreign: [], foreignNetwork: [], wasForwarding: true };
+}
+
+async function cleanUp(ports: HostPorts, ownership: Ownership): Promise<void> {
+  const layout = hostLayout(ownership.node);
+  const { clock, terminal } = ports;
   const { host } = layout;
   await leaveStore(ports, layout);
   terminal.say("[reset] Stopping the kubelet service");
@@ -56,37 +73,57 @@ async function cleanUp(ports: HostPorts, layout: HostLayout): Promise<void> {
   await stopRuntime(layout, ports);
   // If the runtime could not remove a pod, its processes end here.
   await removeCgroups(clock, layout.cgroup);
-  for (const folder of [KUBELET, host.cri]) {
-    if (!existsSync(folder)) continue;
-    terminal.say(`[reset] Unmounting mounted directories in ${JSON.stringify(folder)}`);
-    await unmountAll(folder, log);
+  await removeNetwork(terminal, ownership);
+  await removeFiles(ports, layout, ownership);
+  // This comes last, so that a reset that has failed can be repeated.
+  rmSync(OWNERSHIP_FILE, { force: true });
+  for (const directory of [host.kubernetes, layout.state]) {
+    unlessErrorCode(["ENOENT", "ENOTEMPTY", "ENOTDIR", "EBUSY"], () => rmdirSync(directory));
   }
-  const folders = [host.manifests, KUBELET, host.pki, host.etcdData, host.podLogs, host.logs, STATE, layout.run];
-  terminal.say(`[reset] Deleting directories: [${folders.join(" ")}]`);
-  for (const folder of folders) await removeTree(folder);
-  const files = CONFIGURATIONS.map((name) => join(KUBERNETES, name));
-  terminal.say(`[reset] Deleting files: [${[...files, CNI_FILE].join(" ")}]`);
-  for (const file of [...files, CNI_FILE]) await removeTree(file);
-  if (existsSync(KUBERNETES) && readdirSync(KUBERNETES).length === 0) rmdirSync(KUBERNETES);
-  terminal.say("[reset] Removing network cards, routes and firewall rules of the pod network");
-  await run(["sh", "-c", REMOVE_NETWORK]);
 }
+
+async function removeNetwork(terminal: Terminal, { foreignNetwork, wasForwarding }: Ownership): Promise<void> {
+  terminal.say("[reset] Removing network cards, routes and firewall rules of the pod network");
+  const warn = (error: unknown) => terminal.warn(`[reset] Failed to clean up the network: ${errorMessage(error)}`);
+  for (const object of await networkObjects()) {
+    if (foreignNetwork.includes(object)) terminal.say(`[reset] Keeping ${object}, which existed before`);
+    else await removeNetworkObject(object).catch(warn);
+  }
+  await removeMarkedRules().catch(warn);
+  if (!wasForwarding) stopForwarding();
+}
+
+async function removeFiles({ terminal, log }: HostPorts, { host }: HostLayout, ownership: Ownership): Promise<void> {
+  const paths = ownedPaths(ownership);
+  for (const directory of [host.kubelet, host.cri]) {
+    terminal.say(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
+    for (const path of paths.filter((each) => isWithin(directory, each))) await unmountAll(path, log);
+  }
+  // A recursive delete would go on into whatever is mounted, such as a hostPath volume or a disk of the user's.
+  const realPaths = paths.map((path) => join(realpathSync(dirname(path)), basename(path)));
+  const mounted = mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) =>
+    realPaths.some((path) => isWithin(path, point)),
+  );
+  if (mounted.length > 0) throw new Error(`no files were deleted, because these paths are still mounted: ${mounted.join(", ")}`);
+  terminal.say(`[reset] Deleting files and directories: [${paths.join(" ")}]`);
+  for (const path of paths) await removeTree(path);
+  const kept = ownership.foreign.filter((path) => ownership.paths.includes(path) && existsSync(path));
+  if (kept.length > 0) terminal.say(`[reset] Keeping what existed before in: [${kept.join(" ")}]`);
+}
+
+const isWithin = (directory: string, path: string): boolean => path === directory || path.startsWith(`${directory}/`);
 
 /** The store keeps its majority if its other members know that this one is gone. */
 async function leaveStore({ clock, terminal }: HostPorts, { nodeFile, host }: HostLayout): Promise<void> {
-  const node = readNode(nodeFile);
-  if (!node || !existsSync(join(host.manifests, "etcd.yaml"))) return;
-  await removeMember(clock, node.address).catch((error) => {
+  if (!existsSync(join(host.manifests, "etcd.yaml"))) return;
+  try {
+    const node = readNode(nodeFile);
+    if (node) await removeMember(clock, node.address);
+  } catch (error) {
     const hint = "please manually remove this etcd member using etcdctl";
-    terminal.warn(`[reset] Failed to remove etcd member: ${error.message}, ${hint}`);
-  });
+    terminal.warn(`[reset] Failed to remove etcd member: ${errorMessage(error)}, ${hint}`);
+  }
 }
-
-const CONFIGURATIONS = ["admin", "super-admin", "kubelet", "bootstrap-kubelet", "controller-manager", "scheduler"].map(
-  (name) => `${name}.conf`,
-);
-/** The kubelet writes it. Files of other network add-ons stay. */
-const CNI_FILE = "/etc/cni/net.d/10-flotilla.conflist";
 
 /** Stops and removes all pods by the container runtime. */
 async function removePods({ clock }: HostPorts, socket: string): Promise<void> {
@@ -101,23 +138,3 @@ async function removePods({ clock }: HostPorts, socket: string): Promise<void> {
     runtime.close();
   }
 }
-
-/**
- * What kubelet, kube-proxy and the overlay network have changed in this host's network. The kernel removes routes together with their
- * network cards.
- */
-const REMOVE_NETWORK = `
-for card in cni0 flotilla.1 services0; do
-  ip link show $card >/dev/null 2>&1 && ip link delete $card
-done
-if command -v nft >/dev/null; then
-  nft list tables | grep -e ' flotilla' -e ' kube-proxy$' | while read -r table family name; do nft delete table $family $name; done
-fi
-if command -v iptables-save >/dev/null; then
-  iptables-save 2>/dev/null | grep '^-A FORWARD .*flotilla-pod-network' | sed 's/^-A/-D/' | while read -r rule; do
-    eval "iptables -w $rule"
-  done
-fi
-ip rule list | sed -n 's/^9600:.*/9600/p' | while read -r priority; do ip rule delete priority $priority; done
-ip route show table local | grep -qx 'local 240.0.0.0/4 dev lo.*' && ip route delete local 240.0.0.0/4 dev lo
-true`;

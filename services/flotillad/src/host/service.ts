@@ -52,6 +52,7 @@ export function createKeeper(layout: HostLayout, node: string, ports: BasePorts,
   const openPage = (actor: HostActor) => openHostPage(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, page);
   const desk = serveDesk(ports, HOST_SOCKET, node, openPage);
   desk.catch((error) => ports.log.error("commands such as `flotilla status` don't work", { error }));
+  // A failure to start has been logged above.
   return { stop: async () => (await desk.catch(() => undefined))?.stop() };
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { removeTree, replaceFile } from "@flotilla/process";
+import { BRIDGE_CHECK } from "../claim.ts";
 import { init } from "../init.ts";
 import { join } from "../join.ts";
 import { type HostLayout, KUBELET, STATE } from "../layout.ts";
@@ -57,7 +58,8 @@ export async function firstStart(ports: HostPorts, layout: HostLayout, machine: 
       ...{ nodeName, address, endpoint, discoveryToken: token, bootstrapToken: token, hashes: [] },
       ...{ discoveryLimit_ms: JOIN_MS, behindNat: false },
       controlPlane: isControlPlane ? { certificateKey, certificateNames } : undefined,
-      ignored: [],
+      // The pod keeps its network when its container restarts, so an interrupted attempt may have left the bridge.
+      ignored: [BRIDGE_CHECK],
     });
   }
   replaceFile(MEMBER, "");

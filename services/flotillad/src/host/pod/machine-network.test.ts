@@ -37,7 +37,7 @@ test("the other machines are found by DNS, also while some of their pods come an
       return names.map((pod) => ({ name: `${pod}.machines.lab.svc.example` }));
     },
     resolve4: async (name: string) => {
-      if (name.startsWith("flotilla-worker-1")) throw new Error("ENOTFOUND");
+      if (name.startsWith("flotilla-worker-1")) throw Object.assign(new Error("no such name"), { code: "ENOTFOUND" });
       return ["10.1.9.2"];
     },
   };

@@ -1,3 +1,4 @@
+import { ignoreErrorCodes } from "@flotilla/base";
 import { addressOf, type Place, placeOf } from "./places.ts";
 
 /** Another machine, with the address that it always has, and that of its present pod. */
@@ -27,7 +28,7 @@ export async function findOthers(dns: Dns, service: string, port: string, range:
     const place = placeOf(pod);
     if (!place || pod === self) return [];
     // A pod may have gone since the first answer.
-    const [address] = await dns.resolve4(host).catch(() => []);
+    const [address] = (await dns.resolve4(host).catch(ignoreErrorCodes("ENOTFOUND", "ENODATA"))) ?? [];
     return address === undefined ? [] : [{ lasting: addressOf(range, place), pod: address, role: place.role }];
   });
   return (await Promise.all(found)).flat();

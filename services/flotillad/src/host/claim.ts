@@ -1,0 +1,59 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { PKI, SHARED_FILES } from "./certificates.ts";
+import { type HostLayout, STATE } from "./layout.ts";
+import { isForwarding, linkNames, networkObjects } from "./network-objects.ts";
+import type { Terminal } from "./output.ts";
+import { CONTROL_PLANE_KUBECONFIGS, nodePaths, recordOwnership } from "./ownership.ts";
+import { type Check, fileAvailable, folderAvailable } from "./preflight.ts";
+
+export const BRIDGE_CHECK = "LinkAvailable-cni0";
+
+/** Finds what another Kubernetes has left. Our kubelet would overwrite its settings, and delete the volumes of its pods as orphans. */
+export const foreignNodeChecks = ({ host, kubeletConfig, kubeletFlags }: HostLayout): Check[] => [
+  folderAvailable(join(host.kubelet, "pods")),
+  folderAvailable(join(host.kubelet, "pki")),
+  fileAvailable(kubeletConfig),
+  fileAvailable(kubeletFlags),
+  { name: BRIDGE_CHECK, problem: async () => (linkNames().includes("cni0") ? "the network interface cni0 already exists" : undefined) },
+];
+
+const LEAF_KEYS = [
+  "apiserver",
+  "apiserver-kubelet-client",
+  "apiserver-etcd-client",
+  "front-proxy-client",
+  "etcd/server",
+  "etcd/peer",
+  "etcd/healthcheck-client",
+].map((name) => `${name}.key`);
+
+/** The other file of a key pair. */
+const partnerOf = (file: string): string =>
+  file === "sa.key" ? "sa.pub" : file.replace(/\.\w+$/, (ending) => (ending === ".key" ? ".crt" : ".key"));
+
+/**
+ * Finds the keys and kubeconfigs that a new control plane would overwrite. Users may bring CAs, which are used if they are complete.
+ * @param downloadsCAs whether the CAs are replaced by those of the cluster
+ */
+export function foreignKeyChecks({ host }: HostLayout, downloadsCAs: boolean): Check[] {
+  const replaced = SHARED_FILES.filter((file) => downloadsCAs || !existsSync(join(PKI, partnerOf(file))));
+  return [
+    ...CONTROL_PLANE_KUBECONFIGS.map((name) => join(host.kubernetes, name)),
+    ...[...LEAF_KEYS, ...replaced].map((file) => join(PKI, file)),
+  ].map(fileAvailable);
+}
+
+/** Records what is on the host, and tells the user what is going to change. Nothing may be written to the host before this. */
+export async function claimHost(terminal: Terminal, layout: HostLayout, node: string, isControlPlane: boolean): Promise<void> {
+  const { host } = layout;
+  const wasForwarding = isForwarding();
+  recordOwnership({ node, paths: nodePaths(layout, isControlPlane), foreignNetwork: await networkObjects(), wasForwarding });
+  const directories = [host.kubernetes, host.cniConf, host.kubelet, ...(isControlPlane ? [host.etcdData] : []), STATE];
+  terminal.say(`[preflight] This changes the host as follows; 'flotilla reset' removes the files, the service, the interfaces and the rules:
+\t- files in ${[...directories, host.podLogs, host.logs, layout.run].join(", ")}
+\t- a service that runs the kubelet and the container runtime (with systemd: the unit flotilla-node)
+\t- the network interfaces cni0, flotilla.1 and services0, with routes and firewall rules for pods and Services
+\t- kernel parameters for connection tracking, bridges and node ports`);
+  if (!wasForwarding) terminal.say("\t- net.ipv4.ip_forward=1: unless a firewall prevents it, the host routes between all of its networks");
+}
