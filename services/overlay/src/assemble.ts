@@ -1,5 +1,5 @@
 import type { Node } from "@flotilla/api";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Timer } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 import type { Link } from "./link.ts";
 import { changesOf, hasOwnKubelet, type Peer, peerOf, peersOf } from "./peers.ts";
@@ -31,8 +31,10 @@ export class Overlay {
   private readonly ports: OverlayPorts;
   private readonly config: { card: string; nodeName: string };
   private link: Link | undefined;
+  /** Set once `link` is completely configured. */
   private own: Peer | undefined;
   private peers: readonly Peer[] = [];
+  private retry: Timer | undefined;
   private running = false;
   private again = false;
 
@@ -44,6 +46,7 @@ export class Overlay {
   }
 
   close(): void {
+    this.retry?.cancel();
     this.link?.close();
   }
 
@@ -56,7 +59,8 @@ export class Overlay {
       this.again = false;
       await this.follow().catch((error) => {
         this.ports.log.error("could not change the overlay network", { error: (error as Error).message });
-        this.ports.clock.setTimeout(() => void this.look(), RETRY_MS);
+        this.retry?.cancel();
+        this.retry = this.ports.clock.setTimeout(() => void this.look(), RETRY_MS);
       });
     }
     this.running = false;
@@ -94,23 +98,26 @@ export class Overlay {
 
   /** Runs commands that fail if what they remove is gone already. */
   private async remove(...lines: string[]): Promise<void> {
-    if (lines.length > 0) await this.ports.ip(...lines).catch(() => {});
+    if (lines.length === 0) return;
+    await this.ports.ip(...lines).catch((error) => this.ports.log.debug("nothing was removed", { lines, error: errorMessage(error) }));
   }
 
   private async open(own: Peer): Promise<void> {
     const { card } = this.config;
     this.link?.close();
     this.link = undefined;
+    this.own = undefined;
     this.peers = [];
     await this.remove(`link delete ${card}`);
     const link = await this.ports.createLink(own);
+    // If a step below fails, the retry closes this link, and with it the UDP port that the next one needs.
+    this.link = link;
     const mtu = this.ports.mtuOf(own.host) - link.overhead_bytes;
     await this.ports.ip(
       `link set ${card} address ${own.mac} mtu ${mtu}`,
       `link set ${card} up`,
       `address replace ${own.gateway}/32 dev ${card}`,
     );
-    this.link = link;
     this.own = own;
     this.ports.log.info("serving", { card, pods: own.pods, host: own.host, by: link.kind, mtu });
   }

@@ -54,21 +54,20 @@ export class FrameCipher {
   open(datagram: Buffer): Buffer | undefined {
     if (datagram.length <= CIPHER_BYTES) return undefined;
     const name = datagram.toString("latin1", 0, SESSION_BYTES);
-    const session = this.sessions.get(name) ?? {
-      key: this.keyOf(datagram.subarray(0, SESSION_BYTES)),
-      newest: 0,
-      seen: new Float64Array(WINDOW),
-    };
+    const known = this.sessions.get(name);
+    const key = known?.key ?? this.keyOf(datagram.subarray(0, SESSION_BYTES));
     const counter = Number(datagram.readBigUInt64BE(SESSION_BYTES));
-    if (counter <= session.newest - WINDOW || session.seen[counter % WINDOW] === counter) return undefined;
+    if (known && (counter <= known.newest - WINDOW || known.seen[counter % WINDOW] === counter)) return undefined;
     const end = datagram.length - TAG_BYTES;
-    const cipher = createDecipheriv("aes-256-gcm", session.key, nonceOf(datagram)).setAuthTag(datagram.subarray(end));
+    const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(datagram.subarray(end));
     const frame = cipher.update(datagram.subarray(HEADER_BYTES, end));
     try {
       cipher.final();
     } catch {
-      return undefined;
+      return undefined; // the tag is wrong, for which Node has no error code
     }
+    // The window is only allocated for a sender that has proven to know the secret.
+    const session = known ?? { key, newest: 0, seen: new Float64Array(WINDOW) };
     session.seen[counter % WINDOW] = counter;
     session.newest = Math.max(session.newest, counter);
     this.remember(name, session);

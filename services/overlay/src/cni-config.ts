@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 
 const FILE = "10-flotilla.conflist";
@@ -28,15 +29,7 @@ export const cniConfig = (pods: string, hostPorts: boolean): object => ({
 export function writeCniConfig(folder: string, config: object): void {
   const path = join(folder, FILE);
   const text = `${JSON.stringify(config, undefined, 2)}\n`;
-  if (readText(path) === text) return;
+  if (unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")) === text) return;
   mkdirSync(folder, { recursive: true });
   replaceFile(path, text);
-}
-
-function readText(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
-  }
 }

@@ -1,9 +1,8 @@
 import { mkdirSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
-import { openTap } from "@flotilla/cri/network-cards/tap.ts";
 import { CIPHER_BYTES, type FrameCipher } from "./cipher.ts";
 import type { Link, LinkConfig } from "./link.ts";
-import { openSocket } from "./own-link.ts";
+import { openSocket, openTapFor } from "./own-link.ts";
 import { digitsOf, OVERHEAD_BYTES, sourceOf, targetOf } from "./vxlan.ts";
 import { GREETING_MS, type Place, Whereabouts } from "./whereabouts.ts";
 
@@ -29,8 +28,9 @@ export async function createEncryptedLink(
     if (place) socket.send(datagram, place.port, place.address, () => {});
   };
   const greet = (target: string, place: Place) => send(cipher.seal(Buffer.from(`${target}${self}${GREETING_TYPE}`, "hex")), place);
-  const card = openTap(name, "/proc/self/ns/net", workDir, (write) => {
+  const card = openTapFor(socket, name, workDir, (write) => {
     socket.on("message", (datagram, place) => {
+      if (place.port === 0) return; // forged: nothing can be sent there
       const frame = cipher.open(datagram);
       if (!frame) return;
       const [sender, target, now_ms] = [sourceOf(frame), targetOf(frame), clock.monotonic()];

@@ -13,7 +13,7 @@ export async function createKernelLink({ name, own, port }: LinkConfig): Promise
     kind: "the kernel's VXLAN",
     overhead_bytes: OVERHEAD_BYTES,
     async change(gone, fresh) {
-      // After a failure, the same hosts are removed again. They may be gone already.
+      // After a failure, the same hosts are removed again. They may be gone already. Other causes make the next command fail too.
       await bridge(gone.filter(hasAddress).map((peer) => forget(name, peer))).catch(() => {});
       await bridge(fresh.filter(hasAddress).map((peer) => learn(name, peer)));
     },

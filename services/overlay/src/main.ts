@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { promisify } from "node:util";
 import { Nodes } from "@flotilla/api";
+import { errorMessage } from "@flotilla/base";
 import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
 import { FlagError, type FlagSpecs, runMain } from "@flotilla/process";
@@ -62,7 +63,11 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, ports) => {
     if (cipher) return createEncryptedLink(config, flags["work-dir"], cipher, ports.clock);
     if (!hasAddress(config.own)) throw new Error("this host is behind a router with NAT, which only encrypted packets can pass");
     if (flags.carrier === "process") return own(config);
-    return flags.carrier === "kernel" ? createKernelLink(config) : createKernelLink(config).catch(() => own(config));
+    if (flags.carrier === "kernel") return createKernelLink(config);
+    return createKernelLink(config).catch((error) => {
+      ports.log.info("the kernel's VXLAN is not available, so this process carries the packets", { error: errorMessage(error) });
+      return own(config);
+    });
   };
   await runNft(rulesOf(flags.interface, flags["cluster-cidr"]));
   await promisify(execFile)("sh", ["-c", acceptScript(flags["cluster-cidr"])]);

@@ -88,3 +88,29 @@ test("routes follow the nodes, and a failed change is tried again", async () => 
   assert.deepEqual(taken(), ["-1 +0", "route delete 10.244.2.0/24 dev card", "neighbor delete 10.244.2.0 dev card"]);
   stop.abort();
 });
+
+test("a link whose configuration has failed is closed before the retry opens its port again", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  api.seed(Nodes, node("a", "10.244.1.0/24", "192.168.0.1"));
+  const informers = createInformerFactory({ client: api, clock, random: seededRandom(1), log: silentLogger });
+  let isPortOpen = false;
+  const createLink = async () => {
+    if (isPortOpen) throw new Error("EADDRINUSE");
+    isPortOpen = true;
+    return { kind: "test", overhead_bytes: 50, change: async () => {}, close: () => void (isPortOpen = false) };
+  };
+  let attempts = 0;
+  const ip = async (...lines: string[]) => {
+    if (lines.includes("link set card up") && ++attempts === 1) throw new Error("no");
+  };
+  const ports = { clock, log: silentLogger, nodes: informers.informer(Nodes), ip, createLink, mtuOf: () => 1500, writeCniConfig() {} };
+  const overlay = new Overlay(ports, { card: "card", nodeName: "a" });
+  const stop = new AbortController();
+  informers.start(stop.signal);
+  await clock.advanceAsync(20_000);
+  stop.abort();
+  assert.equal(attempts, 2);
+  overlay.close();
+  assert.equal(isPortOpen, false);
+});

@@ -11,13 +11,33 @@ const BUFFER_BYTES = 4 * 1024 * 1024;
 /** Opens the port at which hosts exchange packets. */
 export async function openSocket(port: number): Promise<Socket> {
   const socket = createSocket("udp4");
-  socket.bind(port);
-  await once(socket, "listening");
-  socket.setRecvBufferSize(BUFFER_BYTES);
-  socket.setSendBufferSize(BUFFER_BYTES);
+  try {
+    socket.bind(port);
+    await once(socket, "listening");
+    socket.setRecvBufferSize(BUFFER_BYTES);
+    socket.setSendBufferSize(BUFFER_BYTES);
+  } catch (error) {
+    socket.close();
+    throw error;
+  }
   // A host that can't be reached now may come back, and the pods' own protocols repeat what was lost.
   socket.on("error", () => {});
   return socket;
+}
+
+/** Opens the TAP device that goes with a socket. If that fails, the socket is closed, so that a retry finds its port free. */
+export function openTapFor(
+  socket: Socket,
+  name: string,
+  workDir: string,
+  connect: Parameters<typeof openTap>[3],
+): ReturnType<typeof openTap> {
+  try {
+    return openTap(name, "/proc/self/ns/net", workDir, connect);
+  } catch (error) {
+    socket.close();
+    throw error;
+  }
 }
 
 /**
@@ -30,7 +50,7 @@ export async function createOwnLink({ name, port }: LinkConfig, workDir: string)
   const hosts = new Map<string, string>();
   const socket = await openSocket(port);
   const known = new Set<string>();
-  const card = openTap(name, "/proc/self/ns/net", workDir, (write) => {
+  const card = openTapFor(socket, name, workDir, (write) => {
     socket.on("message", (datagram, { address }) => {
       const frame = known.has(address) ? unwrap(datagram) : undefined;
       if (frame) write(frame);
