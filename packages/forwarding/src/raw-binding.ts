@@ -62,7 +62,7 @@ function load(): Raw | null {
     const whole = methods.every((name) => name in tcp.TCP.prototype) && stream.kReadBytesOrError >= 0 && stream.kLastWriteWasAsync >= 0;
     return whole ? wrap(tcp, stream) : null;
   } catch {
-    return null;
+    return null; // these are internals of Node, which may change in any way; the caller uses `node:net` then
   }
 }
 

@@ -84,6 +84,7 @@ class UdpFlows {
   }
 
   deliver(data: Buffer, from: dgram.RemoteInfo): void {
+    if (from.port === 0) return; // a raw socket can send from this port, but `send` throws if it is asked to reply there
     const key = `${from.address} ${from.port}`;
     let flow = this.flows.get(key);
     if (flow) this.flows.delete(key);

@@ -5,6 +5,8 @@ import type { DnsMetrics } from "./metrics.ts";
 import type { Exchange, Transport } from "./upstream.ts";
 
 const CACHE_ENTRIES = 10_000;
+/** A query and its reply are only cached up to this size together, so the cache holds 40 MB at most. */
+const CACHE_ENTRY_BYTES_MAX = 4_096;
 /** Longest time in which one query is tried at all upstream servers together, as in CoreDNS's forward plug-in. */
 const QUERY_LIMIT_MS = 5_000;
 /** After a failure a server is asked only after all others, for this time. */
@@ -60,7 +62,9 @@ export class Forwarder {
     this.pending++;
     try {
       const reply = await this.askServers(query, this.options.forceTcp ? "tcp" : transport);
-      if (reply) this.cache.put(key, reply, Math.min(this.longest_seconds(reply) * 1000, ttlOf_ms(reply)));
+      if (reply && query.length + reply.length <= CACHE_ENTRY_BYTES_MAX) {
+        this.cache.put(key, reply, Math.min(this.longest_seconds(reply) * 1000, ttlOf_ms(reply)));
+      }
       cache.entries.set(this.cache.size);
       return reply && withId(reply, query);
     } finally {
@@ -133,6 +137,6 @@ function ttlOf_ms(reply: Buffer): number {
     const ttls = records.map((r) => Math.min(r.ttl ?? 0, r.type === "SOA" ? (r.data?.minimum ?? 0) : Number.POSITIVE_INFINITY));
     return Math.min(...ttls) * 1000;
   } catch {
-    return 0;
+    return 0; // a reply that can't be decoded is passed on, but not cached
   }
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { ConfigMaps } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { sleep, unlessErrorCode } from "@flotilla/base";
 import {
   type ClientConfig,
   createClient,
@@ -78,11 +78,8 @@ function clientConfig(kubeconfig: string, server: string): ClientConfig {
 }
 
 function systemServers(path: string, own: string[]): string[] {
-  try {
-    return nameServersOf(readFile(path), own);
-  } catch {
-    return []; // no such file: every foreign name is SERVFAIL
-  }
+  // Without the file, every foreign name is SERVFAIL.
+  return nameServersOf(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", own);
 }
 
 /** Serves one page on a port of its own, unless the port is 0. Returns how to close it. */

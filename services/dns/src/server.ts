@@ -1,12 +1,16 @@
 import dgram from "node:dgram";
 import net from "node:net";
+import type { Duplex } from "node:stream";
 import type { Clock, Logger } from "@flotilla/base";
 import type { Handler } from "./handler.ts";
 import { frame } from "./upstream.ts";
+import { QUERY_BYTES_MAX } from "./wire.ts";
 
 /** Most TCP connections at the same time, and the idle time after which one is closed (RFC 7766 section 6.2.3). */
 const TCP_LIMIT = 512;
 const TCP_IDLE_MS = 10_000;
+/** Most queries of one connection that are in progress at the same time. */
+const TCP_PENDING_MAX = 4;
 
 /**
  * Sockets for datagrams on the same port, among which the kernel distributes the clients. By default the kernel keeps only about 250
@@ -34,12 +38,12 @@ export async function listen(
   const receive = (socket: dgram.Socket) => {
     socket.on("error", (error) => ports.log.warn("datagram socket failed", { error }));
     socket.on("message", (message, from) => {
-      handler(message, "udp", family).then(
-        (reply) => {
+      if (from.port === 0) return; // a raw socket can send from this port, but nothing can be sent to it
+      handler(message, "udp", family)
+        .then((reply) => {
           if (reply) socket.send(reply, from.port, from.address);
-        },
-        (error) => ports.log.error("query failed", { error }),
-      );
+        })
+        .catch((error) => ports.log.error("query failed", { error }));
     });
   };
   const udp = [await bindUdp(address, port)];
@@ -50,7 +54,7 @@ export async function listen(
   const tcp = net.createServer((socket) => {
     streams.add(socket);
     socket.on("close", () => streams.delete(socket));
-    serveStream(socket, handler, ports.log);
+    serveStream(socket, socket.remoteFamily === "IPv6" ? "2" : "1", handler, ports);
   });
   tcp.maxConnections = TCP_LIMIT;
   try {
@@ -94,22 +98,43 @@ function literal(host: string, _options: unknown, callback: (error: null, addres
   callback(null, host, net.isIPv6(host) ? 6 : 4);
 }
 
-function serveStream(socket: net.Socket, handler: Handler, log: Logger): void {
-  let got = Buffer.alloc(0);
-  socket.setTimeout(TCP_IDLE_MS, () => socket.destroy());
-  socket.on("error", () => socket.destroy());
-  socket.on("data", (chunk) => {
-    got = got.length === 0 ? chunk : Buffer.concat([got, chunk]);
-    while (got.length >= 2 && got.length >= got.readUInt16BE(0) + 2) {
-      const end = got.readUInt16BE(0) + 2;
-      const message = got.subarray(2, end);
-      got = got.subarray(end);
-      handler(message, "tcp", socket.remoteFamily === "IPv6" ? "2" : "1").then(
-        (reply) => {
-          if (reply && !socket.destroyed) socket.write(frame(reply));
-        },
-        (error) => log.error("query failed", { error }),
-      );
+/**
+ * Answers the queries of a TCP connection. It reads no more while TCP_PENDING_MAX replies are being prepared or haven't been sent, and
+ * closes the connection after TCP_IDLE_MS without a complete query. So a client that never reads, or sends byte by byte, holds little.
+ */
+export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler, { clock, log }: { clock: Clock; log: Logger }): void {
+  let got: Buffer = Buffer.alloc(0);
+  let pending = 0;
+  const closeWhenIdle = () => clock.setTimeout(() => socket.destroy(), TCP_IDLE_MS);
+  let idle = closeWhenIdle();
+  const answer = async (message: Buffer) => {
+    const reply = await handler(message, "tcp", family);
+    if (reply && socket.writable) await new Promise((sent) => socket.write(frame(reply), sent));
+  };
+  const takeQueries = () => {
+    while (!socket.destroyed && pending < TCP_PENDING_MAX && got.length >= 2) {
+      const size = got.readUInt16BE(0);
+      if (size > QUERY_BYTES_MAX) return void socket.destroy();
+      if (got.length < 2 + size) break;
+      const message = got.subarray(2, 2 + size);
+      got = got.subarray(2 + size);
+      idle.cancel();
+      idle = closeWhenIdle();
+      pending++;
+      answer(message)
+        .catch((error) => log.error("query failed", { error }))
+        .finally(() => {
+          pending--;
+          takeQueries();
+        });
     }
+    if (pending < TCP_PENDING_MAX) socket.resume();
+    else socket.pause();
+  };
+  socket.on("error", () => socket.destroy());
+  socket.on("close", () => idle.cancel());
+  socket.on("data", (chunk: Buffer) => {
+    got = got.length === 0 ? chunk : Buffer.concat([got, chunk]);
+    takeQueries();
   });
 }

@@ -5,6 +5,8 @@ import type { Answer, Question, Rcode } from "./records.ts";
 /** Largest datagram that this server accepts, as it tells clients. Such a datagram fits into one Ethernet frame (DNS flag day 2020). */
 export const EDNS_SIZE_BYTES = 1232;
 const PLAIN_SIZE_BYTES = 512; // RFC 1035
+/** Real queries have a few hundred bytes, even with padding and a signature. */
+export const QUERY_BYTES_MAX = 4_096;
 const REPLY_FLAG = 0x8000;
 const RCODES: { [code in Rcode]: number } = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 };
 
@@ -26,6 +28,7 @@ export interface Query {
 export function decodeQuery(data: Buffer): Query | { malformed: number } | undefined {
   if (data.length < 12 || (data[2]! & 0x80) !== 0) return undefined; // too short, or a reply
   const id = data.readUInt16BE(0);
+  if (data.length > QUERY_BYTES_MAX || !hasPlausibleCounts(data)) return { malformed: id };
   try {
     const message = packet.decode(data);
     const question = message.questions?.[0];
@@ -41,9 +44,16 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
       ...(opt ? { ednsSize_bytes: Math.max(PLAIN_SIZE_BYTES, opt.udpPayloadSize ?? 0) } : {}),
     };
   } catch {
-    return { malformed: id };
+    return { malformed: id }; // dns-packet throws errors of several kinds for invalid messages
   }
 }
+
+/**
+ * Whether a query has one question, and no more records than NOTIFY, IXFR, EDNS and TSIG need, as CoreDNS requires too. Each name may lead
+ * through a chain of compression pointers, so thousands of them would take quadratic time to decode.
+ */
+const hasPlausibleCounts = (data: Buffer): boolean =>
+  data.readUInt16BE(4) === 1 && data.readUInt16BE(6) <= 1 && data.readUInt16BE(8) <= 1 && data.readUInt16BE(10) <= 2;
 
 /** Encodes a reply. If it is longer than `limit_bytes`, records are left out and the flag TC is set (RFC 2181 section 9). */
 export function encodeReply(query: Query, answer: Answer, limit_bytes: number): Buffer {
@@ -52,13 +62,18 @@ export function encodeReply(query: Query, answer: Answer, limit_bytes: number): 
   if (whole.length <= limit_bytes) return whole;
   const bare = encode(query, answer, { ...parts, additionals: [] }, false);
   if (bare.length <= limit_bytes) return bare; // a reply without additional records doesn't count as truncated
-  let keep = parts.answers.length;
-  let cut = bare;
-  while (cut.length > limit_bytes && keep > 0) {
-    keep--;
-    cut = encode(query, answer, { answers: parts.answers.slice(0, keep), authorities: [], additionals: [] }, true);
+  if (parts.answers.length === 0) return bare;
+  const truncated = (count: number) =>
+    encode(query, answer, { answers: parts.answers.slice(0, count), authorities: [], additionals: [] }, true);
+  // A binary search, because a headless Service may have thousands of records.
+  let fitting = 0;
+  let tooMany = parts.answers.length;
+  while (tooMany - fitting > 1) {
+    const middle = (fitting + tooMany) >> 1;
+    if (truncated(middle).length <= limit_bytes) fitting = middle;
+    else tooMany = middle;
   }
-  return cut;
+  return truncated(fitting);
 }
 
 export function replyLimit(query: Query, transport: "udp" | "tcp"): number {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { familyOf, formatCidr, parseCidr } from "@flotilla/base";
+import { familyOf, formatCidr, type Logger, parseCidr } from "@flotilla/base";
 import { canHaveAliases, createSockets, Listeners } from "@flotilla/forwarding";
 import { ip, makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { ClientAddresses } from "./client-addresses.ts";
@@ -20,7 +20,7 @@ export async function userspaceMode(ports: ModePorts, { podRanges, routes }: Mod
   return {
     forwarder: new Listeners(sockets, { ...ports, gate: policies.gate, ...(clients ? { sourceAddresses: clients.aliases } : {}) }),
     async add(range) {
-      await leaveKernelMode(range);
+      await leaveKernelMode(range, ports.log);
       await ways.add(range);
     },
     remove: (range) => ways.remove(range),
@@ -37,14 +37,17 @@ export async function userspaceMode(ports: ModePorts, { podRanges, routes }: Mod
  * Removes what a kube-proxy in the other mode has left behind: the route that made a range local to the machine, and its rules. The table
  * of routes tells whether there is something to remove, which is much faster than to start `ip` or nft.
  */
-async function leaveKernelMode(range: string): Promise<void> {
+async function leaveKernelMode(range: string, log: Logger): Promise<void> {
   const family = familyOf(range);
   if (family === "IPv4" && !isLocalRange(readFileSync("/proc/net/fib_trie", "utf8"), range)) return;
   const hadRoute = await ip(range, `route delete local ${range} dev lo`).then(
     () => true,
     () => false,
   );
-  if (hadRoute) await runNft(removeAll(TABLE, [family === "IPv4" ? "ip" : "ip6"])).catch(() => {}); // without nft there are no rules
+  if (!hadRoute) return;
+  await runNft(removeAll(TABLE, [family === "IPv4" ? "ip" : "ip6"])).catch((error) =>
+    log.warn("could not remove the rules of the nftables mode, if there are any", { error }),
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
 import type { Backends } from "./backends.ts";
 import { dial, splice } from "./splice.ts";
 
@@ -83,8 +83,8 @@ export class Balancer {
     const { host, port } = this.backends.get(index);
     try {
       return await dial(this.clock, host, port, DIAL_TIMEOUT_MS);
-    } catch {
-      if (this.backends.report(index, "down")) this.log.warn("API server is down", { host, port });
+    } catch (error) {
+      if (this.backends.report(index, "down")) this.log.warn("API server is down", { host, port, error: errorMessage(error) });
       return undefined;
     }
   }

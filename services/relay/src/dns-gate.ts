@@ -17,7 +17,8 @@ export async function serveDnsGate(clock: Clock, log: Logger, listen: Backend, s
   const udp = createSocket(isIPv6(listen.host) ? "udp6" : "udp4");
   let pending = 0;
   udp.on("message", (question, from) => {
-    if (pending >= PENDING_MAX) return;
+    // A raw socket can send from port 0, but `send` throws if it is asked to reply there.
+    if (from.port === 0 || pending >= PENDING_MAX) return;
     pending++;
     ask(clock, socketPath, question)
       .then(

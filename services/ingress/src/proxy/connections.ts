@@ -1,16 +1,20 @@
 import type { Http2Session } from "node:http2";
 import type { Server, Socket } from "node:net";
-import type { Clock } from "@flotilla/base";
+import type { Clock, Timer } from "@flotilla/base";
 
 /** How long requests may still run after their port was closed. Programs that stop must end within 10 s. */
 const PATIENCE_MS = 8_000;
+/** As nginx's keepalive_timeout. The headers of the next request must be complete by then. */
+export const IDLE_MS = 75_000;
 
-/** Follows the connections of a port, so that closing it breaks off no answer. */
+/** Follows the connections of a port, so that closing it breaks off no answer. Closes those that have no request for too long. */
 export class Connections {
   private readonly clock: Clock;
   /** Connections of HTTP/1.1 with the number of their requests in progress. */
   private readonly sockets = new Map<Socket, number>();
   private readonly sessions = new Set<Http2Session>();
+  /** The connections without a request in progress. Node's `headersTimeout` only applies to servers that listen themselves. */
+  private readonly idle = new Map<Socket | Http2Session, Timer>();
   private closing = false;
 
   constructor(clock: Clock) {
@@ -20,18 +24,35 @@ export class Connections {
   /** Adds a connection of HTTP/1.1. */
   opened(socket: Socket): void {
     this.sockets.set(socket, 0);
-    socket.on("close", () => this.sockets.delete(socket));
+    this.startIdleTimer(socket);
+    socket.on("close", () => {
+      this.sockets.delete(socket);
+      this.cancelIdleTimer(socket);
+    });
   }
 
   /** Adds a connection of HTTP/2, which ends by itself when its last request has ended. */
   session(session: Http2Session): void {
     this.sessions.add(session);
-    session.on("close", () => this.sessions.delete(session));
+    this.startIdleTimer(session);
+    let streams = 0;
+    session.on("stream", (stream) => {
+      streams++;
+      this.cancelIdleTimer(session);
+      stream.on("close", () => {
+        if (--streams === 0 && !session.destroyed) this.startIdleTimer(session);
+      });
+    });
+    session.on("close", () => {
+      this.sessions.delete(session);
+      this.cancelIdleTimer(session);
+    });
   }
 
   began(socket: Socket): void {
     const requests = this.sockets.get(socket);
     if (requests !== undefined) this.sockets.set(socket, requests + 1);
+    this.cancelIdleTimer(socket);
   }
 
   ended(socket: Socket): void {
@@ -39,6 +60,19 @@ export class Connections {
     if (requests === undefined) return;
     this.sockets.set(socket, requests - 1);
     if (this.closing && requests === 1) socket.destroySoon();
+    if (requests === 1) this.startIdleTimer(socket);
+  }
+
+  private startIdleTimer(connection: Socket | Http2Session): void {
+    this.idle.set(
+      connection,
+      this.clock.setTimeout(() => connection.destroy(), IDLE_MS),
+    );
+  }
+
+  private cancelIdleTimer(connection: Socket | Http2Session): void {
+    this.idle.get(connection)?.cancel();
+    this.idle.delete(connection);
   }
 
   /** Resolves when all connections have ended. Those that take too long are cut off. */

@@ -4,7 +4,7 @@ import net, { type AddressInfo, type Server, type Socket } from "node:net";
 import { createSecureContext, type SecureContext, Server as TlsServer } from "node:tls";
 import type { Clock, Logger } from "@flotilla/base";
 import type { Certificate, Entry, RoutingTable } from "../routing/table.ts";
-import { Connections } from "./connections.ts";
+import { Connections, IDLE_MS } from "./connections.ts";
 import type { Handler } from "./handler.ts";
 
 /** A port on which the proxy listens, with its newest routes. */
@@ -16,8 +16,10 @@ interface Listening {
 
 /** The first bytes of an HTTP/2 connection (RFC 9113, section 3.4). No request of HTTP/1.1 begins like this. */
 const HTTP2_PREFACE = "PRI * HTTP/2";
-/** As nginx's keepalive_timeout. */
-const IDLE_MS = 75_000;
+/** As ingress-nginx's max-worker-connections. */
+const CONNECTIONS_MAX = 16_384;
+/** As nginx's http2_max_concurrent_streams. Node's default is unlimited. */
+const HTTP2_SETTINGS = { maxConcurrentStreams: 128 };
 
 /** Listens on the ports of the routing table. Requests follow the table that is valid when they come. */
 export class Ports {
@@ -80,6 +82,7 @@ export class Ports {
       this.upgrade(listening.entry, request, socket, head);
     };
     listening.server = entry.certificates ? this.secure(listening, handle, upgrade) : plain(connections, handle, upgrade);
+    listening.server.maxConnections = CONNECTIONS_MAX;
     await new Promise<void>((resolve) => {
       listening.server.once("error", (error) => {
         this.log.error("cannot listen", { port: entry.port, error });
@@ -103,6 +106,7 @@ export class Ports {
   private secure(listening: Listening, handle: OnRequest, upgrade: OnUpgrade): Server {
     const options: SecureServerOptions = {
       allowHTTP1: true,
+      settings: HTTP2_SETTINGS,
       SNICallback: (name, done) => done(null, this.context(listening.entry, name)),
       // Clients that send no host name get the certificate for "".
       ...listening.entry.certificates!.find(""),
@@ -136,19 +140,15 @@ type OnUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => voi
 function plain(connections: Connections, handle: OnRequest, upgrade: OnUpgrade): Server {
   const one = http.createServer({ keepAliveTimeout: IDLE_MS, requestTimeout: 0 }, handle);
   one.on("upgrade", upgrade);
-  const two = http2.createServer(handle);
+  const two = http2.createServer({ settings: HTTP2_SETTINGS }, handle);
   two.on("sessionError", () => {});
   two.on("session", (session) => connections.session(session));
   return net.createServer({ noDelay: true }, (socket) => {
     connections.opened(socket);
     socket.on("error", () => {});
-    const silent = () => socket.destroy();
-    socket.setTimeout(IDLE_MS, silent);
     socket.once("readable", () => {
       const first: Buffer | null = socket.read();
       if (!first) return;
-      socket.setTimeout(0);
-      socket.off("timeout", silent);
       socket.unshift(first);
       const isTwo = first.toString("latin1", 0, HTTP2_PREFACE.length) === HTTP2_PREFACE;
       if (isTwo) connections.began(socket); // its session knows when it can end

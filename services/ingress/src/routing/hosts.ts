@@ -1,3 +1,5 @@
+const NAME_LENGTH_MAX = 253;
+
 /**
  * Finds what belongs to a host name. An exact name goes before "*.example.com", a longer wildcard before a shorter one, and ""
  * stands for all hosts that no other entry matches.
@@ -23,7 +25,9 @@ export class HostTable<T> {
   find(host: string): T | undefined {
     const exact = host === "" ? undefined : this.values.get(host);
     if (exact !== undefined) return exact;
-    for (let dot = host.indexOf("."); dot > 0; dot = host.indexOf(".", dot + 1)) {
+    // No entry is longer than a DNS name, but a Host header may have thousands of labels.
+    const start = this.labels === "one" ? 0 : Math.max(0, host.length - NAME_LENGTH_MAX);
+    for (let dot = host.indexOf(".", start); dot > 0; dot = host.indexOf(".", dot + 1)) {
       const value = this.values.get(`*${host.slice(dot)}`);
       if (value !== undefined) return value;
       if (this.labels === "one") break;

@@ -11,7 +11,7 @@ export function routedPath(raw: string): string | undefined {
   try {
     decoded = decodeURIComponent(raw);
   } catch {
-    return undefined;
+    return undefined; // a URIError: the path isn't valid UTF-8, or has a stray "%"
   }
   const kept: string[] = [];
   const parts = decoded.split("/");
@@ -24,7 +24,8 @@ export function routedPath(raw: string): string | undefined {
   return `/${kept.join("/")}${isFolder ? "/" : ""}`;
 }
 
-export const withoutEndSlash = (path: string): string => path.replace(/\/+$/, "");
+/** The lookbehind keeps the search linear in a path with many slashes. */
+export const withoutEndSlash = (path: string): string => path.replace(/(?<!\/)\/+$/, "");
 
 /** @param path as returned by `routedPath` */
 export function matchesPath(match: PathMatch, path: string): boolean {

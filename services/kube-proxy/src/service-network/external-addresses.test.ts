@@ -18,7 +18,7 @@ function machine(leftovers: string[] = []) {
         else {
           await seen.slowly;
           // Without a full description, the kernel removes the first rule that fits.
-          rules.delete([...rules].find((known) => known.startsWith(rule!))!);
+          rules.delete([...rules].find((known) => rule!.split(" ").every((word) => known.split(" ").includes(word)))!);
         }
       }
     },
@@ -71,6 +71,13 @@ test("the rules of a kube-proxy that was killed are removed", async () => {
   const { rules, addresses } = machine(left);
   await addresses.removeLeftovers();
   assert.equal(rules.size, 0);
+});
+
+test("rules of other programs with the same priority stay", async () => {
+  const foreign = "priority 9600 from all lookup vpn";
+  const { rules, addresses } = machine([foreign]);
+  await addresses.removeLeftovers();
+  assert.deepEqual([...rules], [foreign]);
 });
 
 test("if a rule can't be added, the socket is closed, so that the next attempt finds its port free", async () => {

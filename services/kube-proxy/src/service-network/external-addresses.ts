@@ -1,4 +1,4 @@
-import type { IpFamily, Logger } from "@flotilla/base";
+import { errorMessage, type IpFamily, type Logger } from "@flotilla/base";
 import type { Listening, Rule } from "@flotilla/forwarding";
 
 /** Number of the routing table for external addresses, and priority of the rules that lead to it. */
@@ -44,9 +44,13 @@ export class ExternalAddresses {
   async removeLeftovers(): Promise<void> {
     for (const family of ["IPv4", "IPv6"] as const) {
       // A kernel without IPv6 has no rules for it.
-      const text = await this.routing.rules(family).catch(() => "");
-      const rules = text.split("\n").filter((line) => line.startsWith(`${TABLE}:`));
-      if (rules.length > 0) await this.routing.outside(ANY[family], ...rules.map(() => `rule delete priority ${TABLE}`));
+      const text = await this.routing.rules(family).catch((error) => {
+        this.routing.log.debug("could not list the routing rules", { family, error: errorMessage(error) });
+        return "";
+      });
+      // Other programs may use the same priority, but they don't look up our table.
+      const rules = text.split("\n").filter((line) => line.startsWith(`${TABLE}:`) && line.trimEnd().endsWith(` lookup ${TABLE}`));
+      if (rules.length > 0) await this.routing.outside(ANY[family], ...rules.map(() => `rule delete priority ${TABLE} lookup ${TABLE}`));
     }
   }
 
@@ -94,7 +98,7 @@ export class ExternalAddresses {
     this.held.set(address, held);
     const done = held.last.then(() => change(held));
     const settled: Promise<void> = done
-      .catch(() => {})
+      .catch(() => {}) // the caller gets the error from `done`
       .then(() => {
         if (held.last === settled && held.sockets === 0) this.held.delete(address);
       });

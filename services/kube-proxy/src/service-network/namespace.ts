@@ -114,7 +114,10 @@ export class ServiceNamespace {
     this.descriptor = openSync(`/proc/${helper}/ns/net`, "r");
     // A kube-proxy that ended a moment ago may have left the link.
     const links = readFileSync("/proc/net/dev", "utf8");
-    if (new RegExp(`^ *${SERVICE_LINK}:`, "m").test(links)) await ip("", `link delete ${SERVICE_LINK}`).catch(() => {});
+    if (new RegExp(`^ *${SERVICE_LINK}:`, "m").test(links)) {
+      // The kernel may be removing it just now. If it stays, the next command fails.
+      await ip("", `link delete ${SERVICE_LINK}`).catch((error) => this.ports.log.debug("could not delete the old link", { error }));
+    }
     const { outside, inside } = addressing("IPv4");
     await ip("", `link add ${SERVICE_LINK} type veth peer name eth0 netns ${helper}`, `link set ${SERVICE_LINK} up`, ...outside);
     await this.inside("", "link set lo up", "link set eth0 up", ...inside);

@@ -54,6 +54,7 @@ export class NodeHealth {
   private async check(): Promise<void> {
     const { timer } = this;
     const asked = [...this.failures.keys()];
+    // A check fails for any reason that keeps the node from answering.
     const codes = await Promise.all(asked.map((address) => this.ask(address).catch(() => 0)));
     let changed = false;
     asked.forEach((address, index) => {
