@@ -86,11 +86,15 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     assert.match(await flotilla("kill", "kube-proxy@madrid"), /^killed kube-proxy-madrid \(pid [\d, ]+\)$/m);
     await eventually("another one runs", async () => ![before, ""].includes(await madrid.sh("pgrep -f '/dist/kube-proxy.mjs' || true")));
     // Commands get to the other host by its kubelet and by this pod.
-    const kubelet = () => madrid.sh("pgrep -f '/dist/kubelet.mjs' || true");
+    const kubelet = () => madrid.sh("pgrep -f '[/]dist/kubelet.mjs' || true"); // the brackets keep pgrep from finding its own shell
     const first = await kubelet();
     assert.match(await flotilla("kill", "kubelet@madrid"), /^killed kubelet-madrid \(pid \d+\)$/m);
     await eventually("another kubelet runs", async () => ![first, ""].includes(await kubelet()));
+    await eventually("it serves", () => flotilla("resume", "kube-proxy@madrid"));
+    const overlay = () => madrid.sh("pgrep -f '[/]dist/overlay.mjs' || true");
+    const old = await overlay();
     assert.match(await flotilla("kill", "pod-network@madrid"), /^killed pod-network-madrid \(pid [\d, ]+\)$/m);
+    await eventually("another overlay runs", async () => ![old, ""].includes(await overlay()));
     await eventually("the host can be reached again", () => flotilla("resume", "kube-proxy@madrid"));
   });
 

@@ -17,6 +17,7 @@ import { hostInstall } from "./program.ts";
 const UNIT = "flotilla-node";
 const UNIT_FILE = `/etc/systemd/system/${UNIT}.service`;
 const GRACE_MS = 5_000;
+const KEEP_ALIVE_MS = 3_600_000;
 
 const hasSystemd = (): boolean => existsSync("/run/systemd/system");
 const command = (layout: HostLayout): string[] => {
@@ -48,7 +49,11 @@ export function createKeeper(layout: HostLayout, node: string, ports: BasePorts,
   mkdirSync(layout.run, { recursive: true });
   mkdirSync(layout.logs, { recursive: true });
   for (const spec of nodeProcesses(layout)) new Supervised(spec, ports).start();
-  if (!existsSync(layout.adminKubeconfig)) return { stop: async () => {} };
+  if (!existsSync(layout.adminKubeconfig)) {
+    // A worker serves nothing here, and supervised processes don't keep Node's event loop alive. Without a timer this process would exit.
+    const keepAlive = ports.clock.setInterval(() => {}, KEEP_ALIVE_MS);
+    return { stop: async () => keepAlive.cancel() };
+  }
   const openPage = (actor: HostActor) => openHostPage(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, page);
   const desk = serveDesk(ports, HOST_SOCKET, node, openPage);
   desk.catch((error) => ports.log.error("commands such as `flotilla status` don't work", { error }));
