@@ -72,7 +72,7 @@ LABEL io.flotilla.cluster=yes
 # Layers of images can't be mounted on top of the container's own layers.
 VOLUME /var/lib/flotilla
 EXPOSE 6443 7069 7080
-# `docker compose exec flotilla flotilla chaos run examples/chaos/store-leader.yaml` finds the file from here.
+# `docker compose exec flotilla flotilla chaos run examples/chaos/etcd-leader.yaml` finds the file from here.
 WORKDIR /opt/flotilla
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/opt/flotilla/start.sh"]

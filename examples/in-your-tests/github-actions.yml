@@ -9,5 +9,5 @@ jobs:
         with:
           workers: 2
       - run: kubectl get nodes
-      - run: flotilla chaos run store-leader
+      - run: flotilla chaos run etcd-leader
       - run: npm test

@@ -28,7 +28,7 @@ spec:
         - {name: newTerm, value: term, when: storeLeader == seen.newLeader}
         # The gap is over when writes succeed again.
         - {name: gap, value: probe.writes.gap, when: now - at.newLeader > 1.0 && probe.writes.silence < 0.3}
-      solution: flotilla kill store-leader
+      solution: flotilla kill etcd-leader
 
     - name: return
       record:

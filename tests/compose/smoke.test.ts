@@ -51,7 +51,7 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
   });
 
   test("an experiment judges how the cluster recovers", async () => {
-    const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, "store-leader"), "--runs", "1");
+    const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, "etcd-leader"), "--runs", "1");
     assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
     assert.match(printed, /PASSED/);
   });

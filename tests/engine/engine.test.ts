@@ -57,7 +57,7 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
     const printed = await flotilla("lab", "test", "1", "13");
     assert.match(printed, /✓ parts/);
     assert.match(printed, /✓ who-leads/);
-    assert.match(await flotilla("chaos", "run", "store-leader", "--runs", "1"), /PASSED/);
+    assert.match(await flotilla("chaos", "run", "etcd-leader", "--runs", "1"), /PASSED/);
   });
 
   test("the live page shows the cluster, and its link opens a Service", async () => {

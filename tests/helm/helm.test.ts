@@ -61,7 +61,7 @@ function chartSuite(cluster: HostCluster): void {
     const link = (await cluster.sh(`${IN_POD} flotilla open --print`)).trim().replace(":7069", ":17069");
     assert.match(await whileForwarded(cluster, PORTS, () => cluster.sh(`${CURL} '${link}'`)), /set-cookie: flotilla=/i);
     assert.match(await cluster.sh(`${IN_POD} flotilla lab test 1`), /✓ parts/);
-    assert.match(await cluster.sh(`${IN_POD} flotilla chaos run store-leader --runs 1`), /PASSED/);
+    assert.match(await cluster.sh(`${IN_POD} flotilla chaos run etcd-leader --runs 1`), /PASSED/);
   });
 
   test("helm upgrade adds a worker while the pod goes on", async () => {

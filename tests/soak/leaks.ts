@@ -14,7 +14,7 @@ import { runContainers } from "./leaks/containers.ts";
 import { growthOf, type Point } from "./leaks/growth.ts";
 import { reportOf } from "./leaks/report.ts";
 import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
-import { StoreLeaders } from "./leaks/store-leaders.ts";
+import { StoreLeaders } from "./leaks/etcd-leaders.ts";
 
 /** How many pods there are at a time. */
 const SIMULATED_AT_ONCE = 100;

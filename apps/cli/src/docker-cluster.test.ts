@@ -23,9 +23,9 @@ async function flotilla(containers: string, ...argv: string[]) {
 const COMPOSE = "house-flotilla-1 running house\n";
 
 test("commands run in the container that has the cluster", async () => {
-  assert.deepEqual(await flotilla(COMPOSE, "kill", "store-leader"), {
+  assert.deepEqual(await flotilla(COMPOSE, "kill", "etcd-leader"), {
     ...{ code: 0, told: "" },
-    ran: ["exec -i house-flotilla-1 flotilla kill store-leader"],
+    ran: ["exec -i house-flotilla-1 flotilla kill etcd-leader"],
   });
   assert.deepEqual((await flotilla(COMPOSE, "ssh", "worker1", "cat", "/etc/passwd")).ran, [
     "exec -i house-flotilla-1 flotilla ssh worker1 cat /etc/passwd",

@@ -25,7 +25,7 @@ const CASES: [string, number, RegExp][] = [
   ["--help", 0, /up .*bring up a cluster/],
   ["--version", 0, /\d+\.\d+\.\d+/],
   ["up --help", 0, /--control-planes <n>/],
-  ["kill --help", 0, /store-leader/],
+  ["kill --help", 0, /etcd-leader/],
   ["nonsense", 2, /unknown command 'nonsense'/],
   ["up --workers many", 2, /Use a whole number from 0 to 179/],
   ["up --runtime podman", 2, /Allowed choices are docker, process, containerd/],

@@ -75,7 +75,7 @@ test("a click kills the store's leader, and the page says who led next and how l
     await page.getByRole("button", { name: "Kill the leader" }).click();
     await shows(page, ".told", /The store on cp\d was killed\. cp\d led after \d+ ms\. Writes stood still for \d+ ms\./);
     assert.notEqual(await page.locator("h1").textContent(), before);
-    await shows(page, ".answer", /flotilla kill store-leader/);
+    await shows(page, ".answer", /flotilla kill etcd-leader/);
   }));
 
 test("a part has its facts, its object, and buttons that break and restore it", () =>
@@ -154,14 +154,14 @@ test("an experiment is started, followed and judged in the page", () =>
   visit("en-US", async (page) => {
     await page.getByRole("button", { name: "Experiments" }).click();
     await shows(page, ".details", /There are no reports yet/);
-    await page.getByRole("button", { name: "Start: store-leader" }).click();
-    await shows(page, ".answer", /flotilla chaos run examples\/chaos\/store-leader\.yaml/);
+    await page.getByRole("button", { name: "Start: etcd-leader" }).click();
+    await shows(page, ".answer", /flotilla chaos run examples\/chaos\/etcd-leader\.yaml/);
     await shows(page, ".run", /killed etcd-cp3.*etcd is led by cp2/s);
     assert.equal(await page.getByRole("button", { name: "Start: kubelet-killed" }).isDisabled(), true);
     server.experiments.finish();
-    await shows(page, ".run h3", /The last one: store-leader passed/);
+    await shows(page, ".run h3", /The last one: etcd-leader passed/);
     const report = page.getByRole("link", { name: "Open the report" });
-    assert.equal(await report.getAttribute("href"), "report?page=store-leader-0.html");
+    assert.equal(await report.getAttribute("href"), "report?page=etcd-leader-0.html");
     const text = "kind: Experiment\nmetadata:\n  name: mine\n";
     await page.getByLabel("Run a file of yours").setInputFiles({ name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) });
     await shows(page, ".run h3", /^mine/);
@@ -294,7 +294,7 @@ test("a saved file shows the cluster at any moment, without a server", async () 
   const cluster = new FakeCluster(start, { controlPlanes: 3, workers: 2, podsPerWorker: 2 });
   const frames = [cluster.step(start)];
   for (let at = start + 200; at <= end; at += 200) {
-    if (at === start + 20_000) cluster.act({ action: "kill", target: "store-leader" });
+    if (at === start + 20_000) cluster.act({ action: "kill", target: "etcd-leader" });
     frames.push(cluster.step(at));
   }
   const events = frames.flatMap((frame) => frame.events);

@@ -44,7 +44,7 @@ async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }:
   const server = await serveFake(FOLDER, size, 0, START);
   try {
     server.pass(20_000);
-    server.cluster.act({ action: "kill", target: "store-leader" });
+    server.cluster.act({ action: "kill", target: "etcd-leader" });
     server.pass(15_000);
     prepare?.(server);
     await page.setViewportSize(SCREEN);

@@ -70,7 +70,7 @@ export interface LogLine {
 
 export interface ActionRequest {
   action: "kill" | "pause" | "resume" | "restart" | "stop" | "start";
-  /** As the command line names it: "worker1", "etcd@cp1", "store-leader", "pod/default/web-1". */
+  /** As the command line names it: "worker1", "etcd@cp1", "etcd-leader", "pod/default/web-1". */
   target: string;
 }
 export interface FaultRequest {

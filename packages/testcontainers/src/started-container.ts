@@ -17,7 +17,7 @@ export interface Fault {
 
 /**
  * A running cluster in a container, which `FlotillaContainer` or Docker Compose has started. Targets are machines ("worker1"),
- * components ("etcd@cp1", "kubelet@worker2") and leaders ("store-leader", "scheduler-leader", "controller-manager-leader").
+ * components ("etcd@cp1", "kubelet@worker2") and leaders ("etcd-leader", "scheduler-leader", "controller-manager-leader").
  */
 export class StartedFlotillaContainer extends AbstractStartedContainer {
   /**

@@ -28,7 +28,7 @@ test("an experiment that is interrupted says so, and counts as aborted even if t
     printed += text;
   };
   const ports = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
-  const files = [join(import.meta.dirname, "../../../examples/chaos/store-leader.yaml")];
+  const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
   const access = { controlSocket: join(folder, "control.sock"), kubeconfig: join(folder, "kubeconfig") };
   const more = { reports: folder, running: folder, runs: 1, seed: 1, command: "run", env: {} };
   const component = await createChaos(ports, { files, ...access, ...more });

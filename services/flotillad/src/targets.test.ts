@@ -31,7 +31,7 @@ const CASES: [string, string][] = [
   ["kubelet-worker1", "kubelet-worker1"],
   ["dns", "kube-dns-worker1"],
   ["etcd-leader", "etcd-cp2"],
-  ["store-leader", "etcd-cp2"],
+  ["etcd-leader", "etcd-cp2"],
   ["scheduler-leader", "kube-scheduler-cp1"],
   ["controller-manager-leader", "? kube-controller-manager has no leader right now"],
   ["etcd", '? "etcd" runs on several machines; say which: etcd@cp1, etcd@cp2'],

@@ -30,7 +30,7 @@ const LEADER_ALIASES: Record<string, keyof Leaders> = {
   "kube-controller-manager": "kube-controller-manager",
 };
 
-/** Returns the component whose leader a text such as "store-leader" means, or undefined for any other text. */
+/** Returns the component whose leader a text such as "etcd-leader" means, or undefined for any other text. */
 export function ledComponent(text: string): keyof Leaders | undefined {
   const alias = /^(.+)-leader$/.exec(text)?.[1];
   return alias !== undefined && Object.hasOwn(LEADER_ALIASES, alias) ? LEADER_ALIASES[alias] : undefined;

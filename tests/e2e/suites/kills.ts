@@ -53,11 +53,11 @@ export function killsSuite(cluster: TestCluster): void {
 
   const EXPERIMENTS = [
     {
-      name: "store-leader",
+      name: "etcd-leader",
       proof: /killed etcd-cp\d \(pid \d+\), the leader/,
       judged: /store: linearizable, watches complete and in order/,
     },
-    { name: "store-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /store: linearizable/ },
+    { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /store: linearizable/ },
     { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /watches of the API servers: watches complete and in order/ },
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {

@@ -55,8 +55,8 @@ export function livePageSuite(cluster: TestCluster): void {
     const leader = await cluster.leaderOf("etcd");
     const { components } = await cluster.status();
     const server = components.find(({ name, machine }) => name.startsWith("kube-apiserver-") && machine !== leader.machine)!;
-    const reply = await post("act", { action: "kill", target: "store-leader" });
-    assert.equal(reply.command, `flotilla kill store-leader --name ${cluster.name}`);
+    const reply = await post("act", { action: "kill", target: "etcd-leader" });
+    assert.equal(reply.command, `flotilla kill etcd-leader --name ${cluster.name}`);
     process.kill(server.pid, "SIGKILL");
     const seen = (type: string, key: string) => events.some((event) => event.type === type && Object.values(event).includes(key));
     await eventually(

@@ -1,6 +1,6 @@
 /** What breaks, over and over. Each of these is over before the next one begins. */
 const BREAKS = [
-  "kill store-leader",
+  "kill etcd-leader",
   "kill scheduler-leader",
   "cut cp1 cp2 for 5s",
   "kill controller-manager-leader",

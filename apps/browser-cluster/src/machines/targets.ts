@@ -20,7 +20,7 @@ export function leaderOfStore({ members }: BrowserCluster): string | undefined {
   return leading.sort(([, a], [, b]) => b.node!.status().term - a.node!.status().term)[0]?.[0];
 }
 
-/** Finds what somebody means by `etcd@cp1`, `worker1` or `store-leader`. */
+/** Finds what somebody means by `etcd@cp1`, `worker1` or `etcd-leader`. */
 export function findTarget(cluster: BrowserCluster, live: LiveTable, text: string): Target<Status> {
   const etcd = leaderOfStore(cluster);
   const scheduler = live.get("leader/kube-scheduler")?.machine;

@@ -104,7 +104,7 @@ test("with the same seed, a scenario ends in the same state", async () => {
     const opened = open({
       seed: 7,
       objects: [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } }],
-      steps: ["after 3s kill store-leader"],
+      steps: ["after 3s kill etcd-leader"],
     });
     while (opened.simulator.now_ms < 20_001) await opened.simulator.run(steps_ms, () => {});
     return opened.states;

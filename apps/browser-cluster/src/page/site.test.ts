@@ -75,7 +75,7 @@ test("a killed leader of the store is replaced, and its member comes back", asyn
     () => entries("cluster")[0]?.state === "running" && entries("cluster")[0]!.unknown.length === 0,
   );
   const before = leaderOfStore(site.cluster)!;
-  const { body } = await ask("POST", "act", { action: "kill", target: "store-leader" });
+  const { body } = await ask("POST", "act", { action: "kill", target: "etcd-leader" });
   assert.match(body.message, new RegExp(`^killed etcd-${before} `));
   await until("another member leads", () => ![undefined, before].includes(leaderOfStore(site.cluster)), 5000);
   await until("all members answer", () => entries("member").every(({ role }) => role !== "unreachable"), 5000);

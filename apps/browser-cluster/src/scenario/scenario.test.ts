@@ -29,9 +29,9 @@ test("a scenario with a Deployment, a fault and a question fits into a few hundr
 });
 
 test("a scenario can be written in YAML, and mistakes in it are named", async () => {
-  assert.deepEqual(await readScenario("question: Who leads?\nsteps: [kill store-leader]"), {
+  assert.deepEqual(await readScenario("question: Who leads?\nsteps: [kill etcd-leader]"), {
     question: "Who leads?",
-    steps: ["kill store-leader"],
+    steps: ["kill etcd-leader"],
   });
   await assert.rejects(readScenario("quest: x"), /no field "quest"; it may have question, seed/);
   await assert.rejects(readScenario("speed: 1000"), /"speed" is wrong: 1000/);
@@ -41,7 +41,7 @@ test("a scenario can be written in YAML, and mistakes in it are named", async ()
 });
 
 test("steps are the requests of the page", () => {
-  assert.deepEqual(readStep("kill store-leader"), { after_ms: 0, path: "act", request: { action: "kill", target: "store-leader" } });
+  assert.deepEqual(readStep("kill etcd-leader"), { after_ms: 0, path: "act", request: { action: "kill", target: "etcd-leader" } });
   assert.deepEqual(readStep("after 10s cut cp1 cp2 for 60s"), {
     after_ms: 10_000,
     path: "faults",

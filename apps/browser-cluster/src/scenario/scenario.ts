@@ -14,7 +14,7 @@ export interface Scenario {
   readonly speed?: number;
   /** Made as soon as all nodes are ready. */
   readonly objects?: readonly KubeObject[];
-  /** What breaks afterwards, one after the other: "kill store-leader", "after 10s cut cp1 cp2 for 60s". */
+  /** What breaks afterwards, one after the other: "kill etcd-leader", "after 10s cut cp1 cp2 for 60s". */
   readonly steps?: readonly string[];
 }
 

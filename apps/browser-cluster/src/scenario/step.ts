@@ -16,7 +16,7 @@ const SLOW_DISK_MS = 500;
 const TIME = "(\\d+) ?s";
 const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$`);
 
-/** Reads a step such as "kill store-leader" or "after 10s cut cp1 cp2 for 60s". @throws UsageError */
+/** Reads a step such as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s". @throws UsageError */
 export function readStep(text: string): Step {
   const [, after, verb = "", targets = "", lasts] = STEP.exec(text.trim()) ?? [];
   const after_ms = Number(after ?? 0) * 1000;
@@ -25,7 +25,7 @@ export function readStep(text: string): Step {
   const fault = FAULTS.find((one) => one === verb);
   if (!fault) {
     const verbs = [...new Set([...ACTIONS, ...FAULTS])].join(", ");
-    throw new UsageError(`"${text}" is no step. Write it as "kill store-leader" or "after 10s cut cp1 cp2 for 60s", with one of ${verbs}`);
+    throw new UsageError(`"${text}" is no step. Write it as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s", with one of ${verbs}`);
   }
   const delay = fault === "slow-disk" ? { delayMs: SLOW_DISK_MS } : {};
   const durationMs = Number(lasts ?? FOREVER_S) * 1000;

@@ -10,7 +10,7 @@ const WELCOME = `This terminal has kubectl. Try:
   kubectl get pods -o wide -w
 `;
 const HELP = `kubectl COMMAND    works as usual; \`kubectl --help\` lists the commands
-flotilla COMMAND   shows and breaks the cluster, as in \`flotilla status\` and \`flotilla kill store-leader\`
+flotilla COMMAND   shows and breaks the cluster, as in \`flotilla status\` and \`flotilla kill etcd-leader\`
 clear              clears the screen
 cat > FILE         writes a file, which ends with Ctrl-D, for \`kubectl apply -f FILE\`
 ls, cat, grep, sed, sort, wc, sleep and others work as usual, also with pipes and loops

@@ -3,7 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { UsageError } from "../errors.ts";
 
 /**
- * Finds an experiment by the path of a file or folder, or by the name of one that comes with Flotilla, such as `store-leader`. Its path in
+ * Finds an experiment by the path of a file or folder, or by the name of one that comes with Flotilla, such as `etcd-leader`. Its path in
  * Flotilla's repository also works everywhere.
  * @param examples the folder with the experiments that come with Flotilla
  * @throws UsageError with the known names if there is none

@@ -12,7 +12,7 @@ const ACTIONS: [string, ActRequest_Action, string][] = [
 
 const TARGETS = `
 A target is a machine (worker1), a component on one (etcd@cp1, kubelet@worker2), a pod
-(pod/NAME, pod/NAMESPACE/NAME), or a leader (store-leader, scheduler-leader,
+(pod/NAME, pod/NAMESPACE/NAME), or a leader (etcd-leader, scheduler-leader,
 controller-manager-leader). If there is no leader right now, a cluster on one host
 waits for one for up to 10 seconds.`;
 

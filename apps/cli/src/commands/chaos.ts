@@ -63,7 +63,7 @@ function experimentCommands(chaos: Command, context: Context): void {
   conducted(chaos.command("run <files...>"))
     .summary("run experiments and judge them")
     .description(
-      "Runs experiments and judges them. Each is a file, or the name of one that comes with Flotilla, such as store-leader. A folder stands for all files in it. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
+      "Runs experiments and judges them. Each is a file, or the name of one that comes with Flotilla, such as etcd-leader. A folder stands for all files in it. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
     )
     .action((files: string[], options) =>
       withControl(context, options, async ({ settings }) => {
@@ -91,7 +91,7 @@ function experimentCommands(chaos: Command, context: Context): void {
   common(chaos.command("new [file]"))
     .summary("write an experiment")
     .description("Asks what to break and what to expect, and writes an experiment into a file. Scripts give the answers as options.")
-    .option("--break <what>", "what to break, such as store-leader, or app for an application of your own")
+    .option("--break <what>", "what to break, such as etcd-leader, or app for an application of your own")
     .option("--namespace <namespace>", "the namespace of your application")
     .option("--app <name>", "the name of its Service or workload")
     .option("--path <path>", "what its customers ask for, such as /")

@@ -21,7 +21,7 @@ test("what to type next calls the program as the user did, and names a cluster t
     "kubectl create deployment web --image=IMAGE",
     "kubectl expose deployment web --port=80",
     "npx flotilla status --name b",
-    "npx flotilla kill store-leader --name b",
+    "npx flotilla kill etcd-leader --name b",
     "npx flotilla down --name b",
   ]);
 });
@@ -35,7 +35,7 @@ test("for a cluster in Docker, all commands work outside of the container", () =
     "docker compose exec flotilla kubectl create deployment web --image=IMAGE",
     "docker compose exec flotilla kubectl expose deployment web --port=80",
     "docker compose exec flotilla flotilla status",
-    "docker compose exec flotilla flotilla kill store-leader",
+    "docker compose exec flotilla flotilla kill etcd-leader",
     "docker compose down -v",
   ]);
 });

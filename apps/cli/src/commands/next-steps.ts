@@ -30,7 +30,7 @@ export function nextSteps(started: Started, command: string, removal?: string): 
     `  ${kubectl} create deployment web --image=IMAGE`,
     `  ${kubectl} expose deployment web --port=80      # and open ${services.replace("localhost", "web.default.svc.localhost")}`,
     `  ${command} status${flag}`,
-    `  ${command} kill store-leader${flag}      # and see it come back`,
+    `  ${command} kill etcd-leader${flag}      # and see it come back`,
   ];
   const forClusters = [
     `  ${command} federation join CLUSTER${flag}      # the name of another cluster on this machine`,

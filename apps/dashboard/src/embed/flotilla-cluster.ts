@@ -1,7 +1,7 @@
 // Defines <flotilla-cluster>, which puts a living cluster into any web page:
 //
 //   <script type="module" src="https://example.org/flotilla/flotilla-cluster.js"></script>
-//   <flotilla-cluster scenario="steps: [kill store-leader]"></flotilla-cluster>
+//   <flotilla-cluster scenario="steps: [kill etcd-leader]"></flotilla-cluster>
 //
 // Each element has a frame with the site's own page, so that the styles and scripts of both pages, and several clusters, don't disturb
 // each other.

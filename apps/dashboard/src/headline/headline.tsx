@@ -47,7 +47,7 @@ export function Headline() {
           type="button"
           class="main"
           title={texts.now.killLeaderHint(fleet.leader)}
-          onClick={() => page.act({ action: "kill", target: "store-leader" })}
+          onClick={() => page.act({ action: "kill", target: "etcd-leader" })}
         >
           {texts.now.killLeader}
         </button>

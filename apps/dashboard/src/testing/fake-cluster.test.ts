@@ -8,7 +8,7 @@ test("frames describe the whole table, and a killed leader is followed by anothe
   const events: ClusterEvent[] = [];
   let table: Table = new Map();
   for (let now = 0; now < 20_000; now += 200) {
-    if (now === 5000) assert.ok(cluster.act({ action: "kill", target: "store-leader" }));
+    if (now === 5000) assert.ok(cluster.act({ action: "kill", target: "etcd-leader" }));
     const frame = cluster.step(now);
     events.push(...frame.events);
     table = applyFrame(table, frame);

@@ -116,7 +116,7 @@ export class FakeCluster {
       .slice("member/".length);
   }
   private leading(target: string): string[] {
-    if (target === "store-leader") return ["etcd", this.storeLeader() ?? ""];
+    if (target === "etcd-leader") return ["etcd", this.storeLeader() ?? ""];
     const component = `kube-${target.replace(/-leader$/, "")}`;
     return [component, this.world.get<"leader">(`leader/${component}`)?.machine ?? ""];
   }

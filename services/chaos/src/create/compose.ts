@@ -28,7 +28,7 @@ const LEADER = { "flotilla.dev/leader": "true" };
 const PROCESS = ["kill", "pause", "cut-off"];
 
 export const TARGETS: Readonly<Record<string, Target>> = {
-  "store-leader": { text: "the leader of the store", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd", ...LEADER } },
+  "etcd-leader": { text: "the leader of the store", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd", ...LEADER } },
   "store-member": { text: "any member of the store", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd" } },
   "api-server": { text: "an API server", actions: PROCESS, labels: { component: "kube-apiserver" } },
   "scheduler-leader": { text: "the active scheduler", actions: PROCESS, labels: { component: "kube-scheduler", ...LEADER } },

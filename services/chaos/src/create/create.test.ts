@@ -21,7 +21,7 @@ test("a name that YAML could take for a boolean stays a text", async () => {
 });
 
 test("a script only has to say what to break and how", async () => {
-  const answers = await complete({ target: "store-leader", action: "kill" }, undefined);
+  const answers = await complete({ target: "etcd-leader", action: "kill" }, undefined);
   assert.equal(answers.load, "writes");
 });
 
@@ -39,7 +39,7 @@ test("what no flag says is asked, and wrong answers are asked again", async () =
 });
 
 test("a script gets an error that says what is possible", async () => {
-  await assert.rejects(complete({}, undefined), /say --break with one of store-leader/);
+  await assert.rejects(complete({}, undefined), /say --break with one of etcd-leader/);
   await assert.rejects(
     complete({ target: "api-server", action: "slow-disk" }, undefined),
     /--how can't be "slow-disk" here; use kill, pause, cut-off/,

@@ -31,12 +31,12 @@ async function search(text: string, elected_ms: number): Promise<[string, number
 }
 
 test("the leader is found at once if there is one, and else as soon as it is elected", async () => {
-  assert.deepEqual(await search("store-leader", 0), ["etcd-cp2", 0]);
-  assert.deepEqual(await search("store-leader", 3000), ["etcd-cp2", 3000]);
+  assert.deepEqual(await search("etcd-leader", 0), ["etcd-cp2", 0]);
+  assert.deepEqual(await search("etcd-leader", 3000), ["etcd-cp2", 3000]);
 });
 
 test("a leader is waited for ten seconds at most", async () => {
-  assert.deepEqual(await search("store-leader", 60_000), ["etcd has no leader right now", 10_000]);
+  assert.deepEqual(await search("etcd-leader", 60_000), ["etcd has no leader right now", 10_000]);
 });
 
 test("other targets don't wait for a leader, also if they don't exist", async () => {

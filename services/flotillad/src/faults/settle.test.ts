@@ -11,7 +11,7 @@ const find = (leader?: string) => async (text: string) =>
 const pause = (target: string): Fault => ({ kind: { $case: "process", value: { target, state: 0 } } });
 
 test("a fault of the leader keeps its target when another one leads", async () => {
-  assert.deepEqual(await settleTarget(pause("store-leader"), find("cp2")), pause("etcd@cp2"));
+  assert.deepEqual(await settleTarget(pause("etcd-leader"), find("cp2")), pause("etcd@cp2"));
   assert.deepEqual(await settleTarget(pause("cp1"), find("cp2")), pause("cp1"));
-  await assert.rejects(settleTarget(pause("store-leader"), find()), /no leader right now/);
+  await assert.rejects(settleTarget(pause("etcd-leader"), find()), /no leader right now/);
 });

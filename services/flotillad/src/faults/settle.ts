@@ -3,7 +3,7 @@ import { UsageError } from "../errors.ts";
 import type { Target } from "../targets.ts";
 
 /**
- * Returns the fault with the component that leads now, such as "etcd@cp2" instead of "store-leader". Soon another one may lead, but
+ * Returns the fault with the component that leads now, such as "etcd@cp2" instead of "etcd-leader". Soon another one may lead, but
  * the fault has to end where it began. @throws UsageError if there is no leader
  */
 export async function settleTarget(fault: Fault, find: (text: string) => Promise<Target>): Promise<Fault> {

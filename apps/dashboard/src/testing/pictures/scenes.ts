@@ -79,7 +79,7 @@ export const SCENES: Scene[] = [
     name: "experiments",
     async show(page, server) {
       await press(page, "Experiments");
-      await press(page, "Start: store-leader");
+      await press(page, "Start: etcd-leader");
       await page.locator(".run", { hasText: "led by" }).waitFor();
       server.experiments.finish();
       await page.getByText("Open the report").waitFor();
@@ -114,7 +114,7 @@ export const SCENES: Scene[] = [
   {
     name: "outage",
     prepare(server) {
-      server.cluster.act({ action: "kill", target: "store-leader" });
+      server.cluster.act({ action: "kill", target: "etcd-leader" });
       server.pass(150); // the others are voting then
     },
     async show(page, server) {

@@ -47,7 +47,7 @@ export class Desk {
     return { "kube-scheduler": scheduler, "kube-controller-manager": manager, etcd };
   }
 
-  /** Finds what a user means, such as "kubelet@madrid" or "store-leader". */
+  /** Finds what a user means, such as "kubelet@madrid" or "etcd-leader". */
   readonly find = async (text: string): Promise<Target<Component>> => {
     const seen = await this.look();
     const names = seen.nodes.map(({ metadata }) => metadata.name!);

@@ -33,7 +33,7 @@ class ClusterTest {
                       .withDeviceCgroupRules(List.of("c 10:200 rwm")))
           .waitingFor(Wait.forLogMessage(".*is up after.*", 1).withStartupTimeout(Duration.ofMinutes(3)));
 
-  /** Runs a command of Flotilla, such as `kill store-leader`, and returns what it prints. */
+  /** Runs a command of Flotilla, such as `kill etcd-leader`, and returns what it prints. */
   static String flotilla(String... arguments) throws Exception {
     String[] command = Stream.concat(Stream.of("flotilla"), Stream.of(arguments)).toArray(String[]::new);
     var result = CLUSTER.execInContainer(command);

@@ -2,7 +2,7 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-leader
+  name: etcd-leader
 spec:
   description: The leader of the store is killed.
   runs: 3

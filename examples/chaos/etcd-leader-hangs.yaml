@@ -2,7 +2,7 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-leader-hangs
+  name: etcd-leader-hangs
 spec:
   description: The leader of the store hangs for ten seconds.
   load:
