@@ -23,7 +23,6 @@ export const isLed = (component: string): component is keyof Leaders => Object.v
 
 const LEADER_ALIASES: Record<string, keyof Leaders> = {
   etcd: "etcd",
-  store: "etcd",
   scheduler: "kube-scheduler",
   "kube-scheduler": "kube-scheduler",
   "controller-manager": "kube-controller-manager",
@@ -38,7 +37,6 @@ export function ledComponent(text: string): keyof Leaders | undefined {
 
 /** Short names that users may write for components. */
 const COMPONENT_ALIASES: Record<string, string> = {
-  store: "etcd",
   apiserver: "kube-apiserver",
   scheduler: "kube-scheduler",
   "controller-manager": "kube-controller-manager",
