@@ -4,6 +4,7 @@ import { WireError } from "@flotilla/base/protobuf/reader.ts";
 import { bodyText, countMembers, duplicateMembers, fieldProblems, parseJson } from "./decode/json.ts";
 import { duplicateKeysError, readYaml } from "./decode/yaml-text.ts";
 import type { CustomSchema, Decoded, DecodeOptions, FieldValidation, ResourceDefinition } from "./definition.ts";
+import { ValueBudget } from "./limits.ts";
 import { decodeEnvelope, PROTOBUF_MEDIA_TYPE } from "./protobuf/envelope.ts";
 import { conform, DecodeError, isObject } from "./schema/conform.ts";
 import { findStruct, structOf } from "./schema/schema.ts";
@@ -173,7 +174,7 @@ function fromProtobuf(expected: ExpectedKind, body: Uint8Array): KubeObject {
   if (expected.custom) throw unknownFormat(expected);
   const type = structOf(expected.schema);
   try {
-    const { apiVersion, kind, tree } = decodeEnvelope(type, body);
+    const { apiVersion, kind, tree } = decodeEnvelope(type, body, new ValueBudget());
     const named: Record<string, unknown> = { apiVersion, kind, ...tree };
     checkKind(expected, named);
     conform(type, named);

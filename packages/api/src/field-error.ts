@@ -1,4 +1,5 @@
 import { escapedAsInGo } from "./json-text.ts";
+import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "./limits.ts";
 import { type ApiError, apiError, type StatusCause } from "./status.ts";
 
 /** The types of errors (upstream: field.ErrorType), with the words that their messages start with. */
@@ -26,38 +27,58 @@ export interface FieldError {
   readonly message: string;
 }
 
+/** Stands for an error beyond those that a response can show. It counts like any other, but takes no time or memory to describe. */
+const OMITTED: FieldError = { type: "FieldValueInvalid", field: "<nil>", message: "Invalid value: further errors are omitted" };
+
+/** More than MESSAGES_MAX, because an update tolerates some errors that the stored object has, too. */
+const FOUND_MAX = 5 * MESSAGES_MAX;
+/** Beyond this many errors, `insert` appends instead of searching for upstream's order. */
+const ORDERED_MAX = 200;
+
 /** Collects the errors that validation finds. Fields are given as paths such as `spec.containers[0].name`. */
 export class FieldErrors {
   readonly list: FieldError[] = [];
+  private chars = 0;
+  private readonly giveUp: (() => Error) | undefined;
+
+  /** @param giveUp returns the error with which validation is aborted when it has found far more errors than a response can show */
+  constructor(giveUp?: () => Error) {
+    this.giveUp = giveUp;
+  }
+
+  /** Whether further errors are only counted, so that their messages needn't be prepared. */
+  get isFull(): boolean {
+    return this.list.length >= MESSAGES_MAX || (this.chars >= MESSAGES_CHARS_MAX && !this.empty);
+  }
 
   get empty(): boolean {
     return this.list.length === 0;
   }
 
   notFound(field: string, value: unknown, detail = ""): void {
-    this.add("FieldValueNotFound", field, `: ${show(value)}${tail(detail)}`);
+    this.add("FieldValueNotFound", field, () => `: ${show(value)}${tail(detail)}`);
   }
 
   required(field: string, detail = ""): void {
-    this.add("FieldValueRequired", field, tail(detail));
+    this.add("FieldValueRequired", field, () => tail(detail));
   }
 
   duplicate(field: string, value: unknown, detail?: string): void {
-    this.add("FieldValueDuplicate", field, `: ${show(value)}${detail === undefined ? "" : `: ${detail}`}`);
+    this.add("FieldValueDuplicate", field, () => `: ${show(value)}${detail === undefined ? "" : `: ${detail}`}`);
   }
 
   /** Adds a Duplicate error without the value, for fields whose value would be too long for a message. */
   duplicateWhole(field: string): void {
-    this.add("FieldValueDuplicate", field, "");
+    this.add("FieldValueDuplicate", field, () => "");
   }
 
   invalid(field: string, value: unknown, detail: string): void {
-    this.add("FieldValueInvalid", field, `: ${show(value)}${tail(detail)}`);
+    this.add("FieldValueInvalid", field, () => `: ${show(value)}${tail(detail)}`);
   }
 
   /** Adds an Invalid error without the value, for fields whose value would be too long for a message. */
   invalidWhole(field: string, detail: string): void {
-    this.add("FieldValueInvalid", field, tail(detail));
+    this.add("FieldValueInvalid", field, () => tail(detail));
   }
 
   /** Adds an Invalid error for each text. */
@@ -92,10 +113,15 @@ export class FieldErrors {
   /** Returns the errors that count in an update of the object `old`. Wrong values that it already had may stay. */
   withoutStored(old: unknown): FieldErrors {
     const kept = new FieldErrors();
+    const stored = new Map<string, Set<unknown>>();
+    const storedAt = (path: readonly string[]): Set<unknown> => {
+      const key = JSON.stringify(path);
+      if (!stored.has(key)) stored.set(key, new Set(valuesAt(old, path)));
+      return stored.get(key)!;
+    };
     for (const error of this.list) {
       const { mayStay } = error;
-      if (mayStay && valuesAt(old, mayStay.path).some((value) => mayStay.values.includes(value)))
-        kept.list.push(...(mayStay.instead ?? []));
+      if (mayStay?.values.some((value) => storedAt(mayStay.path).has(value))) kept.list.push(...(mayStay.instead ?? []));
       else kept.list.push(error);
     }
     return kept;
@@ -103,18 +129,26 @@ export class FieldErrors {
 
   /** Adds errors that upstream finds before it comes to those that `isLater` chooses. */
   insert({ list }: FieldErrors, isLater: (error: FieldError) => boolean): void {
-    const at = this.list.findIndex(isLater);
-    this.list.splice(at < 0 ? this.list.length : at, 0, ...list);
+    if (list.length === 0) return;
+    const at = this.list.length > ORDERED_MAX ? -1 : this.list.findIndex(isLater);
+    const later = at < 0 ? [] : this.list.splice(at);
+    this.append(list);
+    this.append(later);
+  }
+
+  /** Adds errors that were collected elsewhere. There can be too many for `push(...errors)`, which overflows the stack. */
+  append(errors: readonly FieldError[]): void {
+    for (const error of errors) this.list.push(error);
   }
 
   /** The message lists the supported values in the given order, which is upstream's and not always that of the alphabet. */
   notSupported(field: string, value: unknown, supported: readonly string[]): void {
-    const values = supported.map((s) => JSON.stringify(s));
-    this.add("FieldValueNotSupported", field, `: ${show(value)}${values.length > 0 ? `: supported values: ${values.join(", ")}` : ""}`);
+    const values = () => (supported.length > 0 ? `: supported values: ${supported.map((s) => JSON.stringify(s)).join(", ")}` : "");
+    this.add("FieldValueNotSupported", field, () => `: ${show(value)}${values()}`);
   }
 
   forbidden(field: string, detail: string): void {
-    this.add("FieldValueForbidden", field, tail(detail));
+    this.add("FieldValueForbidden", field, () => tail(detail));
   }
 
   /**
@@ -122,23 +156,32 @@ export class FieldErrors {
    * @param max in bytes, as upstream counts
    */
   tooLong(field: string, max: number): void {
-    this.add("FieldValueTooLong", field, `: may not be more than ${max} ${max === 1 ? "byte" : "bytes"}`);
+    this.add("FieldValueTooLong", field, () => `: may not be more than ${max} ${max === 1 ? "byte" : "bytes"}`);
   }
 
   tooMany(field: string, actual: number, max: number): void {
-    this.add("FieldValueTooMany", field, `: ${actual}: must have at most ${max} ${max === 1 ? "item" : "items"}`);
+    this.add("FieldValueTooMany", field, () => `: ${actual}: must have at most ${max} ${max === 1 ? "item" : "items"}`);
   }
 
   typeInvalid(field: string, value: unknown, detail: string): void {
-    this.add("FieldValueTypeInvalid", field, `: ${show(value)}${tail(detail)}`);
+    this.add("FieldValueTypeInvalid", field, () => `: ${show(value)}${tail(detail)}`);
   }
 
   internal(field: string, detail: string): void {
-    this.add("InternalError", field, tail(detail));
+    this.add("InternalError", field, () => tail(detail));
   }
 
-  private add(type: FieldErrorType, field: string, rest: string): void {
-    this.list.push({ type, field, message: TYPES[type] + rest });
+  private add(type: FieldErrorType, field: string, rest: () => string): void {
+    // Ratcheting removes errors again.
+    if (this.empty) this.chars = 0;
+    if (this.isFull) {
+      if (this.giveUp && this.list.length >= FOUND_MAX) throw this.giveUp();
+      this.list.push(OMITTED);
+      return;
+    }
+    const message = TYPES[type] + rest();
+    this.chars += field.length + message.length;
+    this.list.push({ type, field, message });
   }
 }
 
@@ -178,12 +221,25 @@ function sorted(name: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
+/** Returns as many errors as a response may have. If there are more, the last one says so. */
+function shownErrors(errors: readonly FieldError[]): FieldError[] {
+  const shown: FieldError[] = [];
+  let chars = 0;
+  for (const error of errors) {
+    if (error.message === OMITTED.message) continue;
+    shown.push(error);
+    chars += error.field.length + error.message.length;
+    if (shown.length >= MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) break;
+  }
+  return shown.length < errors.length ? [...shown, OMITTED] : shown;
+}
+
 /** Returns an error with status 422 and one cause for each field error. kubectl prints the causes. */
 export function invalidError(group: string, kind: string, name: string, errors: FieldErrors): ApiError {
   const seen = new Set<string>();
   const texts: string[] = [];
   const causes: StatusCause[] = [];
-  for (const { type, field, message } of errors.list) {
+  for (const { type, field, message } of shownErrors(errors.list)) {
     causes.push({ reason: type, message, field });
     const text = `${field}: ${message}`;
     if (!seen.has(text)) texts.push(text);

@@ -1,6 +1,7 @@
 /** Field selectors: `status.phase!=Running,spec.nodeName=n1` (apimachinery/pkg/fields). */
 import type { FieldMatcher, ResourceDefinition } from "./definition.ts";
-import { apiError } from "./status.ts";
+import { REQUIREMENTS_MAX } from "./limits.ts";
+import { apiError, isApiError } from "./status.ts";
 import type { KubeObject } from "./types.ts";
 
 interface Term {
@@ -11,9 +12,10 @@ interface Term {
 }
 
 export function parseFieldSelector(def: ResourceDefinition, text: string): FieldMatcher {
+  const parts = splitTerms(text).filter((part) => part !== "");
+  if (parts.length > REQUIREMENTS_MAX) throw apiError("BadRequest", `the selector has more than ${REQUIREMENTS_MAX} requirements`);
   // The order decides which of several mistakes is named. Upstream sorts the terms, and reads all before it looks at their fields.
-  const terms = splitTerms(text)
-    .filter((part) => part !== "")
+  const terms = parts
     .sort()
     .map((part) => splitTerm(text, part))
     .map((term): Term => ({ ...term, read: readerOf(def, term.label) }));
@@ -45,7 +47,8 @@ export function isFieldSelector(text: string): boolean {
   try {
     for (const part of splitTerms(text)) if (part !== "") splitTerm(text, part);
     return true;
-  } catch {
+  } catch (error) {
+    if (!isApiError(error, "BadRequest")) throw error;
     return false;
   }
 }

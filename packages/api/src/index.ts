@@ -1,6 +1,6 @@
 export { applyAcrossVersions, spansVersions, trackAcrossVersions } from "./apply/across-versions.ts";
 export { mergeConfiguration } from "./apply/configuration.ts";
-export { applyServerSide, trackManagedFields } from "./apply/index.ts";
+export { applyInSteps, applyServerSide, trackManagedFields } from "./apply/index.ts";
 export { managersProblem } from "./apply/managers.ts";
 export { scaleWithManagers, writeScale } from "./apply/scaled.ts";
 export * from "./custom/index.ts";
@@ -37,6 +37,7 @@ export { newestSlices, poolKey } from "./kinds/resource/pools.ts";
 export * from "./kinds/types.ts";
 export { parseRequirements } from "./label-selector-parser.ts";
 export * from "./lifecycle.ts";
+export { MESSAGES_MAX } from "./limits.ts";
 export * from "./meta/conditions.ts";
 export * from "./meta/owners.ts";
 export { validateMeta } from "./meta/validate.ts";

@@ -13,14 +13,18 @@ export const escapedAsInGo = (json: string): string => json.replace(ESCAPED_BY_G
 /** The parts of a JSON text: strings, empty objects and arrays, single marks, and other values. Spaces between them are left out. */
 const PARTS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
+/** Deeper values aren't indented any further, because the output would grow with their number times their depth. */
+const INDENTS = Array.from({ length: 65 }, (_, depth) => `\n${"  ".repeat(depth)}`);
+const indentAt = (depth: number): string => INDENTS[Math.min(depth, INDENTS.length - 1)]!;
+
 /** Indents a JSON text by two spaces. Parsing it for this would round large numbers. */
 export function indentJson(text: string): string {
   const out: string[] = [];
-  let indent = "\n";
+  let depth = 0;
   for (const [part] of text.matchAll(PARTS)) {
-    if (part === "{" || part === "[") out.push(part, (indent += "  "));
-    else if (part === "}" || part === "]") out.push((indent = indent.slice(0, -2)), part);
-    else if (part === ",") out.push(part, indent);
+    if (part === "{" || part === "[") out.push(part, indentAt(++depth));
+    else if (part === "}" || part === "]") out.push(indentAt(--depth), part);
+    else if (part === ",") out.push(part, indentAt(depth));
     else if (part === ":") out.push(": ");
     else out.push(part[0] === "{" ? "{}" : part[0] === "[" ? "[]" : part);
   }

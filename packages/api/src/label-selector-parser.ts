@@ -1,7 +1,10 @@
 /** Parses label selectors with the grammar and the messages of upstream's apimachinery/pkg/labels (selector.go). */
+import { REQUIREMENTS_MAX } from "./limits.ts";
 import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
 import type { Requirement, SelectorOperator } from "./selectors.ts";
 
+/** Enough for a set of 50,000 values. */
+const TOKENS_MAX = 100_000;
 const SYMBOLS = "=!(),><";
 const BINARY_OPERATORS: readonly SelectorOperator[] = ["in", "notin", "=", "==", "!=", "gt", "lt"];
 const OPERATOR_TOKENS: Record<string, SelectorOperator> = {
@@ -35,6 +38,7 @@ function tokens(text: string): Token[] {
   const found: Token[] = [];
   let at = 0;
   while (at < text.length) {
+    if (found.length > TOKENS_MAX) throw new SyntaxProblem(`the selector has more than ${TOKENS_MAX} tokens`);
     const char = text[at]!;
     if (/\s/.test(char)) {
       at++;
@@ -67,6 +71,7 @@ class Parser {
     for (;;) {
       const token = this.peek();
       if (token.type === "end") return requirements;
+      if (requirements.length >= REQUIREMENTS_MAX) throw new SyntaxProblem(`the selector has more than ${REQUIREMENTS_MAX} requirements`);
       if (!startsRequirement(token)) throw new SyntaxProblem(`found '${token.text}', expected: !, identifier, or 'end of string'`);
       try {
         requirements.push(this.requirement());

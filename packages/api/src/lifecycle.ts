@@ -4,6 +4,7 @@ import { incremented, rfc3339 } from "@flotilla/base";
 import type { ResourceDefinition, Strategy, UpdateStrategy, WritableMetadata, WriteContext } from "./definition.ts";
 import { FieldErrors, invalidError } from "./field-error.ts";
 import { cloneJson, jsonEqual } from "./json-equal.ts";
+import { firstMessages } from "./limits.ts";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER, validateFinalizerDomains, validateMeta, validateMetaUpdate } from "./meta/validate.ts";
 import { emptyStruct } from "./schema/conform.ts";
 import { sameMeaning } from "./schema/same-meaning.ts";
@@ -95,7 +96,7 @@ export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: Writ
   const warnings: string[] = [];
   strategy.prepareForCreate?.(obj, ctx, (text) => (ctx.warn ? ctx.warn(text) : warnings.push(text)));
   if (strategy.tracksGeneration === true) meta.generation = 1;
-  const errors = new FieldErrors();
+  const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   const { checksMetadata = "first" } = strategy;
   const checkMetadata = () => {
     validateMeta(def, meta, errors);
@@ -106,9 +107,9 @@ export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: Writ
   if (checksMetadata === "second") checkMetadata();
   strategy.validateCreate?.(obj, errors);
   if (checksMetadata === "last" && errors.empty) checkMetadata();
-  if (!errors.empty) throw invalidError(def.storage?.group ?? def.group, def.kind, meta.name ?? "", errors);
+  if (!errors.empty) throw invalidObject(def, obj, errors);
   strategy.finish?.(obj, undefined);
-  return [...warnings, ...(strategy.warnings?.(obj) ?? [])];
+  return firstMessages([...warnings, ...(strategy.warnings?.(obj) ?? [])]);
 }
 
 /**
@@ -132,7 +133,7 @@ export function beforeUpdate(
   else if (style === "main" && hasStatus(def)) resetStatus(def, obj, old);
   strategy.prepareForUpdate?.(obj, old, ctx);
   if (style !== "status") bumpGeneration(def, obj, old);
-  const errors = new FieldErrors();
+  const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   validateMeta(def, obj.metadata, errors);
   validateMetaUpdate(obj, old, errors);
   validateFinalizerDomains(def, obj.metadata, errors);
@@ -141,10 +142,13 @@ export function beforeUpdate(
   if (style === "main") (strategy as Strategy).validate?.(obj, errors);
   if (!updateFirst) strategy.validateUpdate?.(obj, old, errors, ctx);
   const remaining = errors.withoutStored(old);
-  if (!remaining.empty) throw invalidError(def.storage?.group ?? def.group, def.kind, obj.metadata.name ?? "", remaining);
+  if (!remaining.empty) throw invalidObject(def, obj, remaining);
   strategy.finish?.(obj, old);
-  return strategy.warnings?.(obj, old) ?? [];
+  return firstMessages(strategy.warnings?.(obj, old) ?? []);
 }
+
+const invalidObject = (def: ResourceDefinition, obj: KubeObject, errors: FieldErrors): ApiError =>
+  invalidError(def.storage?.group ?? def.group, def.kind, obj.metadata.name ?? "", errors);
 
 function strategyOf(
   def: ResourceDefinition,

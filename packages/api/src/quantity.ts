@@ -27,6 +27,8 @@ export class QuantityError extends Error {
 const NANO = 1_000_000_000n;
 /** Binary quantities such as 9Ei are at most 2^63-1. Bigger ones are reduced to it, as upstream does. */
 const LIMIT = (2n ** 63n - 1n) * NANO;
+/** Arithmetic on longer numbers takes more than linear time, so they are refused. The largest real quantities have 19 digits. */
+const DIGITS_MAX = 128;
 const SHAPE = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*)([-+]?[0-9]*)$/;
 
 /** The power of ten for each suffix. */
@@ -59,6 +61,7 @@ function split(text: string): Parts {
   const scale = scaleOf(letters, digits);
   // Upstream reads "k" and "." as 0. Only for the largest binary suffixes it wants a number.
   if (whole + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
+  if (whole.length + fraction.length > DIGITS_MAX || scale.ten > DIGITS_MAX) throw new QuantityError(QUANTITY_ERRORS.numeric);
   return { negative: sign === "-", whole: whole.replace(/^0+/, ""), fraction, scale };
 }
 
@@ -90,8 +93,8 @@ function scaleOf(letters: string, digits: string): Scale {
     if (two !== undefined) return { format: "BinarySI", ten: 0, two };
   } else if ((letters === "e" || letters === "E") && /[0-9]/.test(digits)) {
     const ten = Number(digits);
-    // A huge exponent would make a huge BigInt. Beyond these bounds the result is 0 or the largest magnitude anyway.
-    return { format: "DecimalExponent", ten: Math.max(-10_000, Math.min(10_000, ten)), two: 0 };
+    // With an even smaller exponent, the result is rounded up to 1n all the same.
+    return { format: "DecimalExponent", ten: Math.max(-2 * DIGITS_MAX, ten), two: 0 };
   }
   throw new QuantityError(QUANTITY_ERRORS.suffix);
 }
@@ -127,13 +130,16 @@ function binaryText(value: bigint): string {
 }
 
 function decimalText(nanos: bigint, exponential: boolean): string {
+  const digits = String(nanos);
+  let end = digits.length;
   let power = -9;
-  while (nanos % 1000n === 0n && (exponential || power < 18)) {
-    nanos /= 1000n;
+  while (digits.endsWith("000", end) && (exponential || power < 18)) {
+    end -= 3;
     power += 3;
   }
-  if (!exponential) return `${nanos}${DECIMAL_SUFFIX.get(power)}`;
-  return power === 0 ? `${nanos}` : `${nanos}e${power}`;
+  const number = digits.slice(0, end);
+  if (!exponential) return `${number}${DECIMAL_SUFFIX.get(power)}`;
+  return power === 0 ? number : `${number}e${power}`;
 }
 
 /** Returns the text with which the API answers. It is the canonical one, unless upstream keeps what the client wrote. */

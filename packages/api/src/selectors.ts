@@ -98,14 +98,25 @@ export function matchesRequirement({ key, operator, values }: Requirement, label
     case "in":
     case "=":
     case "==":
-      return value !== undefined && values.includes(value);
+      return value !== undefined && includes(values, value);
     case "notin":
     case "!=":
-      return value === undefined || !values.includes(value);
+      return value === undefined || !includes(values, value);
     case "gt":
     case "lt":
       return value !== undefined && INTEGER.test(value) && compareIntegers(value, values[0]!, operator);
   }
+}
+
+/** Up to this many values, searching the list is faster than a set. */
+const FEW_VALUES = 32;
+const valueSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+function includes(values: readonly string[], value: string): boolean {
+  if (values.length <= FEW_VALUES) return values.includes(value);
+  let set = valueSets.get(values);
+  if (!set) valueSets.set(values, (set = new Set(values)));
+  return set.has(value);
 }
 
 const INTEGER = /^[+-]?[0-9]+$/;

@@ -1,58 +1,85 @@
 /** Checks an applied configuration against the schema, with the messages of upstream's structured-merge-diff. */
-import { goFormat, goType } from "../patch/go-format.ts";
+import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "../limits.ts";
+import { concat, goFormat, goType } from "../patch/go-format.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { elementText } from "./field-set.ts";
 import { itemElement, memberShape } from "./typed.ts";
 
-/** Returns a line for each problem, such as `.spec.replicas: expected numeric (int or float), got string`. */
-export function problemsOf(shape: Shape, value: unknown, path = ""): string[] {
-  const problem = (text: string) => [path === "" ? text : `${path}: ${text}`];
-  if (value === null || value === undefined) return [];
-  switch (shape.kind) {
-    case "scalar":
-      return scalarProblem(shape.type, value).flatMap(problem);
-    case "any":
-      return [];
-    case "list":
-      if (!Array.isArray(value)) return problem(`expected list, got ${goValue(value)}`);
-      return value.flatMap((item, index) => problemsOf(shape.item, item, `${path}[${index}]`));
-    case "set":
-    case "list-map":
-      if (!Array.isArray(value)) return problem(`expected list, got ${goValue(value)}`);
-      return itemProblems(shape, value, path);
-    default:
-      if (!isObject(value)) return problem(`expected map, got ${goValue(value)}`);
-      return memberProblems(shape, value, path);
-  }
+/**
+ * Returns a line for each of the first problems, such as `.spec.replicas: expected numeric (int or float), got string`.
+ * @param allowsDuplicates whether several list items may have the same key
+ */
+export function problemsOf(shape: Shape, value: unknown, allowsDuplicates = false): string[] {
+  const check = new Check(allowsDuplicates);
+  check.value(shape, value, "");
+  return check.problems;
 }
 
-function memberProblems(shape: Shape, value: Record<string, unknown>, path: string): string[] {
-  const problems: string[] = [];
-  // Upstream stops at the first unknown member. Go visits them in any order, but mostly begins with the first in the alphabet.
-  for (const name of Object.keys(value).sort()) {
-    const inner = value[name];
-    const member = memberShape(shape, name);
-    if (!member) return [...problems, `${path}.${name}: field not declared in schema`];
-    problems.push(...problemsOf(member, inner, `${path}.${name}`));
-  }
-  return problems;
-}
+class Check {
+  readonly problems: string[] = [];
+  private chars = 0;
+  private readonly allowsDuplicates: boolean;
 
-/** No two items may have the same key, since managers own items by their keys. */
-function itemProblems(shape: Shape & { kind: "set" | "list-map" }, items: unknown[], path: string): string[] {
-  const problems: string[] = [];
-  const seen = new Set<string>();
-  for (const [index, item] of items.entries()) {
-    const wrong = shape.kind === "set" ? wrongMember(item) : wrongItem(shape, item);
-    if (wrong !== undefined) return [...problems, `${path}: element ${index}: ${wrong}`];
-    const element = itemElement(shape, item);
-    const text = elementText(element);
-    if (seen.has(element)) problems.push(`${path}: duplicate entries for key ${text}`);
-    seen.add(element);
-    problems.push(...problemsOf(shape.item, item, path + text));
+  constructor(allowsDuplicates: boolean) {
+    this.allowsDuplicates = allowsDuplicates;
   }
-  return problems;
+
+  value(shape: Shape, value: unknown, path: string): void {
+    if (value === null || value === undefined || this.isFull) return;
+    switch (shape.kind) {
+      case "scalar":
+        for (const problem of scalarProblem(shape.type, value)) this.add(path, problem);
+        return;
+      case "any":
+        return;
+      case "list":
+        if (!Array.isArray(value)) return this.add(path, `expected list, got ${goValue(value)}`);
+        for (const [index, item] of value.entries()) this.value(shape.item, item, `${path}[${index}]`);
+        return;
+      case "set":
+      case "list-map":
+        if (!Array.isArray(value)) return this.add(path, `expected list, got ${goValue(value)}`);
+        return this.items(shape, value, path);
+      default:
+        if (!isObject(value)) return this.add(path, `expected map, got ${goValue(value)}`);
+        return this.members(shape, value, path);
+    }
+  }
+
+  private members(shape: Shape, value: Record<string, unknown>, path: string): void {
+    // Upstream stops at the first unknown member. Go visits them in any order, but mostly begins with the first in the alphabet.
+    for (const name of Object.keys(value).sort()) {
+      const member = memberShape(shape, name);
+      if (!member) return this.add(`${path}.${name}`, "field not declared in schema");
+      this.value(member, value[name], `${path}.${name}`);
+    }
+  }
+
+  /** No two items may have the same key, since managers own items by their keys. */
+  private items(shape: Shape & { kind: "set" | "list-map" }, items: unknown[], path: string): void {
+    const seen = new Set<string>();
+    for (const [index, item] of items.entries()) {
+      if (this.isFull) return;
+      const wrong = shape.kind === "set" ? wrongMember(item) : wrongItem(shape, item);
+      if (wrong !== undefined) return this.add(path, `element ${index}: ${wrong}`);
+      const element = itemElement(shape, item);
+      const text = elementText(element);
+      if (seen.has(element) && !this.allowsDuplicates) this.add(path, `duplicate entries for key ${text}`);
+      seen.add(element);
+      this.value(shape.item, item, path + text);
+    }
+  }
+
+  private get isFull(): boolean {
+    return this.problems.length >= MESSAGES_MAX || this.chars >= MESSAGES_CHARS_MAX;
+  }
+
+  private add(path: string, problem: string): void {
+    if (this.isFull) return;
+    this.chars += path.length + problem.length;
+    this.problems.push(path === "" ? problem : `${path}: ${problem}`);
+  }
 }
 
 function wrongItem({ keys, defaultOf }: Shape & { kind: "list-map" }, item: unknown): string | undefined {
@@ -82,10 +109,12 @@ const goValue = (value: unknown): string => `&{${goFormat(value)}}`;
 
 /** Writes a value as Go's `%#v` does. */
 function goSyntax(value: unknown): string {
-  if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(", ")}}`;
+  if (Array.isArray(value)) return `[]interface {}{${concat(value.map(goSyntax), ", ")}}`;
   if (!isObject(value)) return value === null ? "interface {}(nil)" : JSON.stringify(value);
-  const members = Object.entries(value).map(([name, inner]) => `${JSON.stringify(name)}:${goSyntax(inner)}`);
-  return `map[string]interface {}{${members.sort().join(", ")}}`;
+  const members = Object.keys(value)
+    .sort()
+    .map((name) => `${JSON.stringify(name)}:${goSyntax(value[name])}`);
+  return `map[string]interface {}{${concat(members, ", ")}}`;
 }
 
 /** Returns one problem as it is, and several problems as a list. */

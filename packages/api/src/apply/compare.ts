@@ -24,7 +24,8 @@ export function compare(shape: Shape, before: unknown, after: unknown): Comparis
  * adds before it writes these nulls.
  */
 export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): FieldSet {
-  if (!isObject(value)) return set;
+  // Values without a schema have no such fields.
+  if (!isObject(value) || shape.kind === "any") return set;
   const nulls = unsetNulls(shape);
   const kept = Object.entries(set).flatMap(([element, below]): [string, FieldSet][] => {
     const name = element.startsWith("f:") ? element.slice("f:".length) : undefined;

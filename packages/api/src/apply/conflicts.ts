@@ -1,4 +1,5 @@
 /** Words the conflicts between managers that want different values of the same field. */
+import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "../limits.ts";
 import { type ApiError, apiError, type StatusCause } from "../status.ts";
 import { eachPath, type FieldSet, pathText } from "./field-set.ts";
 import type { ManagerEntry } from "./managers.ts";
@@ -10,19 +11,28 @@ export interface FieldConflict {
 }
 
 export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
+  let count = 0;
+  let chars = 0;
   const byManager = conflicts
     .map(({ entry, fields }) => {
       const paths: string[] = [];
-      eachPath(fields, (path) => paths.push(pathText(path)));
-      return { who: describe(entry), key: keyOf(entry), paths };
+      const who = describe(entry);
+      eachPath(fields, (path) => {
+        if (++count > MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) return;
+        const text = pathText(path);
+        chars += who.length + text.length;
+        paths.push(text);
+      });
+      return { who, key: keyOf(entry), paths };
     })
+    .filter(({ paths }) => paths.length > 0)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
   const causes: StatusCause[] = byManager.flatMap(({ who, paths }) =>
     paths.map((field) => ({ reason: "FieldManagerConflict", message: `conflict with ${who}`, field })),
   );
-  const s = causes.length > 1 ? "s" : "";
+  const s = count > 1 ? "s" : "";
   const texts = byManager.map(({ who, paths }) => `conflict${s} with ${who}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`);
-  return apiError("Conflict", `Apply failed with ${causes.length} conflict${s}: ${texts.join("\n")}`, { causes });
+  return apiError("Conflict", `Apply failed with ${count} conflict${s}: ${texts.join("\n")}`, { causes });
 }
 
 /** Upstream sorts the managers by this text. */

@@ -18,11 +18,11 @@ export const isEmptySet = (set: FieldSet): boolean => {
 };
 
 /** Returns whether the element with this subtree is in the set itself, and not only something below it. */
-const isMember = (node: FieldSet | undefined): boolean => node !== undefined && (isEmptySet(node) || node[SELF] !== undefined);
+const isMember = (node: FieldSet | undefined): boolean => node !== undefined && (node[SELF] !== undefined || isEmptySet(node));
 
 /** Returns the subtree of an element that is in the set itself, with `below` below it. */
 export const memberWith = (below: FieldSet | undefined): FieldSet =>
-  below === undefined || isEmptySet(below) || below[SELF] !== undefined ? (below ?? {}) : { [SELF]: {}, ...below };
+  below === undefined || below[SELF] !== undefined || isEmptySet(below) ? (below ?? {}) : { [SELF]: {}, ...below };
 
 /**
  * Combines two sets element by element. What only one of them has is taken over as a whole, or not at all.
@@ -39,7 +39,8 @@ function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) =
       continue;
     }
     const below = combine(inA, inB, keeps);
-    if (keeps(isMember(inA), isMember(inB))) result[element] = memberWith(below);
+    const isInA = isMember(inA);
+    if ((isInA || keepsB) && keeps(isInA, isMember(inB))) result[element] = memberWith(below);
     else if (!isEmptySet(below)) result[element] = below;
   }
   if (keepsB) for (const element in b) if (element !== SELF && a[element] === undefined) result[element] = b[element]!;
@@ -47,32 +48,28 @@ function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) =
 }
 
 export const union = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? b : isEmptySet(b) ? a : combine(a, b, (x, y) => x || y));
-export const difference = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) || isEmptySet(b) ? a : combine(a, b, (x, y) => x && !y));
-export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) || isEmptySet(b) ? {} : combine(a, b, (x, y) => x && y));
+// These two take time only for the size of `a`, because they are called for each manager with the same large `b`.
+export const difference = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? a : combine(a, b, (x, y) => x && !y));
+export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? {} : combine(a, b, (x, y) => x && y));
 
 /**
  * Returns the set with sorted elements, as upstream writes it. Go clients keep a field set as a text, so to them the same set in another
  * order is another one.
  */
 export function inOrder(set: FieldSet): FieldSet {
-  if (isSorted(set)) return set;
+  const elements = Object.keys(set);
+  if (elements.length === 0) return set;
+  const below = elements.map((element) => ({ element, key: sortKey(element), set: inOrder(set[element]!) }));
+  const isUnchanged = below.every((one, index) => one.set === set[one.element] && (index === 0 || below[index - 1]!.key <= one.key));
+  if (isUnchanged) return set;
   const sorted: FieldSet = {};
-  for (const element of Object.keys(set).sort((a, b) => (isBefore(a, b) ? -1 : 1))) sorted[element] = inOrder(set[element]!);
+  for (const one of below.sort((a, b) => (a.key < b.key ? -1 : 1))) sorted[one.element] = one.set;
   return sorted;
 }
 
 /** Numbers in the keys of items are compared by their values, so that port 80 comes before port 443. */
-const isBefore = (a: string, b: string): boolean => (a.startsWith("k:") && b.startsWith("k:") ? padded(a) < padded(b) : a < b);
-const padded = (element: string): string => element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0"));
-
-function isSorted(set: FieldSet): boolean {
-  let previous = "";
-  for (const element in set) {
-    if (isBefore(element, previous) || !isSorted(set[element]!)) return false;
-    previous = element;
-  }
-  return true;
-}
+const sortKey = (element: string): string =>
+  element.startsWith("k:") ? element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0")) : element;
 
 export type Relation = "in" | "above" | "out";
 
@@ -84,14 +81,22 @@ export function relation(set: FieldSet, element: string): Relation {
 
 /**
  * Calls `visit` for each path that is in the set, sorted: first all at one place, then what is below them. `hasParts` tells
- * whether the set also has paths below it.
+ * whether the set also has paths below it. `visit` must not keep the array, which changes afterwards.
  */
-export function eachPath(set: FieldSet, visit: (path: string[], hasParts: boolean) => void, prefix: string[] = []): void {
+export function eachPath(set: FieldSet, visit: (path: readonly string[], hasParts: boolean) => void, path: string[] = []): void {
   const elements = Object.keys(set)
     .filter((element) => element !== SELF)
     .sort();
-  for (const element of elements) if (isMember(set[element])) visit([...prefix, element], !isEmptySet(set[element]!));
-  for (const element of elements) eachPath(set[element]!, visit, [...prefix, element]);
+  for (const element of elements) {
+    path.push(element);
+    if (isMember(set[element])) visit(path, !isEmptySet(set[element]!));
+    path.pop();
+  }
+  for (const element of elements) {
+    path.push(element);
+    eachPath(set[element]!, visit, path);
+    path.pop();
+  }
 }
 
 export function hasPath(set: FieldSet, path: readonly string[]): boolean {

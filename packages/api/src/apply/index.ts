@@ -6,7 +6,7 @@
 
 import { rfc3339 } from "@flotilla/base";
 import { bodyText } from "../decode/json.ts";
-import { duplicateKeysError, readYaml } from "../decode/yaml-text.ts";
+import { duplicateKeysError, readYaml, type YamlText } from "../decode/yaml-text.ts";
 import { decodeTree, groupVersion } from "../decode.ts";
 import type { ApplyRequest, Decoded, ManagedWrite, ResourceDefinition } from "../definition.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
@@ -23,7 +23,17 @@ import { conflictError, type FieldConflict } from "./conflicts.ts";
 import { difference, type FieldSet, intersection, isEmptySet, union } from "./field-set.ts";
 import { fieldsOf } from "./fields-of.ts";
 import { lastAppliedFields, rememberLastApplied } from "./last-applied.ts";
-import { capUpdaters, isEntry, isSame, type ManagerEntry, type ManagerId, managersOf, withManager, writeManagers } from "./managers.ts";
+import {
+  capUpdaters,
+  fieldsOfAll,
+  isEntry,
+  isSame,
+  type ManagerEntry,
+  type ManagerId,
+  managersOf,
+  withManager,
+  writeManagers,
+} from "./managers.ts";
 import { mergeApplied } from "./merge.ts";
 import { prune } from "./prune.ts";
 import { checkOwnable, notConvertible, readConfiguration } from "./read-configuration.ts";
@@ -51,10 +61,33 @@ const UNOWNED: FieldSet = {
  */
 export function applyServerSide(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest): Decoded {
   const draft = startApply(def, live, request);
-  const { shape, merged, last, others, given } = draft;
-  if (last === undefined || isEmptySet(last.fieldsV1)) return finishApply(draft, merged);
-  const owned = others.reduce((all, { fieldsV1 }) => union(all, fieldsV1), given);
-  return finishApply(draft, prune(shape, merged, last.fieldsV1, owned));
+  return finishApply(draft, pruned(draft));
+}
+
+/** Does what `applyServerSide` does, and awaits `pause` between its steps, so that a server can handle other requests meanwhile. */
+export async function applyInSteps(
+  def: ResourceDefinition,
+  live: KubeObject | undefined,
+  request: ApplyRequest,
+  pause: () => Promise<void> | undefined,
+): Promise<Decoded> {
+  const parsed = readApplied(request);
+  await pause();
+  const draft = startApply(def, live, request, parsed);
+  await pause();
+  const merged = pruned(draft);
+  await pause();
+  const decoded = finishApply(draft, merged);
+  await pause();
+  return decoded;
+}
+
+const readApplied = ({ body, fieldValidation = "Ignore" }: ApplyRequest): YamlText =>
+  readYaml(bodyText(body), fieldValidation !== "Ignore");
+
+function pruned({ shape, merged, last, others, given }: Draft): unknown {
+  if (last === undefined || isEmptySet(last.fieldsV1)) return merged;
+  return prune(shape, merged, last.fieldsV1, others.length === 0 ? given : union(given, fieldsOfAll(others)));
 }
 
 /** An apply whose configuration is merged into the live object. Nothing is pruned yet. */
@@ -63,9 +96,8 @@ export type Draft = ReturnType<typeof startApply>;
 /** What a write changes in each other version of the kind, by apiVersion. Managers of versions that it lacks lose their entries. */
 export type ChangesElsewhere = ReadonlyMap<string, Comparison>;
 
-export function startApply(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest) {
-  const { fieldValidation = "Ignore" } = request;
-  const { tree, duplicates } = readYaml(bodyText(request.body), fieldValidation !== "Ignore");
+export function startApply(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest, parsed = readApplied(request)) {
+  const { tree, duplicates } = parsed;
   if (live !== undefined && managersOf(live).length === 0) checkOwnable(def, live, true);
   const configuration = readConfiguration(def, live, tree);
   if (live !== undefined) checkOwnable(def, live);

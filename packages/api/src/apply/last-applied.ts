@@ -2,14 +2,15 @@
  * Lets `kubectl apply --server-side` take over objects from `kubectl apply`, which keeps what it has applied in an annotation.
  * Other managers don't read the annotation (KEP-555, "Upgrade from client-side to server-side apply").
  */
-import { readJson } from "@flotilla/base";
+import { parseJson } from "../decode/json.ts";
 import { groupVersion } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
 import { cloneJson } from "../json-equal.ts";
 import { jsonText } from "../json-text.ts";
 import { areTooLarge } from "../meta/validate.ts";
 import { deeplySorted } from "../patch/go-order.ts";
-import { isObject } from "../schema/conform.ts";
+import { DecodeError, isObject } from "../schema/conform.ts";
+import { isApiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
 import { problemsOf } from "./check.ts";
 import { compare } from "./compare.ts";
@@ -43,8 +44,9 @@ export function rememberLastApplied(object: KubeObject, configuration: KubeObjec
 
 function parsed(text: string | undefined): unknown {
   try {
-    return text ? readJson(text) : undefined;
-  } catch {
+    return text ? parseJson(text) : undefined;
+  } catch (error) {
+    if (!(error instanceof DecodeError || isApiError(error, "RequestEntityTooLarge"))) throw error;
     return undefined;
   }
 }

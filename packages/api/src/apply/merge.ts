@@ -41,11 +41,12 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   const merged: unknown[] = [];
   const done = new Set<string>();
   const shared = elements.filter((element) => first.has(element));
+  let nextShared = 0;
   /** Of several live items with the same key none can be merged, so the applied item replaces them all. */
   const take = (index: number) => {
     const element = elements[index]!;
     done.add(element);
-    if (shared[0] === element) shared.shift();
+    if (shared[nextShared] === element) nextShared++;
     merged.push(mergeApplied(itemShape(shape), twice.has(element) ? undefined : first.get(element), applied[index]));
   };
   let [l, a] = [0, 0];
@@ -56,7 +57,7 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
       continue;
     }
     if (element !== undefined) {
-      const later = a < applied.length && element !== elements[a] && shared.length > 0 && shared[0] !== element;
+      const later = a < applied.length && element !== elements[a] && nextShared < shared.length && shared[nextShared] !== element;
       if (later || element === elements[a] || done.has(element)) l++;
       if (later) continue;
     }

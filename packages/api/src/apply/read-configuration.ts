@@ -37,7 +37,7 @@ export function readConfiguration(def: ResourceDefinition, live: KubeObject | un
  * @param isFirst whether the object has no managed fields yet
  */
 export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst = false): void {
-  const problems = problemsOf(kindShape(def), live).filter((problem) => !problem.includes(": duplicate entries for key "));
+  const problems = problemsOf(kindShape(def), live, true);
   if (problems.length === 0) return;
   const object = nameOf(def, live as never);
   const first = `failed to create manager for existing fields: failed to convert new object (${object}) to smd typed`;

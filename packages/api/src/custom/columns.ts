@@ -31,6 +31,7 @@ export function columnsOf(columns: readonly PrinterColumn[] | undefined): TableC
     try {
       shown.push(columnOf(column));
     } catch {
+      // The parser of JSONPath throws plain errors for all malformed paths.
       break;
     }
   }

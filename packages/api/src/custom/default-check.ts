@@ -36,7 +36,7 @@ function validateDefault(schema: Structural, path: string, errors: FieldErrors, 
     if (pruneValue(schema, structuredClone(defaultValue)).unknown.length > 0)
       errors.invalid(path, defaultValue, "must not have unknown fields");
     validateEmbedded(schema, defaultValue, path, found);
-    errors.list.push(...found.list);
+    errors.append(found.list);
   }
   if (found.empty) validatePart(source, defaultValue, path, errors, { isDefault: true });
 }

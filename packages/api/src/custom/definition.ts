@@ -187,7 +187,7 @@ function validateListsAndRules(
   errors: FieldErrors,
   ctx?: WriteContext,
 ): void {
-  errors.list.push(...doubleItems(schema, obj, old));
+  errors.append(doubleItems(schema, obj, old));
   if (!rules) return;
   if (errors.list.some(({ type }) => BLOCKS_RULES.has(type))) errors.invalid("<nil>", undefined, RULES_SKIPPED);
   else rules(obj, old, errors, ctx?.warn);

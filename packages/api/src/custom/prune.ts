@@ -2,12 +2,11 @@
 
 import { goKind } from "../decode/json.ts";
 import { cloneJson, setMember } from "../json-equal.ts";
+import { DEPTH_MAX, PROBLEMS_MAX } from "../limits.ts";
 import { type ConformResult, conform, DecodeError, isObject, pathText } from "../schema/conform.ts";
 import { structOf } from "../schema/schema.ts";
 import { memberOf, type Structural } from "./structural.ts";
 
-const UNKNOWN_MAX = 100;
-const DEPTH_MAX = 1_000;
 /** Fields that every object has, whether the schema names them or not. */
 export const TYPE_FIELDS = new Set(["apiVersion", "kind", "metadata"]);
 
@@ -60,7 +59,8 @@ class Pruner implements ConformResult {
         throw new DecodeError(`json: cannot unmarshal ${goKind(metadata)} into Go struct field .metadata of type v1.ObjectMeta`);
       const { unknown, keys } = conform(structOf("meta/v1.ObjectMeta"), metadata);
       this.keys += keys;
-      for (const field of unknown) this.note([...this.path, "metadata", field], this.path.length === 0 ? 0 : 2);
+      const group = this.path.length === 0 ? 0 : 2;
+      for (const field of unknown) if (this.found[group].length < PROBLEMS_MAX) this.note([...this.path, "metadata", field], group);
     }
     this.object(schema, tree, preserved, true);
   }
@@ -103,7 +103,7 @@ class Pruner implements ConformResult {
   }
 
   private note(path: readonly (string | number)[], group: 0 | 1 | 2 = 1): void {
-    if (this.found[group].length < UNKNOWN_MAX) this.found[group].push(pathText(path));
+    if (this.found[group].length < PROBLEMS_MAX) this.found[group].push(pathText(path));
   }
 
   private count(value: unknown, depth = this.path.length): void {

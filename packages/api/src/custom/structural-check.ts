@@ -55,7 +55,7 @@ export function validateStructural(schema: JsonSchema, path: string, errors: Fie
   definitions(schema, "root", path, found);
   hasDefinitions(schema, schema, path, path, found);
   const textOf = (error: { field: string; message: string }) => `${error.field}: ${error.message}`;
-  errors.list.push(...found.list.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1)));
+  errors.append(found.list.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1)));
 }
 
 /** Checks a schema that defines fields, and those of its fields and items. */

@@ -1,8 +1,10 @@
 /** Checks x-kubernetes-list-type and x-kubernetes-map-type in schemas, by which apply, ratcheting and rules tell items apart. */
+
 import type { FieldErrors } from "../field-error.ts";
 import { internalItems } from "../internal/form.ts";
 import { asSent } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
+import { repeatedIndexes } from "../validation/repeats.ts";
 import type { JsonSchema } from "./structural.ts";
 
 const LIST_TYPES = ["atomic", "set", "map"];
@@ -56,6 +58,7 @@ function validateKeys(keys: readonly string[], items: unknown, path: string, err
   const { type, properties = {} } = items as JsonSchema;
   if (type !== "object")
     return errors.invalid(`${path}.items.type`, type ?? "", "must be object if parent array's x-kubernetes-list-type is map");
+  const repeated = repeatedIndexes(keys);
   for (const [index, key] of keys.entries()) {
     const inner = Object.hasOwn(properties, key) ? properties[key].type : undefined;
     if (!Object.hasOwn(properties, key)) errors.invalid(`${path}.${KEYS}`, keys, "entries must all be names of item properties");
@@ -65,7 +68,7 @@ function validateKeys(keys: readonly string[], items: unknown, path: string, err
         type,
         "must be a scalar type if parent array's x-kubernetes-list-type is map",
       );
-    if (keys.indexOf(key) < index) errors.invalid(`${path}.${KEYS}`, keys, "must not contain duplicate entries");
+    if (repeated.has(index)) errors.invalid(`${path}.${KEYS}`, keys, "must not contain duplicate entries");
   }
 }
 
@@ -74,10 +77,11 @@ function neverNull(listType: string, keys: readonly string[], items: JsonSchema,
   const { nullable, properties = {}, required = [] } = items;
   if (nullable) errors.forbidden(`${path}.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`);
   if (listType !== "map") return;
+  const requiredNames = new Set(required);
   for (const key of keys) {
     if (!Object.hasOwn(properties, key)) continue;
     const at = `${path}.properties[${key}]`;
-    if (properties[key].default === undefined && !required.includes(key))
+    if (properties[key].default === undefined && !requiredNames.has(key))
       errors.required(`${at}.default`, `this property is in ${KEYS}, so it must have a default or be a required property`);
     if (properties[key].nullable) errors.forbidden(`${at}.nullable`, `this property is in ${KEYS}, so it cannot be nullable`);
   }

@@ -85,7 +85,7 @@ function validateRoot(schema: JsonSchema, path: string, hasStatus: boolean, erro
   if (hasStatus) besideStatus(schema, path, errors);
   if (schema["nullable"]) errors.forbidden(`${path}.nullable`, "nullable cannot be true at the root");
   const problem = unreadable(schema);
-  if (!problem) errors.list.push(...structuralErrors(schema, path).list);
+  if (!problem) errors.append(structuralErrors(schema, path).list);
   validateKeywords(schema, path, ROOT, errors);
   if (problem && errors.list.length === before) errors.invalid(path, "", problem);
 }

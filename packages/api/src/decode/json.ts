@@ -1,5 +1,6 @@
 /** Parses JSON bodies with Go's error messages, and finds duplicate members. The search costs little if there are none. */
 import { readJson, stringEnd } from "@flotilla/base";
+import { DEPTH_MAX, MESSAGES_CHARS_MAX, PROBLEMS_MAX, ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -8,8 +9,9 @@ export function bodyText(body: Uint8Array): string {
   return DECODER.decode(body);
 }
 
-export function parseJson(text: string): unknown {
-  checkDepth(text);
+/** @throws DecodeError; ApiError RequestEntityTooLarge */
+export function parseJson(text: string, budget = new ValueBudget()): unknown {
+  checkLimits(text, budget);
   try {
     return readJson(text);
   } catch (error) {
@@ -17,24 +19,26 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** Later steps walk objects by recursion, so deeper nesting is refused. Upstream stops at 10,000; real objects need far less. */
-const DEPTH_MAX = 1_000;
-
 /**
- * Checks how deeply the text is nested.
- * @throws DecodeError with Go's message if it is too deep
+ * Checks how deeply the text is nested, and charges its keys and values, before any of them is allocated.
+ * @throws DecodeError with Go's message if it is too deep; ApiError RequestEntityTooLarge
  */
-export function checkDepth(text: string): void {
-  // Each level takes two characters, so short texts can't be too deep. Most bodies are short.
-  if (text.length <= 2 * DEPTH_MAX) return;
+export function checkLimits(text: string, budget: ValueBudget): void {
+  // Each level and each value takes two characters, so short texts needn't be read. Most bodies are short.
+  if (text.length <= 2 * DEPTH_MAX) return budget.charge(text.length >> 1);
   let depth = 0;
+  let values = 1;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === 0x22) at = stringEnd(text, at);
+    else if (code === 0x2c || code === 0x3a) values++;
     else if (code === 0x7b || code === 0x5b) {
       if (++depth > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+      // The first member has no comma before it. The closing bracket is two codes after the opening one.
+      if (text.charCodeAt(at + 1) !== code + 2) values++;
     } else if (code === 0x7d || code === 0x5d) depth--;
   }
+  budget.charge(values);
 }
 
 /** Words a syntax error as Go does: `invalid character 'x' looking for beginning of value`, or `unexpected end of JSON input`. */
@@ -62,14 +66,14 @@ export function countMembers(text: string): number {
   return count;
 }
 
-/** Upstream names at most this many unknown and duplicate fields. */
-export const PROBLEMS_MAX = 100;
-
 /** Returns the paths of members that occur twice in valid JSON, such as `spec.replicas`, in the order of the text. */
 export function duplicateMembers(text: string): string[] {
   const found = new Set<string>();
+  let chars = 0;
   visitMembers(text, (path, repeated) => {
-    if (repeated && found.size < PROBLEMS_MAX) found.add(path);
+    if (!repeated || found.size >= PROBLEMS_MAX || chars >= MESSAGES_CHARS_MAX) return;
+    chars += path.length;
+    found.add(path);
   });
   return [...found];
 }
@@ -77,22 +81,38 @@ export function duplicateMembers(text: string): string[] {
 /** Words the messages about unknown and duplicate members in the order of the text. Nothing is said about members of unknown ones. */
 export function fieldProblems(text: string, unknown: readonly string[]): string[] {
   const unknownPaths = new Set(unknown);
+  const unknownLengths = new Set(unknown.map(({ length }) => length));
   const found = new Set<string>();
-  let inside: string | undefined;
-  visitMembers(text, (path, repeated) => {
-    if (found.size >= PROBLEMS_MAX) return;
-    if (inside !== undefined && path.startsWith(inside) && /^[.[]/.test(path.slice(inside.length))) return;
-    inside = unknownPaths.has(path) ? path : undefined;
-    if (inside !== undefined) found.add(`unknown field "${path}"`);
-    else if (repeated) found.add(`duplicate field "${path}"`);
+  const chars = { compared: 0, reported: 0 };
+  let unknownDepth = Number.POSITIVE_INFINITY;
+  const isUnknown = (path: string): boolean => {
+    if (!unknownLengths.has(path.length) || chars.compared >= MESSAGES_CHARS_MAX) return false;
+    chars.compared += path.length;
+    return unknownPaths.has(path);
+  };
+  visitMembers(text, (path, repeated, depth) => {
+    if (found.size >= PROBLEMS_MAX || depth > unknownDepth) return;
+    unknownDepth = Number.POSITIVE_INFINITY;
+    if (isUnknown(path)) {
+      unknownDepth = depth;
+      found.add(`unknown field "${path}"`);
+    } else if (repeated && chars.reported < MESSAGES_CHARS_MAX) {
+      chars.reported += path.length;
+      found.add(`duplicate field "${path}"`);
+    }
   });
+  // Paths that were shortened or not compared have no place in the order.
+  for (const path of unknown) if (found.size < PROBLEMS_MAX) found.add(`unknown field "${path}"`);
   return [...found];
 }
 
 type Frame = { keys: Set<string> | undefined; index: number; path: string };
 
-/** Calls `visit` with the path of each member in valid JSON, and whether the same object already had a member of this name. */
-function visitMembers(text: string, visit: (path: string, repeated: boolean) => void): void {
+/**
+ * Calls `visit` with the path of each member in valid JSON, and whether the same object already had a member of this name. Joining a path
+ * takes constant time, but reading it doesn't, and many members can share one long prefix. So `visit` must limit how much it reads.
+ */
+function visitMembers(text: string, visit: (path: string, repeated: boolean, depth: number) => void): void {
   const stack: Frame[] = [];
   let key = "";
   for (let at = 0; at < text.length; at++) {
@@ -108,8 +128,9 @@ function visitMembers(text: string, visit: (path: string, repeated: boolean) => 
     } else if (char === '"') {
       const end = stringEnd(text, at);
       if (top?.keys && isKey(text, end)) {
-        key = readJson(text.slice(at, end + 1)) as string;
-        visit(join(top.path, key), top.keys.has(key));
+        key = text.slice(at + 1, end);
+        if (key.includes("\\")) key = readJson<string>(`"${key}"`);
+        visit(join(top.path, key), top.keys.has(key), stack.length);
         top.keys.add(key);
       }
       at = end;

@@ -1,9 +1,10 @@
 /** Parses YAML bodies as Kubernetes does, and finds keys that a map has twice. */
-import { isMap, isScalar, isSeq, LineCounter, type Pair, type ParsedNode, parseDocument } from "yaml";
+import { firstMessages } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 import { apiError } from "../status.ts";
-import { KUBERNETES_YAML } from "../yaml.ts";
 import { duplicateMembers, parseJson } from "./json.ts";
+import { yamlEvents } from "./yaml-events.ts";
+import { YamlTree } from "./yaml-tree.ts";
 
 export interface YamlText {
   tree: unknown;
@@ -16,7 +17,7 @@ export interface YamlText {
 
 /**
  * @param strict whether to look for duplicates
- * @throws ApiError BadRequest
+ * @throws ApiError BadRequest, or RequestEntityTooLarge if it exceeds a limit of `../limits.ts`
  */
 export function readYaml(text: string, strict: boolean): YamlText {
   const json = readAsJson(text);
@@ -24,24 +25,19 @@ export function readYaml(text: string, strict: boolean): YamlText {
   try {
     return readMaps(text, strict);
   } catch (error) {
-    // Besides mistakes, these are bodies that would fill the memory by their aliases, or the stack by their depth.
-    throw apiError("BadRequest", `error parsing YAML: ${(error as Error).message.split("\n")[0]}`);
+    if (!(error instanceof DecodeError)) throw error;
+    throw apiError("BadRequest", `error parsing YAML: ${error.message}`);
   }
 }
 
 function readMaps(text: string, strict: boolean): YamlText {
-  const lines = new LineCounter();
-  // The parser's own search for duplicates compares each key with all keys before it, so a body with many keys could keep the server
-  // busy for minutes.
-  const document = parseDocument(text, { ...KUBERNETES_YAML, uniqueKeys: false, lineCounter: lines });
-  const [error] = document.errors;
-  if (error) throw error;
-  const duplicates: string[] = [];
-  if (strict) findDuplicates(document.contents, lines, duplicates);
-  return { tree: document.toJS({ maxAliasCount: 1000 }), duplicates };
+  const parsed = yamlEvents(text);
+  const builder = new YamlTree(parsed);
+  const tree = builder.document();
+  return { tree, duplicates: strict ? firstMessages(duplicateMessages(parsed.source, builder.duplicates)) : [] };
 }
 
-/** JSON is also YAML, but its own parser is a hundred times faster. Go clients send applied configurations as JSON. */
+/** JSON is also YAML, but its own parser is several times faster. Go clients send applied configurations as JSON. */
 function readAsJson(text: string): unknown {
   if (!text.startsWith("{")) return undefined;
   try {
@@ -52,16 +48,14 @@ function readAsJson(text: string): unknown {
   }
 }
 
-function findDuplicates(node: ParsedNode | null, lines: LineCounter, found: string[]): void {
-  if (isSeq(node)) for (const item of node.items) findDuplicates(item as ParsedNode, lines, found);
-  if (!isMap(node)) return;
-  const keys = new Set<unknown>();
-  for (const { key, value } of node.items as Pair<ParsedNode, ParsedNode | null>[]) {
-    findDuplicates(value, lines, found);
-    if (!isScalar(key) || key.value === "<<") continue; // << includes another map, and may be repeated
-    const shown = typeof key.value === "string" ? JSON.stringify(key.value) : String(key.value);
-    if (keys.has(key.value)) found.push(`line ${lines.linePos((value ?? key).range[0]).line}: key ${shown} already set in map`);
-    keys.add(key.value);
+function* duplicateMessages(source: string, duplicates: YamlTree["duplicates"]): Generator<string> {
+  let line = 1;
+  let at = 0;
+  // A duplicate is found after those inside its value, so the position can go back.
+  for (const { key, position } of duplicates) {
+    for (; at < position; at++) if (source.charCodeAt(at) === 0x0a) line++;
+    for (; at > Math.max(position, 0); at--) if (source.charCodeAt(at - 1) === 0x0a) line--;
+    yield `line ${line}: key ${typeof key === "string" ? JSON.stringify(key) : String(key)} already set in map`;
   }
 }
 

@@ -21,6 +21,8 @@ interface Range {
 const CONTEXT = 3;
 /** In texts with so many lines, those that make up more than a hundredth don't begin a match. */
 const LONG_LINES = 200;
+/** The search takes cubic time at worst. After this many comparisons of lines, the remaining ranges count as different. */
+const STEPS_MAX = 1_000_000;
 
 /** Returns the differences with three equal lines around each, or "" if there are none. Each line ends with a line break. */
 export function unifiedDiff(before: string, after: string): string {
@@ -35,8 +37,8 @@ function hunkText(hunk: readonly Range[], a: readonly string[], b: readonly stri
   const lines = [`@@ -${position(first.a[0], last.a[1])} +${position(first.b[0], last.b[1])} @@`];
   for (const range of hunk) {
     const old = a.slice(...range.a);
-    if (range.equal) lines.push(...old.map((line) => ` ${line}`));
-    else lines.push(...old.map((line) => `-${line}`), ...b.slice(...range.b).map((line) => `+${line}`));
+    for (const line of old) lines.push(`${range.equal ? " " : "-"}${line}`);
+    if (!range.equal) for (const line of b.slice(...range.b)) lines.push(`+${line}`);
   }
   return lines.map((line) => `${line}\n`).join("");
 }
@@ -50,11 +52,20 @@ function position(start: number, end: number): string {
 /** Returns the matches in their order, the last of which is empty and at the end. */
 function matches(a: readonly string[], b: readonly string[]): Match[] {
   const places = new Map<string, number[]>();
-  for (const [index, line] of b.entries()) places.set(line, [...(places.get(line) ?? []), index]);
+  for (const [index, line] of b.entries()) {
+    const known = places.get(line);
+    if (known) known.push(index);
+    else places.set(line, [index]);
+  }
   const often = Math.floor(b.length / 100) + 1;
   if (b.length >= LONG_LINES) for (const [line, all] of places) if (all.length > often) places.delete(line);
   const found: Match[] = [];
+  const stepsBefore = [0];
+  for (const line of a) stepsBefore.push(stepsBefore.at(-1)! + 1 + (places.get(line)?.length ?? 0));
+  let steps = 0;
   const search = (aStart: number, aEnd: number, bStart: number, bEnd: number) => {
+    steps += stepsBefore[aEnd]! - stepsBefore[aStart]!;
+    if (steps > STEPS_MAX) return;
     const match = longest(a, b, places, [aStart, aEnd], [bStart, bEnd]);
     if (match.size === 0) return;
     search(aStart, match.at, bStart, match.to);

@@ -118,8 +118,8 @@ export function validateFinalizerDomains(def: ResourceDefinition, { finalizers =
 
 /** Warns about new finalizers of custom resources without a domain: another controller may use the same name. */
 export function finalizerWarnings(obj: KubeObject, old?: KubeObject): string[] {
-  const known = [...(old?.metadata.finalizers ?? []), ORPHAN_FINALIZER, FOREGROUND_FINALIZER];
-  const added = (obj.metadata.finalizers ?? []).filter((finalizer) => !known.includes(finalizer) && !finalizer.includes("/")).sort();
+  const known = new Set([...(old?.metadata.finalizers ?? []), ORPHAN_FINALIZER, FOREGROUND_FINALIZER]);
+  const added = (obj.metadata.finalizers ?? []).filter((finalizer) => !known.has(finalizer) && !finalizer.includes("/")).sort();
   const advice = "prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers";
   return added.map((finalizer) => `metadata.finalizers: ${JSON.stringify(finalizer)}: ${advice}`);
 }
@@ -130,8 +130,8 @@ const IMMUTABLE_FIELDS = ["name", "namespace", "uid", "creationTimestamp", "dele
 export function validateMetaUpdate(obj: KubeObject, old: KubeObject, errors: FieldErrors): void {
   const { metadata } = obj;
   if (old.metadata.deletionTimestamp !== undefined) {
-    const known = old.metadata.finalizers ?? [];
-    const added = [...new Set(metadata.finalizers)].filter((finalizer) => !known.includes(finalizer)).sort();
+    const known = new Set(old.metadata.finalizers);
+    const added = [...new Set(metadata.finalizers)].filter((finalizer) => !known.has(finalizer)).sort();
     if (added.length > 0) {
       const list = added.map((finalizer) => JSON.stringify(finalizer)).join(", ");
       errors.forbidden(

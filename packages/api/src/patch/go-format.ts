@@ -4,10 +4,20 @@ import { isObject } from "../schema/conform.ts";
 /** Prints an unstructured value like `%+v` in Go's fmt, with members sorted by name: `map[data:map[a:1] spec:<nil>]`. */
 export function goFormat(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
-  if (Array.isArray(value)) return `[${value.map(goFormat).join(" ")}]`;
+  if (Array.isArray(value)) return `[${concat(value.map(goFormat), " ")}]`;
   if (!isObject(value)) return String(value);
   const members = Object.keys(value).sort();
-  return `map[${members.map((name) => `${name}:${goFormat(value[name])}`).join(" ")}]`;
+  return `map[${concat(
+    members.map((name) => `${name}:${goFormat(value[name])}`),
+    " ",
+  )}]`;
+}
+
+/** Like `join`, but doesn't copy the parts. A recursive printer would otherwise copy a long string once for each level around it. */
+export function concat(parts: readonly string[], separator: string): string {
+  let text = parts[0] ?? "";
+  for (let index = 1; index < parts.length; index++) text += separator + parts[index];
+  return text;
 }
 
 /** Returns the type of an unstructured value, as `%T` prints it. */

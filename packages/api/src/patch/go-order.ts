@@ -1,7 +1,9 @@
 /** Puts the members of an object into the order in which Go writes them, for upstream's messages that show a whole object. */
+import { setMember } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, type StructType, structOf } from "../schema/schema.ts";
 import { unsetNulls } from "../schema/unset.ts";
+import { unescapePart } from "./json-patch.ts";
 
 /** Returns a copy with the members of structs in the order of their declaration, and those of maps in the order of their names. */
 export function inGoOrder(type: StructType, value: Record<string, unknown>): Record<string, unknown> {
@@ -34,8 +36,9 @@ export function deeplySorted(value: unknown): unknown {
 }
 
 function sorted(value: Record<string, unknown>, change: (inner: unknown, name: string) => unknown): Record<string, unknown> {
-  const names = Object.keys(value).sort();
-  return Object.fromEntries(names.map((name) => [name, change(value[name], name)]));
+  const copy: Record<string, unknown> = {};
+  for (const name of Object.keys(value).sort()) setMember(copy, name, change(value[name], name));
+  return copy;
 }
 
 /** Sorts the members of all objects that a merge patch has reached, because upstream reads only these into maps. */
@@ -53,13 +56,13 @@ const nothing = (): Reached => Object.create(null);
 export function sortedByOperations(result: unknown, operations: readonly unknown[]): unknown {
   const reached = nothing();
   for (const operation of operations) {
-    const { path, from } = isObject(operation) ? operation : {};
-    for (const pointer of [path, from]) {
+    const { op, path, from } = isObject(operation) ? operation : {};
+    for (const pointer of op === "move" || op === "copy" ? [path, from] : [path]) {
       let at = reached;
       for (const part of String(pointer ?? "")
         .split("/")
         .slice(1, -1))
-        at = at[part.replaceAll("~1", "/").replaceAll("~0", "~")] ??= nothing();
+        at = at[unescapePart(part)] ??= nothing();
     }
   }
   return sortedOn(result, reached);

@@ -1,7 +1,9 @@
 /** Applies JSON patches (RFC 6902) to plain JSON values. */
+import { checkLimits } from "../decode/json.ts";
 import { cloneJson, jsonEqual, setMember } from "../json-equal.ts";
-import { isObject } from "../schema/conform.ts";
-import { type ApiError, apiError } from "../status.ts";
+import { DEPTH_MAX, tooLarge, ValueBudget } from "../limits.ts";
+import { DecodeError, isObject } from "../schema/conform.ts";
+import { type ApiError, apiError, isApiError } from "../status.ts";
 
 const OPERATIONS_MAX = 10_000;
 /**
@@ -9,6 +11,16 @@ const OPERATIONS_MAX = 10_000;
  * AccumulatedCopySizeLimit).
  */
 const COPIED_BYTES_MAX = 3 * 1024 * 1024;
+
+/** Adding or removing a list item shifts all items after it. One patch may shift this many in total. */
+const SHIFTED_ITEMS_MAX = 30_000_000;
+
+/** What the operations of one patch have cost so far. */
+interface Cost {
+  copiedBytes: number;
+  copiedValues: ValueBudget;
+  shiftedItems: number;
+}
 
 interface Operation {
   op: string;
@@ -37,12 +49,11 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
   if (patch === null) return document;
   if (!Array.isArray(patch)) throw notDecoded(patch, "[]handlers.jsonPatchOp");
   if (patch.length > OPERATIONS_MAX) {
-    const problem = `The allowed maximum operations in a JSON patch is ${OPERATIONS_MAX}, got ${patch.length}`;
-    throw apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);
+    throw tooLarge(`The allowed maximum operations in a JSON patch is ${OPERATIONS_MAX}, got ${patch.length}`);
   }
   for (const operation of patch) if (operation !== null && !isObject(operation)) throw notDecoded(operation, "handlers.jsonPatchOp");
-  const copied = { bytes: 0 };
-  for (const operation of patch) apply(document, (operation ?? {}) as Operation, copied);
+  const cost: Cost = { copiedBytes: 0, copiedValues: new ValueBudget(), shiftedItems: 0 };
+  for (const operation of patch) apply(document, (operation ?? {}) as Operation, cost);
   return document;
 }
 
@@ -53,11 +64,18 @@ function notDecoded(value: unknown, wanted: string): ApiError {
   );
 }
 
-function apply(doc: unknown, { op, path, from = "", value = null }: Operation, copied: { bytes: number }): void {
+function apply(doc: unknown, { op, path, from = "", value = null }: Operation, cost: Cost): void {
   if (typeof path !== "string") throw missing(`${op} operation failed to decode path`);
   switch (op) {
     case "add":
-      return add(doc, path, value, `add operation does not apply: doc is missing path: "${path}"`, `error in add for path: '${path}'`);
+      return add(
+        doc,
+        cost,
+        path,
+        value,
+        `add operation does not apply: doc is missing path: "${path}"`,
+        `error in add for path: '${path}'`,
+      );
     case "replace": {
       const place = find(doc, path) ?? raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
       if (Array.isArray(place.holder) && indexOf(place) === undefined)
@@ -66,7 +84,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
     }
     case "remove": {
       const place = find(doc, path) ?? raise(missing(`remove operation does not apply: doc is missing path: "${path}"`));
-      return remove(place, `error in remove for path: '${path}'`);
+      return remove(place, cost, `error in remove for path: '${path}'`);
     }
     case "test": {
       const found = path === "" ? doc : (get(testPlace(doc, path), `error in test for path: '${path}'`) ?? null);
@@ -76,11 +94,18 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
     case "copy":
     case "move": {
       const place = find(doc, from) ?? raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
-      const taken = cloneJson(get(place, `error in ${op} for path: '${from}'`) ?? null);
-      if (op === "copy") countCopy(copied, taken);
-      else remove(place, `error in move for path: '${place.key}'`);
+      let taken: unknown = get(place, `error in ${op} for path: '${from}'`) ?? null;
+      if (op === "copy") taken = copyOf(taken, cost);
+      else remove(place, cost, `error in move for path: '${place.key}'`);
       const nowhere = `${op} operation does not apply: doc is missing destination path: ${path}`;
-      return add(doc, path, taken, nowhere, op === "move" ? `error in move for path: '${path}'` : "error while adding value during copy");
+      return add(
+        doc,
+        cost,
+        path,
+        taken,
+        nowhere,
+        op === "move" ? `error in move for path: '${path}'` : "error while adding value during copy",
+      );
     }
     default:
       throw new JsonPatchError(`Unexpected kind: ${op ?? "unknown"}`);
@@ -90,11 +115,25 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
 const testPlace = (doc: unknown, path: string): Place =>
   find(doc, path) ?? raise(missing(`test operation does not apply: is missing path: ${path}`));
 
-function countCopy(copied: { bytes: number }, value: unknown): void {
-  copied.bytes += (JSON.stringify(value) ?? "").length;
-  if (copied.bytes <= COPIED_BYTES_MAX) return;
-  const problem = `Unable to complete the copy, the accumulated size increase of copy is ${copied.bytes}, exceeding the limit ${COPIED_BYTES_MAX}`;
-  throw new JsonPatchError(problem);
+function copyOf(value: unknown, cost: Cost): unknown {
+  const text = JSON.stringify(value);
+  cost.copiedBytes += text.length;
+  if (cost.copiedBytes > COPIED_BYTES_MAX) {
+    const problem = `the accumulated size increase of copy is ${cost.copiedBytes}, exceeding the limit ${COPIED_BYTES_MAX}`;
+    throw new JsonPatchError(`Unable to complete the copy, ${problem}`);
+  }
+  try {
+    if (typeof value === "object") checkLimits(text, cost.copiedValues);
+  } catch (error) {
+    if (!(error instanceof DecodeError || isApiError(error))) throw error;
+    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`);
+  }
+  return cloneJson(value);
+}
+
+function countShift(cost: Cost, items: number): void {
+  cost.shiftedItems += items;
+  if (cost.shiftedItems > SHIFTED_ITEMS_MAX) throw tooLarge(`a JSON patch may shift at most ${SHIFTED_ITEMS_MAX} list items`);
 }
 
 /** The place that a pointer (RFC 6901) leads to: a member of an object or a position in a list. It may be empty. */
@@ -105,7 +144,11 @@ interface Place {
 
 /** Returns undefined if nothing can have this place. The document as a whole is not a place. */
 function find(doc: unknown, pointer: string): Place | undefined {
-  const [, ...parts] = pointer.split("/").map((part) => part.replaceAll("~1", "/").replaceAll("~0", "~"));
+  const parts = pointer
+    .split("/", DEPTH_MAX + 2)
+    .slice(1)
+    .map(unescapePart);
+  if (parts.length > DEPTH_MAX) return undefined;
   const key = parts.pop();
   let at = doc;
   for (const part of parts) {
@@ -114,6 +157,9 @@ function find(doc: unknown, pointer: string): Place | undefined {
   }
   return key !== undefined && isHolder(at) ? { holder: at, key } : undefined;
 }
+
+/** Returns the name that a part of a pointer stands for. */
+export const unescapePart = (part: string): string => (part.includes("~") ? part.replaceAll("~1", "/").replaceAll("~0", "~") : part);
 
 const isHolder = (value: unknown): value is Place["holder"] => Array.isArray(value) || isObject(value);
 
@@ -145,19 +191,21 @@ function set(place: Place, value: unknown): void {
   else setMember(place.holder, place.key, value);
 }
 
-function add(doc: unknown, path: string, value: unknown, nowhere: string, context: string): void {
+function add(doc: unknown, cost: Cost, path: string, value: unknown, nowhere: string, context: string): void {
   const place = find(doc, path) ?? raise(missing(nowhere));
   const { holder, key } = place;
   if (!Array.isArray(holder)) return set(place, value);
   const index = key === "-" ? holder.length : indexOf(place, holder.length + 1);
   if (index === undefined) throw noSuchIndex(context, key);
+  countShift(cost, holder.length - index);
   holder.splice(index, 0, value);
 }
 
-function remove(place: Place, context: string): void {
+function remove(place: Place, cost: Cost, context: string): void {
   const { holder, key } = place;
   if (Array.isArray(holder)) {
     const index = indexOf(place) ?? raise(noSuchIndex(context, key));
+    countShift(cost, holder.length - index);
     holder.splice(index, 1);
   } else if (Object.hasOwn(holder, key)) delete holder[key];
   else throw missing(`${context}: Unable to remove nonexistent key: ${key}`);

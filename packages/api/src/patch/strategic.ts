@@ -5,6 +5,7 @@
  */
 import { cloneJson, setMember } from "../json-equal.ts";
 import { jsonText } from "../json-text.ts";
+import { tooLarge } from "../limits.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, findStruct, type StructType, structOf } from "../schema/schema.ts";
 import { addNulls } from "../schema/unset.ts";
@@ -17,11 +18,23 @@ const DELETE_PRIMITIVES = "$deleteFromPrimitiveList/";
 const RETAIN = "$retainKeys";
 const DIRECTIVE = "$patch";
 
+/** A patch may name a list item several times, and each time the whole item is merged again. This limits the size of these items. */
+const REMERGED_CHARS_MAX = 512 * 1024;
+
+/** What one patch has cost so far. */
+interface Cost {
+  remergedChars: number;
+}
+
 /**
  * Returns a new object with the patch applied.
  * @param type undefined below a free-form field, where lists are replaced as a whole
  */
 export function applyStrategicPatch(type: StructType | undefined, live: Obj, patch: Obj): Obj {
+  return mergeObject(type, live, patch, { remergedChars: 0 });
+}
+
+function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: Cost): Obj {
   const directive = patch[DIRECTIVE];
   if (directive === "replace") return withoutDirectives(patch);
   if (directive === "delete") return {};
@@ -31,7 +44,7 @@ export function applyStrategicPatch(type: StructType | undefined, live: Obj, pat
   for (const [key, value] of Object.entries(patch)) {
     if (key === RETAIN || key.startsWith(ORDER)) continue;
     if (key.startsWith(DELETE_PRIMITIVES)) deletePrimitives(result, key.slice(DELETE_PRIMITIVES.length), value);
-    else mergeMember(type, result, key, value, patch[ORDER + key]);
+    else mergeMember(type, result, key, value, patch[ORDER + key], cost);
   }
   for (const key of Object.keys(patch)) {
     const name = key.startsWith(ORDER) ? key.slice(ORDER.length) : undefined;
@@ -42,7 +55,7 @@ export function applyStrategicPatch(type: StructType | undefined, live: Obj, pat
   return result;
 }
 
-function mergeMember(type: StructType | undefined, result: Obj, key: string, value: unknown, order: unknown): void {
+function mergeMember(type: StructType | undefined, result: Obj, key: string, value: unknown, order: unknown, cost: Cost): void {
   if (value === null) {
     delete result[key];
     return;
@@ -54,11 +67,11 @@ function mergeMember(type: StructType | undefined, result: Obj, key: string, val
     // What replaces a value isn't read as a patch: a null in it is a value, too.
     if (isObject(live) && field?.patchStrategies.includes("replace")) return setMember(result, key, value);
     const inner = field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
-    const merged = applyStrategicPatch(inner, isObject(live) ? live : {}, value);
+    const merged = mergeObject(inner, isObject(live) ? live : {}, value, cost);
     if (value[DIRECTIVE] === "delete") delete result[key];
     else setMember(result, key, merged);
   } else if (Array.isArray(value) && Array.isArray(live)) {
-    result[key] = field?.patchStrategies.includes("merge") ? mergeList(field, live, value, order) : value;
+    result[key] = field?.patchStrategies.includes("merge") ? mergeList(field, live, value, order, cost) : value;
   } else setMember(result, key, plainValue(value));
 }
 
@@ -95,7 +108,7 @@ function asShown({ ref }: Field, item: unknown): unknown {
 
 const goTypeOf = (value: unknown) => (Array.isArray(value) ? "list" : value === null ? "null" : typeof value);
 
-function mergeList(field: Field, live: unknown[], patch: unknown[], order: unknown): unknown[] {
+function mergeList(field: Field, live: unknown[], patch: unknown[], order: unknown, cost: Cost): unknown[] {
   if (new Set([...live, ...patch].map(goTypeOf)).size > 1)
     throw errorWithoutReason(`list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`);
   const mergeKey = field.patchMergeKey;
@@ -116,11 +129,15 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
   const named = items.filter((item) => item[DIRECTIVE] !== "delete");
   const result = (live as Obj[]).filter((item) => !deleted.has(idOf(item, mergeKey)));
   const places = placesIn(result, mergeKey);
+  const merged = new Set<number>();
   for (const item of named) {
     const id = idOf(item, mergeKey);
     const at = places.get(id) ?? result.length;
     places.set(id, at);
-    result[at] = applyStrategicPatch(type, result[at] ?? {}, item);
+    if (merged.has(at)) cost.remergedChars += JSON.stringify(result[at]).length;
+    if (cost.remergedChars > REMERGED_CHARS_MAX) throw tooLarge("the patch names the same list items too often");
+    merged.add(at);
+    result[at] = mergeObject(type, result[at] ?? {}, item, cost);
   }
   const keyless = (live as Obj[]).find((item) => item[mergeKey] === undefined);
   if (keyless) throw withoutKey(keyless, mergeKey);
@@ -175,14 +192,21 @@ function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: strin
  */
 function inOrder(merged: readonly unknown[], order: readonly unknown[], live: readonly unknown[], mergeKey: string | undefined): unknown[] {
   const rank = finderOf(order, mergeKey);
-  const ordered = merged.filter((item) => rank(item) >= 0).sort((a, b) => rank(a) - rank(b));
-  const others = merged.filter((item) => rank(item) < 0);
+  const ranked = merged.map((item) => ({ item, rank: rank(item) }));
+  const ordered = ranked
+    .filter(({ rank }) => rank >= 0)
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ item }) => item);
+  const others = ranked.filter(({ rank }) => rank < 0).map(({ item }) => item);
   if (others.length === 0) return ordered;
   const placeBefore = finderOf(live, mergeKey);
+  const otherPlaces = others.map(placeBefore);
+  const orderedPlaces = ordered.map(placeBefore);
   const result: unknown[] = [];
   let [nextOrdered, nextOther] = [0, 0];
   while (nextOrdered < ordered.length && nextOther < others.length) {
-    const [left, right] = [placeBefore(others[nextOther]), placeBefore(ordered[nextOrdered])];
+    const left = otherPlaces[nextOther]!;
+    const right = orderedPlaces[nextOrdered]!;
     result.push(left >= 0 && right >= 0 && left < right ? others[nextOther++] : ordered[nextOrdered++]);
   }
   return [...result, ...ordered.slice(nextOrdered), ...others.slice(nextOther)];

@@ -5,10 +5,11 @@
 
 import { rfc3339, rfc3339Micro } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
+import { toBase64 } from "../base64.ts";
 import { parseJson } from "../decode/json.ts";
+import { ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 import { type Field, type StructType, structOf } from "../schema/schema.ts";
-import { toBase64 } from "./base64.ts";
 import { formatGoDuration } from "./go-duration.ts";
 import { decodeSchemaUnion } from "./schema-union.ts";
 
@@ -17,7 +18,8 @@ const DEPTH_MAX = 200;
 /** Go's zero time, which is in the year 1, in seconds since the epoch. */
 const ZERO_TIME_SECONDS = -62135596800;
 
-export function decodeMessage(type: StructType, bytes: Uint8Array, depth = 0): Tree {
+/** @param budget limits the values of a request body */
+export function decodeMessage(type: StructType, bytes: Uint8Array, budget = new ValueBudget(Number.POSITIVE_INFINITY), depth = 0): Tree {
   if (depth > DEPTH_MAX) throw new DecodeError("proto: exceeded max depth");
   const byNumber = fieldsByNumber(type);
   const reader = new Reader(bytes);
@@ -25,7 +27,7 @@ export function decodeMessage(type: StructType, bytes: Uint8Array, depth = 0): T
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     const field = byNumber.get(tag >>> 3);
     if (!field) reader.skip(tag);
-    else readField(tree, field, reader, tag & 7, depth);
+    else readField(tree, field, reader, tag & 7, budget, depth);
   }
   return tree;
 }
@@ -41,57 +43,61 @@ function fieldsByNumber(type: StructType): Map<number, Field> {
   return index;
 }
 
-function readField(tree: Tree, field: Field, reader: Reader, wire: number, depth: number): void {
+function readField(tree: Tree, field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): void {
   if (field.inline) {
-    Object.assign(tree, decodeMessage(structOf(field.ref!), reader.bytes(), depth + 1));
+    budget.charge(1);
+    Object.assign(tree, decodeMessage(structOf(field.ref!), reader.bytes(), budget, depth + 1));
   } else if (field.container === "one") {
-    const value = readElement(field, reader, wire, depth);
+    const value = readElement(field, reader, wire, budget, depth);
     if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer)) tree[field.json] = value;
   } else if (field.container === "list") {
     const list = (tree[field.json] ??= []) as unknown[];
-    if (field.listMessage) list.push(...readItems(reader.bytes()));
-    else if (wire === 2 && isVarint(field)) readPacked(list, field, reader.bytes(), depth);
-    else list.push(readElement(field, reader, wire, depth));
+    if (field.listMessage) for (const item of readItems(reader.bytes(), budget)) list.push(item);
+    else if (wire === 2 && isVarint(field)) readPacked(list, field, reader.bytes(), budget, depth);
+    else list.push(readElement(field, reader, wire, budget, depth));
   } else {
     const map = (tree[field.json] ??= {}) as Tree;
-    readEntry(map, field, reader.bytes(), depth);
+    budget.charge(1);
+    readEntry(map, field, reader.bytes(), budget, depth);
   }
 }
 
 const isZero = (value: unknown): boolean => value === "" || value === 0 || value === false;
 const isVarint = (field: Field): boolean => field.scalar === "int32" || field.scalar === "int64" || field.scalar === "bool";
 
-function readPacked(list: unknown[], field: Field, bytes: Uint8Array, depth: number): void {
+function readPacked(list: unknown[], field: Field, bytes: Uint8Array, budget: ValueBudget, depth: number): void {
   const reader = new Reader(bytes);
-  while (!reader.done) list.push(readElement(field, reader, 0, depth));
+  while (!reader.done) list.push(readElement(field, reader, 0, budget, depth));
 }
 
-function readItems(bytes: Uint8Array): string[] {
+function readItems(bytes: Uint8Array, budget: ValueBudget): string[] {
   const reader = new Reader(bytes);
   const items: string[] = [];
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    budget.charge(1);
     if (tag === 0x0a) items.push(reader.text());
     else reader.skip(tag);
   }
   return items;
 }
 
-function readEntry(map: Tree, field: Field, bytes: Uint8Array, depth: number): void {
+function readEntry(map: Tree, field: Field, bytes: Uint8Array, budget: ValueBudget, depth: number): void {
   const reader = new Reader(bytes);
   let key = "";
   let value: unknown;
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) key = reader.text();
     else if (tag >>> 3 === 2)
-      value = field.container === "map-of-lists" ? readItems(reader.bytes()) : readElement(field, reader, tag & 7, depth);
+      value = field.container === "map-of-lists" ? readItems(reader.bytes(), budget) : readElement(field, reader, tag & 7, budget, depth);
     else reader.skip(tag);
   }
   value ??= field.ref !== undefined ? {} : field.container === "map-of-lists" ? [] : "";
   Object.defineProperty(map, key, { value, writable: true, enumerable: true, configurable: true }); // "__proto__" can be a key
 }
 
-function readElement(field: Field, reader: Reader, wire: number, depth: number): unknown {
-  if (field.ref !== undefined) return decodeMessage(structOf(field.ref), reader.bytes(), depth + 1);
+function readElement(field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): unknown {
+  budget.charge(1);
+  if (field.ref !== undefined) return decodeMessage(structOf(field.ref), reader.bytes(), budget, depth + 1);
   switch (field.scalar!) {
     case "string":
       return reader.text();
@@ -118,11 +124,14 @@ function readElement(field: Field, reader: Reader, wire: number, depth: number):
     case "schemaOrArray":
     case "schemaOrBool":
     case "schemaOrStrings":
-      return decodeSchemaUnion(field.scalar, reader.bytes(), (type, bytes) => decodeMessage(type, bytes, depth + 1));
+      return decodeSchemaUnion(field.scalar, reader.bytes(), (type, bytes) => {
+        budget.charge(1);
+        return decodeMessage(type, bytes, budget, depth + 1);
+      });
     case "raw":
     case "json":
     case "fields":
-      return readRaw(reader.bytes());
+      return readRaw(reader.bytes(), budget);
   }
 }
 
@@ -137,9 +146,9 @@ function firstText(bytes: Uint8Array): string {
   return text;
 }
 
-function readRaw(bytes: Uint8Array): unknown {
+function readRaw(bytes: Uint8Array, budget: ValueBudget): unknown {
   const text = firstText(bytes);
-  return text === "" ? undefined : parseJson(text);
+  return text === "" ? undefined : parseJson(text, budget);
 }
 
 function readNumbers(bytes: Uint8Array): Map<number, number> {

@@ -1,7 +1,8 @@
 /** Encodes objects of the built-in types as protobuf messages, as decode.ts decodes them. Absent fields are not written. */
+
+import { fromBase64 } from "../base64.ts";
 import { jsonText } from "../json-text.ts";
 import { type Field, isSchemaUnion, type StructType, structOf } from "../schema/schema.ts";
-import { fromBase64 } from "./base64.ts";
 import { beginMessage, type Writer, writeBytes, writeDouble, writeInt, writeText } from "./fields.ts";
 import { parseGoDuration } from "./go-duration.ts";
 import { writeSchemaUnion } from "./schema-union.ts";

@@ -4,6 +4,7 @@
  */
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
+import type { ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 import { findStruct, type StructType, structOf } from "../schema/schema.ts";
 import { decodeMessage } from "./decode.ts";
@@ -19,17 +20,19 @@ export interface Envelope {
   tree: Record<string, unknown>;
 }
 
-export function decodeEnvelope(type: StructType, body: Uint8Array): Envelope {
+export function decodeEnvelope(type: StructType, body: Uint8Array, budget?: ValueBudget): Envelope {
   if (!MAGIC.every((byte, index) => body[index] === byte)) {
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
   }
   const reader = new Reader(body.subarray(MAGIC.length));
   const envelope: Envelope = { apiVersion: "", kind: "", tree: {} };
+  let raw: Uint8Array | undefined;
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) readTypeMeta(envelope, reader.bytes());
-    else if (tag === 0x12) envelope.tree = decodeMessage(type, reader.bytes());
+    else if (tag === 0x12) raw = reader.bytes();
     else reader.skip(tag);
   }
+  if (raw) envelope.tree = decodeMessage(type, raw, budget);
   return envelope;
 }
 

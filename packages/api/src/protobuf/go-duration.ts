@@ -4,7 +4,7 @@ const UNITS: Record<string, number> = { h: 3.6e12, m: 6e10, s: 1e9, ms: 1e6, us:
 export function parseGoDuration(text: string): number {
   const sign = text.startsWith("-") ? -1 : 1;
   let nanos = 0;
-  for (const [, number, unit] of text.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g)) nanos += Number(number) * UNITS[unit!]!;
+  for (const [, number, unit] of text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/g)) nanos += Number(number) * UNITS[unit!]!;
   return sign * Math.round(nanos);
 }
 

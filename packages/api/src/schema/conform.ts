@@ -6,6 +6,9 @@
  * - Quantities and times get their canonical form.
  * - Struct fields that upstream always writes are added.
  */
+
+import { toBase64 } from "../base64.ts";
+import { DEPTH_MAX, LIST_ITEMS_MAX, PROBLEMS_MAX, tooLarge } from "../limits.ts";
 import { roundedToMilli } from "../quantity.ts";
 import { rememberEmpty, rememberNullBytes, rememberOff, rememberUnsetQuantity } from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
@@ -23,10 +26,8 @@ export interface ConformResult {
   keys: number;
 }
 
-/** Upstream names at most this many unknown fields. */
-const UNKNOWN_MAX = 100;
-/** Objects that are nested more deeply are refused, so that the stack can't overflow. No built-in type needs more. */
-const DEPTH_MAX = 10_000;
+/** Longer paths are cut in messages. */
+const PATH_CHARS_MAX = 2_048;
 
 type Tree = Record<string, unknown>;
 
@@ -52,6 +53,7 @@ class Walk implements ConformResult {
   /** The same path for messages of Go's decoder, which has only names of fields. */
   private readonly fields: string[] = [];
   private readonly converted: boolean;
+  private listItems = 0;
 
   constructor(converted: boolean) {
     this.converted = converted;
@@ -65,7 +67,7 @@ class Walk implements ConformResult {
       this.path.push(key);
       if (!field) {
         this.countKeys(tree[key]);
-        if (this.unknown.length < UNKNOWN_MAX) this.unknown.push(pathText(this.path));
+        if (this.unknown.length < PROBLEMS_MAX) this.unknown.push(pathText(this.path));
         delete tree[key];
       } else {
         const depth = this.fields.length;
@@ -105,11 +107,13 @@ class Walk implements ConformResult {
   }
 
   private list(type: StructType, field: Field, value: unknown): unknown {
-    if (!Array.isArray(value)) return this.refuse(this.mismatch(type, value, goTypeName(field)));
+    if (!Array.isArray(value)) return this.refuse(() => this.mismatch(type, value, goTypeName(field)));
     // An empty metadata.managedFields of the object itself stays, because clients reset the managers with it (apply/index.ts).
     // Its path is longer in templates, and shorter in custom resources, for which upstream drops the empty list, too.
     const resets = field.json === "managedFields" && this.path.length === 2;
     if (value.length === 0 && field.omitEmpty && !field.pointer && !resets) return undefined;
+    if (field.ref !== undefined) this.listItems += value.length;
+    if (this.listItems > LIST_ITEMS_MAX) throw tooLarge(`limit is ${LIST_ITEMS_MAX} objects in lists`);
     for (let index = 0; index < value.length; index++) {
       this.path.push(index);
       value[index] = value[index] === null ? emptyElement(field) : this.element(type, field, value[index]);
@@ -119,7 +123,7 @@ class Walk implements ConformResult {
   }
 
   private map(type: StructType, field: Field, value: unknown): unknown {
-    if (!isObject(value)) return this.refuse(this.mismatch(type, value, goTypeName(field)));
+    if (!isObject(value)) return this.refuse(() => this.mismatch(type, value, goTypeName(field)));
     const rounds = field.scalar === "quantity" && type.name.startsWith("core/v1.");
     const keys = Object.keys(value);
     if (keys.length === 0 && field.omitEmpty && !field.pointer) return undefined;
@@ -140,10 +144,12 @@ class Walk implements ConformResult {
 
   private element(type: StructType, field: Field, value: unknown): unknown {
     if (field.ref !== undefined) {
-      if (!isObject(value)) return this.refuse(this.mismatch(type, value, goTypeName(field, true)));
+      if (!isObject(value)) return this.refuse(() => this.mismatch(type, value, goTypeName(field, true)));
       this.struct(structOf(field.ref), value);
       return value;
     }
+    // Errors in bytes don't replace an earlier one, so they needn't be looked for.
+    if (field.scalar === "bytes" && this.mismatched) return undefined;
     if (field.scalar === "bytes" && Array.isArray(value)) return this.bytes(type, value);
     if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields") this.countKeys(value);
     try {
@@ -151,17 +157,17 @@ class Walk implements ConformResult {
       const checked = checkScalar(field.scalar!, cut ? Number(BigInt.asIntN(32, BigInt(value as number))) : value);
       if (checked === MISMATCH) {
         if (field.scalar === "schemaOrBool") throw new DecodeError("boolean or JSON schema expected");
-        const error = this.mismatch(type, value, goTypeName(field, true), this.converted && readsItself(field));
-        if (readsItself(field)) throw error;
+        const error = () => this.mismatch(type, value, goTypeName(field, true), this.converted && readsItself(field));
+        if (readsItself(field)) throw error();
         return this.refuse(error);
       }
       if (isSchemaUnion(field.scalar)) this.union(type, field, checked);
       return checked;
     } catch (error) {
       if (!(error instanceof ScalarError)) throw error;
-      const refused = new DecodeError(error.message);
+      const refused = () => new DecodeError(error.message);
       if (field.scalar === "bytes") return this.refuse(refused);
-      throw refused;
+      throw refused();
     }
   }
 
@@ -169,17 +175,18 @@ class Walk implements ConformResult {
   private bytes(type: StructType, values: readonly unknown[]): unknown {
     const bytes = values.map((value) => value ?? 0);
     const wrong = bytes.find((value) => !Number.isInteger(value) || (value as number) < 0 || (value as number) > 255);
-    if (wrong !== undefined) return this.refuse(this.mismatch(type, wrong, "uint8"));
-    return btoa(String.fromCharCode(...(bytes as number[])));
+    if (wrong !== undefined) return this.refuse(() => this.mismatch(type, wrong, "uint8"));
+    return toBase64(Uint8Array.from(bytes as number[]));
   }
 
   /**
    * Remembers the error about a value of a wrong type. Go's decoder goes on after it, and an error of a type that reads itself, such as
    * a quantity, counts more. Its converter stops at once.
+   * @param error is only called for the first one, because capturing a stack trace for each of 250,000 values takes seconds
    */
-  private refuse(error: DecodeError): undefined {
-    if (this.converted) throw error;
-    this.mismatched ??= error;
+  private refuse(error: () => DecodeError): undefined {
+    if (this.converted) throw error();
+    this.mismatched ??= error();
   }
 
   /** Checks the JSON schema in a union, or its list of schemas or names. Upstream doesn't report unknown fields in these schemas. */
@@ -192,7 +199,7 @@ class Walk implements ConformResult {
     for (const [index, sent] of Array.isArray(value) ? value.entries() : []) {
       const item = sent ?? (holdsNames ? "" : {});
       const fits = holdsNames ? typeof item === "string" : isObject(item);
-      if (!fits) this.refuse(this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"));
+      if (!fits) this.refuse(() => this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"));
       else if (isObject(item)) this.struct(schema, item);
       (value as unknown[])[index] = item;
     }
@@ -203,12 +210,14 @@ class Walk implements ConformResult {
   }
 
   /** Counts the members of a value that the schema does not describe. */
-  private countKeys(value: unknown): void {
-    if (Array.isArray(value)) for (const item of value) this.countKeys(item);
+  private countKeys(value: unknown, depth = this.path.length): void {
+    // A JSON patch can nest values more deeply than its own text.
+    if (depth > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+    if (Array.isArray(value)) for (const item of value) this.countKeys(item, depth + 1);
     else if (isObject(value)) {
       for (const key in value) {
         this.keys++;
-        this.countKeys(value[key]);
+        this.countKeys(value[key], depth + 1);
       }
     }
   }
@@ -274,6 +283,10 @@ function jsonType(value: unknown, wanted: string): string {
 /** Joins a path: ["spec", "containers", 0, "foo"] becomes "spec.containers[0].foo". */
 export function pathText(path: readonly (string | number)[]): string {
   let text = "";
-  for (const part of path) text += typeof part === "number" ? `[${part}]` : text === "" ? part : `.${part}`;
+  for (const part of path) {
+    const name = typeof part === "number" ? `[${part}]` : part.slice(0, PATH_CHARS_MAX + 1);
+    text += typeof part === "number" || text === "" ? name : `.${name}`;
+    if (text.length > PATH_CHARS_MAX) return `${text.slice(0, PATH_CHARS_MAX)}...`;
+  }
   return text;
 }

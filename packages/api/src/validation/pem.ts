@@ -9,6 +9,7 @@ function decodeBase64(text: string): string {
   try {
     return atob(text);
   } catch {
+    // atob only fails for text that isn't base64.
     return "";
   }
 }

@@ -1,14 +1,31 @@
 /** The YAML or JSON documents in a file. */
-import { readYaml } from "@flotilla/api/decode/yaml-text.ts";
+import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
+import { errorMessage, readJson } from "@flotilla/base";
+import { parseDocument } from "yaml";
 import { CommandError } from "../errors.ts";
 
 export const documentsOf = (text: string): string[] => text.split(/^---(?:[ \t].*)?$/m).filter((document) => /^[^#\n]*\S/m.test(document));
 
+/** The limits of request bodies don't apply here: a file may hold a List with any number of objects. */
+function readDocument(text: string): unknown {
+  if (text.startsWith("{")) {
+    try {
+      return readJson(text);
+    } catch (error) {
+      // It may still be YAML.
+      if (!(error instanceof SyntaxError)) throw error;
+    }
+  }
+  const document = parseDocument(text, { ...KUBERNETES_YAML, uniqueKeys: false });
+  if (document.errors[0]) throw document.errors[0];
+  return document.toJS({ maxAliasCount: 1000 });
+}
+
 export function parse(document: string, source: string): unknown {
   try {
-    return readYaml(document, false).tree;
+    return readDocument(document);
   } catch (error) {
-    const reason = (error as Error).message.replace(/^error parsing YAML: /, "yaml: ");
+    const reason = `yaml: ${errorMessage(error).split("\n")[0]}`;
     throw new CommandError(`error parsing ${source}: error converting YAML to JSON: ${reason}`);
   }
 }

@@ -2,10 +2,12 @@
  * Checks the rules that say which requests a webhook or policy applies to (upstream:
  * pkg/apis/admissionregistration/validation).
  */
+
 import type { FieldErrors } from "../../field-error.ts";
 import { pathSegmentErrors, qualifiedNameErrors } from "../../names.ts";
 import type { LabelSelector } from "../../types.ts";
 import { validateLabelSelector } from "../../validation/common.ts";
+import { repeatedIndexes } from "../../validation/repeats.ts";
 
 export const FAILURE_POLICIES = ["Fail", "Ignore"];
 export const MATCH_POLICIES = ["Equivalent", "Exact"];
@@ -128,8 +130,9 @@ export function validateMatchResources(match: MatchResources, field: string, err
 }
 
 function validateNames(names: readonly string[], field: string, errors: FieldErrors): void {
+  const repeated = repeatedIndexes(names);
   names.forEach((name, index) => {
     errors.invalidEach(`${field}[${index}]`, name, pathSegmentErrors(name));
-    if (names.indexOf(name) < index) errors.duplicate(`${field}[${index}]`, name);
+    if (repeated.has(index)) errors.duplicate(`${field}[${index}]`, name);
   });
 }

@@ -6,6 +6,7 @@
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, qualifiedNameErrors } from "../../names.ts";
 import { validateConditions } from "../../validation/conditions.ts";
+import { repeatedIndexes } from "../../validation/repeats.ts";
 import { validateBindingSpec, validatePolicySpec } from "./policy-validation.ts";
 import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "./types.ts";
 
@@ -76,9 +77,10 @@ export function validateValidatingPolicyBinding({ spec }: ValidatingAdmissionPol
 }
 
 function validateActions(actions: readonly string[], field: string, errors: FieldErrors): void {
+  const repeated = repeatedIndexes(actions);
   actions.forEach((action, index) => {
     if (!ACTIONS.includes(action)) errors.notSupported(`${field}[${index}]`, action, ACTIONS);
-    if (actions.indexOf(action) < index) errors.duplicate(`${field}[${index}]`, action);
+    if (repeated.has(index)) errors.duplicate(`${field}[${index}]`, action);
   });
   if (actions.includes("Deny") && actions.includes("Warn")) {
     const why = "repeating the same validation failure information in the API response and headers serves no purpose";

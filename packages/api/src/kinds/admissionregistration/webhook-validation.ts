@@ -1,8 +1,10 @@
 /** Checks validating and mutating admission webhooks. */
+
 import type { FieldErrors } from "../../field-error.ts";
 import { dns1035LabelErrors, dns1123SubdomainErrors } from "../../names.ts";
 import type { LabelSelector } from "../../types.ts";
 import { optionalOneOf, validateLabelSelector } from "../../validation/common.ts";
+import { repeatedIndexes } from "../../validation/repeats.ts";
 import { defaultWebhookClient, validateWebhookClient, type WebhookClient } from "../../validation/webhook-client.ts";
 import {
   type AdmissionRule,
@@ -86,8 +88,9 @@ function validateQualifiedName(name: string, field: string, errors: FieldErrors)
 /** Checks the versions of AdmissionReview or ConversionReview that a webhook understands. At least one must be known here. */
 export function validateReviewVersions(versions: readonly string[], field: string, errors: FieldErrors): void {
   if (versions.length === 0) return errors.required(field, `must specify one of ${REVIEW_VERSIONS.join(", ")}`);
+  const repeated = repeatedIndexes(versions);
   versions.forEach((version, index) => {
-    if (versions.indexOf(version) < index) errors.invalid(`${field}[${index}]`, version, "duplicate version");
+    if (repeated.has(index)) errors.invalid(`${field}[${index}]`, version, "duplicate version");
     else errors.invalidEach(`${field}[${index}]`, version, dns1035LabelErrors(version));
   });
   if (!versions.some((version) => REVIEW_VERSIONS.includes(version))) {

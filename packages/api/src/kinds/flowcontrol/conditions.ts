@@ -1,10 +1,12 @@
 import type { FieldErrors } from "../../field-error.ts";
+import { repeatedIndexes } from "../../validation/repeats.ts";
 
 /** Each condition must have a type, and no type may occur twice. */
 export function validateConditions(conditions: readonly { type?: string }[], errors: FieldErrors): void {
+  const repeated = repeatedIndexes(conditions.map(({ type }) => type));
   for (const [index, { type }] of conditions.entries()) {
     const at = `status.conditions[${index}].type`;
-    if (conditions.findIndex((other) => other.type === type) < index) errors.duplicate(at, type ?? "");
+    if (repeated.has(index)) errors.duplicate(at, type ?? "");
     if (!type) errors.required(at);
   }
 }

@@ -6,6 +6,7 @@ import { internalForm } from "../../internal/form.ts";
 import { byteLength, dns1123SubdomainErrors, qualifiedNameErrors } from "../../names.ts";
 import { asSent } from "../../schema/as-sent.ts";
 import type { Wire } from "../../types.ts";
+import { repeatedIndexes } from "../../validation/repeats.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { validateRequestPolicy } from "./capacity.ts";
 import { attributeName, dnsLabel, eachOnce, labelName } from "./lists.ts";
@@ -104,13 +105,15 @@ export function validateBindingConditions(
 ): void {
   const { bindingConditions = [], bindingFailureConditions = [] } = device;
   const check = (name: string, at: string) => errors.invalidEach(at, name, qualifiedNameErrors(name));
+  const conditions = new Set(bindingConditions);
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
   for (const [list, names] of lists) eachOnce(names, `${field}.${list}`, BINDING_CONDITIONS_MAX, errors, check);
   for (const [list, names] of lists) {
+    const repeated = repeatedIndexes(names);
     names.forEach((name, index) => {
       const at = `${field}.${list}[${index}]`;
-      if (names.indexOf(name) < index) errors.duplicate(at, name);
-      const overlaps = list === "bindingFailureConditions" && bindingConditions.includes(name);
+      if (repeated.has(index)) errors.duplicate(at, name);
+      const overlaps = list === "bindingFailureConditions" && conditions.has(name);
       if (overlaps) errors.invalid(at, name, "bindingFailureConditions must not overlap with bindingConditions");
     });
   }

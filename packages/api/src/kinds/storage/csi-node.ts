@@ -1,3 +1,4 @@
+import { groupBy } from "@flotilla/base";
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { internalForm } from "../../internal/form.ts";
@@ -16,9 +17,10 @@ export const csiNodes = defineResource(CSINodes, {
     validate,
     validateUpdate({ spec }, old, errors) {
       // A driver can only be added or removed as a whole. Nothing but its limit of volumes may change. An empty list is the same as none.
+      const byName = groupBy(spec?.drivers ?? [], ({ name }) => name);
       for (const { allocatable: _, ...before } of old.spec?.drivers ?? []) {
-        for (const { allocatable: __, ...driver } of spec?.drivers ?? []) {
-          if (driver.name === before.name && !jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before }))
+        for (const { allocatable: __, ...driver } of byName.get(before.name) ?? []) {
+          if (!jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before }))
             errors.invalid("spec.drivers", internalForm("storage/v1.CSINodeDriver", driver), FIELD_IMMUTABLE);
         }
       }

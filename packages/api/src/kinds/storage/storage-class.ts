@@ -6,6 +6,7 @@ import { qualifiedNameErrors } from "../../names.ts";
 import { asSent } from "../../schema/as-sent.ts";
 import { FIELD_IMMUTABLE, immutable, optionalOneOf } from "../../validation/common.ts";
 import { oldLabelWarnings } from "../../validation/old-node-labels.ts";
+import { repeatedIndexes } from "../../validation/repeats.ts";
 import { validateParameters, validateProvisioner } from "./parameters.ts";
 import { type StorageClass, StorageClasses } from "./types.ts";
 
@@ -58,8 +59,9 @@ function validateTopologies(terms: readonly Topology[], errors: FieldErrors): vo
     const keys = new Set<string>();
     (term.matchLabelExpressions ?? []).forEach(({ key = "", values = [] }, i) => {
       if (values.length === 0) errors.required(`${at}[${i}].values`);
+      const repeated = repeatedIndexes(values);
       values.forEach((value, j) => {
-        if (values.indexOf(value) < j) errors.duplicate(`${at}[${i}].values[${j}]`, value);
+        if (repeated.has(j)) errors.duplicate(`${at}[${i}].values[${j}]`, value);
       });
       errors.invalidEach(`${at}[${i}].key`, key, qualifiedNameErrors(key));
       if (keys.has(key)) errors.duplicate(`${at}[${i}].key`, key);

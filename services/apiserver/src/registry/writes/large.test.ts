@@ -37,9 +37,12 @@ test("an applied object never loses its field managers", async () => {
 });
 
 test("very many field managers or owners don't keep the server busy", { timeout: 20_000 }, async () => {
-  const names = Array.from({ length: 50_000 }, (_, index) => `n${index}`);
+  // Each list has nearly as many keys and values as a body may have.
+  const names = Array.from({ length: 22_000 }, (_, index) => `n${index}`);
   const managedFields = names.map((manager) => ({ manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }));
   const ownerReferences = names.map((uid) => ({ apiVersion: "v1", kind: "Pod", name: "a", uid }));
-  const created = await apiRig().ask("POST", MAPS, { metadata: { name: "a", managedFields, ownerReferences } });
+  const { ask } = apiRig();
+  assert.equal((await ask("POST", MAPS, { metadata: { name: "b", managedFields } })).metadata.name, "b");
+  const created = await ask("POST", MAPS, { metadata: { name: "a", ownerReferences } });
   assert.equal(created.metadata.ownerReferences.length, names.length);
 });

@@ -238,8 +238,9 @@ function validateStoredVersions({ spec, status }: CustomResourceDefinition, erro
   for (const { name, storage } of spec.versions) {
     if (!left.delete(name) && storage) errors.invalid("status.storedVersions", storedVersions, `must have the storage version ${name}`);
   }
+  const names = new Set(spec.versions.map(({ name }) => name));
   storedVersions.forEach((version, index) => {
-    if (spec.versions.some(({ name }) => name === version)) return;
+    if (names.has(version)) return;
     const until = `until a storage migration ensures no data remains persisted in ${version} and removes ${version} from status.storedVersions`;
     const problem = `missing from spec.versions; ${version} was previously a storage version, and must remain in spec.versions ${until}`;
     errors.invalid(`status.storedVersions[${index}]`, version, problem);

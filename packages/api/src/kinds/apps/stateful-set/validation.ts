@@ -45,10 +45,10 @@ function validateClaims({ volumeClaimTemplates = [] }: Partial<Spec>, errors: Fi
 function templateOfPods({ template, volumeClaimTemplates }: Partial<Spec>): Spec["template"] | undefined {
   if (!template?.spec) return template;
   const { hostname: _, subdomain: __, ...spec } = template.spec;
-  const claims = [...new Set((volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? ""))];
-  if (claims.length === 0) return { ...template, spec };
-  const own = (template.spec.volumes ?? []).filter(({ name }) => !claims.includes(name));
-  const claimed = claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const claims = new Set((volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? ""));
+  if (claims.size === 0) return { ...template, spec };
+  const own = (template.spec.volumes ?? []).filter(({ name }) => !claims.has(name));
+  const claimed = [...claims].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
   return { ...template, spec: { ...spec, volumes: [...claimed, ...own] } };
 }
 

@@ -89,6 +89,7 @@ function readAnnotations(annotations: Record<string, string> = {}) {
       conform(structOf(`autoscaling/v2.HorizontalPodAutoscaler${part}`), owner);
       return owner[name];
     } catch {
+      // The annotation can hold any text. As in upstream, a malformed one is ignored.
       return undefined;
     }
   };

@@ -106,7 +106,8 @@ export function isTimeZone(name: string): boolean {
     const { timeZone } = new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions();
     // If it isn't the same name in another case, it is an alias.
     return timeZone === name || timeZone.toLowerCase() !== name.toLowerCase();
-  } catch {
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
     return false;
   }
 }

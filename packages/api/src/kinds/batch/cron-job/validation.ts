@@ -56,7 +56,8 @@ function validateTimeZone(zone: string | undefined, field: string, errors: Field
 export function validateCronJobUpdate(job: CronJob, old: CronJob, errors: FieldErrors): void {
   if (!old.spec?.schedule?.includes("TZ") || job.spec?.timeZone !== undefined) return;
   const kept = errors.list.filter(({ field, message }) => !(field === "spec.schedule" && message.endsWith(ZONE_IN_SCHEDULE)));
-  errors.list.splice(0, errors.list.length, ...kept);
+  errors.list.length = 0;
+  errors.append(kept);
 }
 
 export function cronJobWarnings(job: CronJob, old?: CronJob): string[] {

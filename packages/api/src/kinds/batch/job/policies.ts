@@ -5,6 +5,7 @@ import { internalForm } from "../../../internal/form.ts";
 import { byteLength, qualifiedNameErrors } from "../../../names.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { nonNegative } from "../../../validation/common.ts";
+import { repeatedIndexes } from "../../../validation/repeats.ts";
 import type { Job } from "../types.ts";
 import { countIndexes } from "./indexes.ts";
 
@@ -68,9 +69,10 @@ function validateExitCodes(codes: ExitCodes, names: ReadonlySet<string>, field: 
   }
   if (values.length === 0) errors.invalid(`${field}.values`, asSent(codes, "values"), "at least one value is required");
   else if (values.length > EXIT_CODES_MAX) errors.tooMany(`${field}.values`, values.length, EXIT_CODES_MAX);
+  const repeated = repeatedIndexes(values);
   values.forEach((value, index) => {
     if (operator === "In" && value === 0) errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");
-    if (values.indexOf(value) < index) errors.duplicate(`${field}.values[${index}]`, value);
+    if (repeated.has(index)) errors.duplicate(`${field}.values[${index}]`, value);
   });
   if (values.some((value, index) => index > 0 && values[index - 1]! > value)) errors.invalid(`${field}.values`, values, "must be ordered");
 }

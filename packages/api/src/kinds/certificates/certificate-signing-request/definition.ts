@@ -4,6 +4,7 @@ import { humanDuration } from "../../../duration.ts";
 import type { FieldErrors } from "../../../field-error.ts";
 import { pathSegmentErrors } from "../../../names.ts";
 import { hasSentEmpty } from "../../../schema/as-sent.ts";
+import { repeatedIndexes } from "../../../validation/repeats.ts";
 import { NONE } from "../../cells.ts";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "../types.ts";
 import { DECISIONS, validateRequest, validateSignerName, validateStatusChange } from "./validation.ts";
@@ -92,8 +93,9 @@ function validateUsages(usages: readonly string[], errors: FieldErrors): void {
   usages.forEach((usage, index) => {
     if (!USAGES.includes(usage)) errors.notSupported(`spec.usages[${index}]`, usage, USAGES);
   });
+  const repeated = repeatedIndexes(usages);
   usages.forEach((usage, index) => {
-    if (usages.indexOf(usage) < index) errors.duplicate(`spec.usages[${index}]`, usage);
+    if (repeated.has(index)) errors.duplicate(`spec.usages[${index}]`, usage);
   });
 }
 
@@ -108,10 +110,11 @@ function condition(csr: CertificateSigningRequest): string {
 
 /** Fills in the times that the writer of a condition left out. A condition whose status stays keeps its transition time. */
 function stamped(csr: CertificateSigningRequest, old: CertificateSigningRequest, now_ms: number) {
-  const before = old.status?.conditions ?? [];
+  const keyOf = ({ type, status }: { type: string; status: string }) => JSON.stringify([type, status]);
+  const before = new Map((old.status?.conditions ?? []).toReversed().map((each) => [keyOf(each), each]));
   const now = rfc3339(now_ms);
   return (csr.status?.conditions ?? []).map((each) => {
-    const same = before.find(({ type, status }) => type === each.type && status === each.status);
+    const same = before.get(keyOf(each));
     return {
       ...each,
       lastUpdateTime: each.lastUpdateTime ?? now,

@@ -9,8 +9,9 @@ type Term = NonNullable<NodeAffinity["requiredDuringSchedulingIgnoredDuringExecu
 export function validateGatesUpdate(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
   const known = new Set((before.schedulingGates ?? []).map(({ name }) => name));
   const gates = spec.schedulingGates ?? [];
+  const lastIndexes = new Map(gates.map(({ name }, index) => [name, index]));
   gates.forEach(({ name }, index) => {
-    if (known.has(name) || gates.findLastIndex((gate) => gate.name === name) > index) return;
+    if (known.has(name) || lastIndexes.get(name) !== index) return;
     errors.forbidden(`spec.schedulingGates[${index}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`);
   });
 }

@@ -2,7 +2,9 @@
  * Checks that containers which have ended for good stay ended (upstream: ValidateContainerStateTransition). A status can arrive
  * late, for example because an API server was paused while it handled the request. It must not bring a finished pod back.
  */
+
 import type { FieldErrors } from "../../../field-error.ts";
+import { firstByName } from "../../../validation/repeats.ts";
 import type { Container, Pod, PodSpec } from "../types.ts";
 
 type Statuses = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>;
@@ -27,8 +29,9 @@ function compare(
   mayLeave: (name: string, exitCode: number) => boolean,
   errors: FieldErrors,
 ): void {
+  const byName = firstByName(now);
   (before ?? []).forEach(({ name, state }, index) => {
-    const same = now?.find((status) => status.name === name);
+    const same = byName.get(name);
     if (!state?.terminated || !same || same.state?.terminated || mayLeave(name, state.terminated.exitCode ?? 0)) return;
     errors.forbidden(`${field}[${index}].state`, "may not be transitioned to non-terminated state");
   });

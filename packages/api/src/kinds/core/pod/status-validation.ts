@@ -1,9 +1,11 @@
 /** Checks the status that kubelets, schedulers and other programs write for a pod. */
+
 import { parseIp } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
 import { immutable } from "../../../validation/common.ts";
 import { ipErrors } from "../../../validation/ip.ts";
+import { firstByName } from "../../../validation/repeats.ts";
 import { validateId } from "../pod-spec/validation/security-context.ts";
 import type { Container, ContainerStatus, Pod } from "../types.ts";
 import { validateStateTransitions } from "./state-transitions.ts";
@@ -40,10 +42,10 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
 /** Checks which ResourceClaims were made for the pod. */
 function validateClaimStatuses({ spec, status }: Pod, errors: FieldErrors): void {
   const seen = new Set<string>();
+  const claims = firstByName(spec?.resourceClaims);
   (status?.resourceClaimStatuses ?? []).forEach(({ name = "", resourceClaimName: claim }, index) => {
     const at = `status.resourceClaimStatuses[${index}]`;
-    if (!spec?.resourceClaims?.some((each) => each.name === name))
-      errors.invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`");
+    if (!claims.has(name)) errors.invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`");
     if (seen.has(name)) errors.duplicate(`${at}.name`, name);
     seen.add(name);
     if (claim !== undefined) errors.invalidEach(`${at}.resourceClaimName`, claim, dns1123SubdomainErrors(claim));
@@ -62,9 +64,10 @@ function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void
   const { requestMappings = [], resourceClaimName: claim } = extended;
   if (requestMappings.length === 0) errors.required(`${field}.requestMappings`, "at least one request mapping is required");
   const seen = new Set<string>();
+  const containers = firstByName([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]);
   for (const [index, { containerName = "", resourceName = "", requestName = "" }] of requestMappings.entries()) {
     const at = `${field}.requestMappings[${index}]`;
-    const container = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].find(({ name }) => name === containerName);
+    const container = containers.get(containerName);
     if (!container) errors.invalid(`${at}.containerName`, containerName, NO_CONTAINER);
     else if (container.resources?.requests?.[resourceName] === undefined) errors.invalid(`${at}.resourceName`, resourceName, NO_RESOURCE);
     errors.invalidEach(`${field}.requestName`, requestName, dns1123LabelErrors(requestName));

@@ -8,6 +8,7 @@ import { sameMeaning } from "../../../schema/same-meaning.ts";
 import { structOf } from "../../../schema/schema.ts";
 import { dropUnset } from "../../../schema/unset.ts";
 import type { Int64 } from "../../../types.ts";
+import { firstByName } from "../../../validation/repeats.ts";
 import { validateAppArmorUpdate } from "../pod-spec/app-armor.ts";
 import { MIRROR_ANNOTATION, validatePodAnnotations, validateProfilesAgree } from "../pod-spec/validation/annotations.ts";
 import { validateImage } from "../pod-spec/validation/container.ts";
@@ -125,20 +126,21 @@ function restoreImages(containers: readonly Container[], before: readonly Contai
 }
 
 function validateTolerationsUpdate(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
-  const kept = (before.tolerations ?? []).every((known) => (spec.tolerations ?? []).some((candidate) => sameButSeconds(candidate, known)));
+  const present = new Set(spec.tolerations?.map(withoutSeconds));
+  const kept = (before.tolerations ?? []).every((known) => present.has(withoutSeconds(known)));
   if (!kept) errors.forbidden("spec.tolerations", "existing toleration can not be modified except its tolerationSeconds");
 }
 
-function sameButSeconds(a: object, b: object): boolean {
-  return jsonEqual({ ...a, tolerationSeconds: undefined }, { ...b, tolerationSeconds: undefined });
+function withoutSeconds({ key, operator, value, effect }: NonNullable<PodSpec["tolerations"]>[number]): string {
+  return JSON.stringify([key, operator, value, effect]);
 }
 
 export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
   if (isMirrorPod(old)) return errors.forbidden("[]", "static pods do not support ephemeral containers");
   validatePod(pod, errors);
-  const added = pod.spec?.ephemeralContainers ?? [];
+  const added = firstByName(pod.spec?.ephemeralContainers);
   (old.spec?.ephemeralContainers ?? []).forEach((container) => {
-    const now = added.find((candidate) => candidate.name === container.name);
+    const now = added.get(container.name);
     const what = `existing ephemeral containers ${JSON.stringify(container.name)}`;
     if (now === undefined) errors.forbidden("spec.ephemeralContainers", `${what} may not be removed\n`);
     else if (!jsonEqual(now, container)) {

@@ -69,11 +69,10 @@ const isCounted = (name: string): boolean =>
   OBJECTS.includes(name) || (isExtendedResourceName(name) && qualifiedNameErrors(`requests.${name}`).length === 0);
 
 function validateScopes(scopes: readonly string[], hard: ResourceList, field: string, errors: FieldErrors): void {
+  const unsupported = unsupportedCounts(hard);
   for (const scope of scopes) {
     if (!SCOPES.includes(scope)) errors.invalid(field, scopes, "unsupported scope");
-    for (const name of Object.keys(hard)) {
-      if (isStandard(name) && !appliesTo(scope, name)) errors.invalid(field, scopes, "unsupported scope applied to resource");
-    }
+    for (let left = unsupported(scope); left > 0; left--) errors.invalid(field, scopes, "unsupported scope applied to resource");
   }
   for (const [a, b] of [
     ["BestEffort", "NotBestEffort"],
@@ -81,6 +80,13 @@ function validateScopes(scopes: readonly string[], hard: ResourceList, field: st
   ] as const) {
     if (scopes.includes(a) && scopes.includes(b)) errors.invalid(field, scopes, "conflicting scopes");
   }
+}
+
+/** Returns a function that tells to how many of the resources a scope doesn't apply. Upstream reports an error for each. */
+function unsupportedCounts(hard: ResourceList): (scope: string) => number {
+  const standard = Object.keys(hard).filter(isStandard);
+  const counts = new Map(SCOPES.map((scope): [string, number] => [scope, standard.filter((name) => !appliesTo(scope, name)).length]));
+  return (scope) => counts.get(scope) ?? 0;
 }
 
 function appliesTo(scope: string, resource: string): boolean {
@@ -92,13 +98,14 @@ function appliesTo(scope: string, resource: string): boolean {
 function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: FieldErrors): void {
   const at = "spec.scopeSelector.matchExpressions";
   const names: string[] = [];
+  const unsupported = unsupportedCounts(hard);
+  let shown: unknown;
   for (const { scopeName, operator, values = [] } of scopeSelector?.matchExpressions ?? []) {
     names.push(scopeName);
     if (!SCOPES.includes(scopeName)) errors.invalid(`${at}.scopeName`, scopeName, "unsupported scope");
-    for (const name of Object.keys(hard)) {
-      if (isStandard(name) && !appliesTo(scopeName, name)) {
-        errors.invalid(at, internalForm("core/v1.ScopeSelector", scopeSelector), "unsupported scope applied to resource");
-      }
+    for (let left = unsupported(scopeName); left > 0; left--) {
+      shown ??= internalForm("core/v1.ScopeSelector", scopeSelector);
+      errors.invalid(at, shown, "unsupported scope applied to resource");
     }
     if (!CLASS_SCOPES.includes(scopeName) && SCOPES.includes(scopeName) && operator !== "Exists") {
       const problem =

@@ -1,7 +1,9 @@
 /** Checks that clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy of a Service fit each other (KEP-563). */
+
 import { familyOf, parseIp } from "@flotilla/base";
 import { FieldErrors, invalidError } from "../../../field-error.ts";
 import { ipErrors } from "../../../validation/ip.ts";
+import { repeatedIndexes } from "../../../validation/repeats.ts";
 import type { Service } from "../types.ts";
 import { isHeadless, takesAddress } from "./traits.ts";
 import type { ServiceSpec } from "./validation.ts";
@@ -27,9 +29,10 @@ function validateAddresses(spec: ServiceSpec, errors: FieldErrors): void {
     if (ips.length > 0) errors.invalid("spec.clusterIPs", ips, "must be empty when `clusterIP` is not specified");
   } else if (ips.length === 0) errors.required("spec.clusterIPs");
   else if (ips[0] !== clusterIP) errors.invalid("spec.clusterIPs", ips, "first value must match `clusterIP`");
+  const repeated = repeatedIndexes(families);
   families.forEach((family, index) => {
     if (!FAMILIES.includes(family)) errors.notSupported(`spec.ipFamilies[${index}]`, family, FAMILIES);
-    if (families.indexOf(family) < index) errors.duplicate(`spec.ipFamilies[${index}]`, family);
+    if (repeated.has(index)) errors.duplicate(`spec.ipFamilies[${index}]`, family);
   });
   if (policy !== undefined && !POLICIES.includes(policy)) errors.notSupported("spec.ipFamilyPolicy", policy, POLICIES);
   if (validateEach(ips, errors)) validatePair(spec, ips, families, errors);

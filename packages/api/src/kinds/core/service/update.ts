@@ -64,9 +64,8 @@ export function dropWhatTypeLost(spec: Spec, before: Spec): void {
   }
   if (lost(takesAddress) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
   if (lost(takesAddress) && spec.ipFamilyPolicy === before.ipFamilyPolicy) delete spec.ipFamilyPolicy;
-  const held = nodePortsOf(before);
-  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => held.includes(port)))
-    for (const port of spec.ports ?? []) delete port.nodePort;
+  const held = new Set(nodePortsOf(before));
+  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => held.has(port))) for (const port of spec.ports ?? []) delete port.nodePort;
   if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) delete spec.healthCheckNodePort;
   if (lost(isBalanced)) {
     if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts) delete spec.allocateLoadBalancerNodePorts;

@@ -124,13 +124,15 @@ const POSITIVE = "must be greater than zero";
 const ONLY_HARD = "can only use minDomains if whenUnsatisfiable=DoNotSchedule, not";
 
 export function validateSpread(constraints: readonly Spread[], field: string, errors: FieldErrors): void {
+  const pairOf = (topologyKey?: string, action?: string) => JSON.stringify([topologyKey, action]);
+  const lastIndexes = new Map(constraints.map((each, index) => [pairOf(each.topologyKey, each.whenUnsatisfiable), index]));
   constraints.forEach((constraint, index) => {
     const at = `${field}[${index}]`;
     const { maxSkew = 0, topologyKey, whenUnsatisfiable: action = "", minDomains } = constraint as Partial<Spread>;
     if (maxSkew <= 0) errors.invalid(`${at}.maxSkew`, maxSkew, POSITIVE);
     if (!topologyKey) errors.required(`${at}.topologyKey`, "can not be empty");
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
-    const again = constraints.slice(index + 1).some((other) => other.topologyKey === topologyKey && other.whenUnsatisfiable === action);
+    const again = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
     if (again) errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
     if (minDomains !== undefined && minDomains <= 0) errors.invalid(`${at}.minDomains`, minDomains, POSITIVE);
     if (minDomains !== undefined && action !== "DoNotSchedule") errors.invalid(`${at}.minDomains`, minDomains, `${ONLY_HARD} ${action}`);
@@ -158,14 +160,16 @@ function validateLabelKeys(
     if (!labelSelector) errors.forbidden(`${field}.${name}`, "must not be specified when labelSelector is not set");
     else for (const [index, key] of keys.entries()) errors.invalidEach(`${field}.${name}[${index}]`, key, qualifiedNameErrors(key));
   }
+  const keyIndexes = new Map(matchLabelKeys.map((key, index) => [key, index]));
+  const mismatched = new Set(mismatchLabelKeys);
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
-    const index = matchLabelKeys.lastIndexOf(key);
+    const index = keyIndexes.get(key) ?? -1;
     if (index >= 0 && selected.has(key)) errors.invalid(`${field}[${index}]`, key, "exists in both matchLabelKeys and labelSelector");
     selected.add(key);
   }
   matchLabelKeys.forEach((key, index) => {
-    if (mismatchLabelKeys.includes(key))
+    if (mismatched.has(key))
       errors.invalid(`${field}.matchLabelKeys[${index}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys");
   });
 }

@@ -1,7 +1,7 @@
 /** Checks ephemeral containers, which join a running pod (KEP-277). They can't have ports, probes or resources of their own. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { isSent } from "../../../../schema/as-sent.ts";
-import type { EphemeralContainer, PodSpec } from "../../types.ts";
+import type { EphemeralContainer } from "../../types.ts";
 
 const NOT_HERE = [
   "ports",
@@ -16,10 +16,14 @@ const NOT_HERE = [
 ] as const;
 const RESOURCE_LISTS = ["limits", "requests", "claims"];
 
-export function validateEphemeralFields(container: EphemeralContainer, spec: PodSpec, field: string, errors: FieldErrors): void {
+export function validateEphemeralFields(
+  container: EphemeralContainer,
+  targets: ReadonlySet<string>,
+  field: string,
+  errors: FieldErrors,
+): void {
   const target = container.targetContainerName;
-  const names = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name }) => name);
-  if (target && !names.includes(target)) errors.notFound(`${field}.targetContainerName`, target);
+  if (target && !targets.has(target)) errors.notFound(`${field}.targetContainerName`, target);
   for (const name of NOT_HERE) {
     // Even an empty list counts. Only `resources` is there in each container.
     const given = name === "resources" ? RESOURCE_LISTS.some((list) => isSent(container.resources, list)) : isSent(container, name);

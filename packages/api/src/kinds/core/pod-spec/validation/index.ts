@@ -83,10 +83,12 @@ function validateContainers(spec: PodSpec, pod: Pod["metadata"] | undefined, fie
   validateList(spec.containers ?? [], `${field}.containers`, { ...scope, kind: "main" }, errors);
   uniqueHostPorts(spec.containers ?? [], `${field}.containers`, errors);
   validateList(spec.initContainers ?? [], `${field}.initContainers`, { ...scope, kind: "init" }, errors);
-  (spec.ephemeralContainers ?? []).forEach((container, index) => {
+  if (!spec.ephemeralContainers) return;
+  const targets = new Set([...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name }) => name));
+  spec.ephemeralContainers.forEach((container, index) => {
     const at = `${field}.ephemeralContainers[${index}]`;
     validateContainer(container as Container, at, { ...scope, kind: "ephemeral" }, errors);
-    validateEphemeralFields(container, spec, at, errors);
+    validateEphemeralFields(container, targets, at, errors);
   });
 }
 

@@ -12,6 +12,7 @@ const RECURSIONS = ["Disabled", "Enabled", "IfPossible"];
 export function validateMounts(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
   // Of several devices of a volume, upstream only looks at the last one here.
   const devices = new Map((container.volumeDevices ?? []).map(({ name, devicePath }) => [name, devicePath]));
+  const devicePaths = new Set(devices.values());
   const paths = new Set<string>();
   (container.volumeMounts ?? []).forEach((mount, index) => {
     const at = `${field}[${index}]`;
@@ -21,7 +22,7 @@ export function validateMounts(container: Container, field: string, volumes: Vol
     if (paths.has(mount.mountPath)) errors.invalid(`${at}.mountPath`, mount.mountPath, "must be unique");
     paths.add(mount.mountPath);
     if (devices.has(mount.name)) errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
-    if ([...devices.values()].includes(mount.mountPath)) {
+    if (devicePaths.has(mount.mountPath)) {
       errors.invalid(`${at}.mountPath`, mount.mountPath, "must not already exist as a path in volumeDevices");
     }
     validateSubPaths(mount, field, at, errors);
@@ -61,6 +62,7 @@ function validateRecursion(
 export function validateDevices(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
   // Of several mounts of a volume, upstream only looks at the last one here.
   const mounts = new Map((container.volumeMounts ?? []).map(({ name, mountPath }) => [name, mountPath]));
+  const mountPaths = new Set(mounts.values());
   const names = new Set<string>();
   const paths = new Set<string>();
   (container.volumeDevices ?? []).forEach(({ name = "", devicePath: path = "" }, index) => {
@@ -77,7 +79,7 @@ export function validateDevices(container: Container, field: string, volumes: Vo
     if (path.split("/").includes("..")) errors.invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')");
     else paths.add(path);
     if (mounts.has(name)) errors.invalid(`${at}.name`, name, "must not already exist in volumeMounts");
-    if ([...mounts.values()].includes(path)) {
+    if (mountPaths.has(path)) {
       errors.invalid(`${at}.devicePath`, path, "must not already exist as a path in volumeMounts");
     }
     if (name) names.add(name);

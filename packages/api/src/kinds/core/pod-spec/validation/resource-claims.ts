@@ -50,6 +50,8 @@ type UsedClaims = NonNullable<NonNullable<Container["resources"]>["claims"]>;
  */
 export function validateUsedClaims(used: UsedClaims, known: ReadonlySet<string>, field: string, errors: FieldErrors): void {
   const seen = new Set<string>();
+  /** How many of the keys in `seen` begin with each name. */
+  const counts = new Map<string, number>();
   for (const [index, { name, request }] of used.entries()) {
     const at = `${field}[${index}]`;
     if (!name) {
@@ -61,11 +63,13 @@ export function validateUsedClaims(used: UsedClaims, known: ReadonlySet<string>,
     else {
       if (request) errors.invalidEach(`${at}.request`, request, dns1123LabelErrors(request));
       if (seen.has(key)) errors.duplicate(at, key);
-      else if (!request) for (const other of seen) if (other.split("/")[0] === name) errors.duplicate(at, name);
+      else if (!request) for (let left = counts.get(name) ?? 0; left > 0; left--) errors.duplicate(at, name);
+      const claim = key.split("/", 1)[0]!;
+      if (!seen.has(key)) counts.set(claim, (counts.get(claim) ?? 0) + 1);
       seen.add(key);
     }
     if (!known.has(name)) {
-      const names = known.size === 0 ? " which is empty" : `: ${[...known].sort().join(", ")}`;
+      const names = known.size === 0 ? " which is empty" : `: ${errors.isFull ? "" : [...known].sort().join(", ")}`;
       errors.notFound(at, name, `must be one of the names in pod.spec.resourceClaims${names}`);
     }
   }

@@ -1,7 +1,7 @@
 /** Checks resource requests and limits (upstream: ValidateResourceRequirements). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { qualifiedNameErrors } from "../../../../names.ts";
-import { compareQuantity, parseQuantity, quantityValue, type ResourceList } from "../../../../quantity.ts";
+import { compareQuantity, parseQuantity, QuantityError, quantityValue, type ResourceList } from "../../../../quantity.ts";
 import { NON_NEGATIVE } from "../../../../validation/common.ts";
 
 const CONTAINER_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
@@ -54,7 +54,8 @@ function isWholePages(name: string, amount: string): boolean {
     const size = name.slice(HUGE_PAGES.length);
     const page_bytes = quantityValue(size);
     return page_bytes > 0 && parseQuantity(size).nanos % 1_000_000_000n === 0n && quantityValue(amount) % page_bytes === 0;
-  } catch {
+  } catch (error) {
+    if (!(error instanceof QuantityError)) throw error;
     return false; // the name contains no size
   }
 }

@@ -8,7 +8,7 @@ interface File {
 }
 
 const paths = (items: readonly { path?: string }[] | undefined, source?: string): File[] =>
-  (items ?? []).map(({ path = "" }) => ({ path: path.replace(/\/+$/, ""), source }));
+  (items ?? []).map(({ path = "" }) => ({ path: path.replace(/(?<!\/)\/+$/, ""), source }));
 
 export function overlappingFiles(volumes: readonly Volume[]): string[] {
   return volumes.flatMap(({ name, configMap, secret, downwardAPI, projected }) => {
@@ -26,7 +26,10 @@ export function overlappingFiles(volumes: readonly Volume[]): string[] {
       ...trustBundleFile(source.clusterTrustBundle),
       ...certificateFiles(source.podCertificate),
     ]);
-    const missing = sources.filter(isEmpty).map(() => `volume ${JSON.stringify(name)} (Projected) has no sources provided`);
+    const missing = sources
+      .filter(isEmpty)
+      .slice(0, WARNINGS_MAX)
+      .map(() => `volume ${JSON.stringify(name)} (Projected) has no sources provided`);
     return [...missing, ...overlaps(name, "Projected", files)];
   });
 }
