@@ -61,7 +61,8 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };
-  const run = certain ? direct(first.overload, runs) : dispatched(candidates, runs);
+  const counted = readsArguments(name) ? runs.map(countingWork) : runs;
+  const run = certain ? direct(first.overload, counted) : dispatched(candidates, counted);
   compiler.conversions.add(node, name, argNodes, run);
   return { type, run };
 }
@@ -75,6 +76,18 @@ function isCertain(given: CelType, wanted: CelType): boolean {
 }
 
 type Runs = readonly ((evaluation: Evaluation) => Value)[];
+
+/** These functions take constant time, or count their work themselves, as operators do. */
+const NOT_READING = new Set(["dyn", "type", "size", "startsWith", "endsWith", "optional.of", "optional.ofNonZeroValue"]);
+const readsArguments = (name: string): boolean => /^[a-z]/.test(name) && !NOT_READING.has(name);
+
+const countingWork =
+  (run: Runs[number]): Runs[number] =>
+  (evaluation) => {
+    const value = run(evaluation);
+    if (typeof value === "string" || value instanceof Uint8Array) evaluation.work(value.length);
+    return value;
+  };
 
 /** `or` and `orValue` evaluate their argument only if the optional is empty. A receiver that isn't an optional is returned as it is. */
 function alternative(name: "or" | "orValue", [receiver, otherwise]: Runs) {

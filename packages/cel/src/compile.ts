@@ -113,9 +113,20 @@ function programOf(
 
 let standard: ReadonlyMap<string, readonly Overload[]> | undefined;
 
+/** The functions of each combination of libraries. Collecting them takes longer than compiling a short expression. */
+const extended: { libraries: readonly Library[]; functions: ReadonlyMap<string, readonly Overload[]> }[] = [];
+const EXTENDED_MAX = 16;
+
 function functionsOf(libraries: readonly Library[]): ReadonlyMap<string, readonly Overload[]> {
   standard ??= byName(KUBERNETES);
-  return libraries.length === 0 ? standard : byName([...KUBERNETES, ...libraries]);
+  if (libraries.length === 0) return standard;
+  const known = extended.find(
+    (each) => each.libraries.length === libraries.length && each.libraries.every((one, at) => one === libraries[at]),
+  );
+  if (known) return known.functions;
+  const functions = byName([...KUBERNETES, ...libraries]);
+  if (extended.length < EXTENDED_MAX) extended.push({ libraries: [...libraries], functions });
+  return functions;
 }
 
 function byName(libraries: readonly Library[]): ReadonlyMap<string, readonly Overload[]> {

@@ -14,8 +14,11 @@ import type { Evaluation } from "./evaluation.ts";
 import type { Overload } from "./functions.ts";
 import { logical } from "./logical.ts";
 import { readIndex, readOptionalIndex, selectField, testField } from "./select.ts";
-import { assignable, BOOL, type CelType, DYN, INT, isDyn, type ObjectType, OPEN, optionalOf, TYPE, typeText } from "./types.ts";
+import { assignable, BOOL, type CelType, DYN, INT, isDyn, type ObjectType, OPEN, optionalOf, TYPE, typeSize, typeText } from "./types.ts";
 import { TypeValue, type Value } from "./values.ts";
+
+/** Checking a call visits all parts of the types of its arguments. Real types have fewer than ten. */
+const TYPE_SIZE_MAX = 256;
 
 export type Run = (evaluation: Evaluation) => Value;
 
@@ -118,7 +121,8 @@ export class Compiler {
   }
 
   compile(node: Node): Compiled {
-    const compiled = this.compileNode(node);
+    let compiled = this.compileNode(node);
+    if (typeSize(compiled.type) > TYPE_SIZE_MAX) compiled = this.issue(node.at, "type is too complex");
     this.types.set(node, compiled.type);
     return compiled;
   }

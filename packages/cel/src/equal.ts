@@ -13,7 +13,11 @@ export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
   if (a === b) return true;
   if (a instanceof ListValue && b instanceof ListValue) return equalLists(a, b, evaluation);
   if (a instanceof MapValue && b instanceof MapValue) return a.typeName === b.typeName && equalMaps(a, b, evaluation);
-  if (a instanceof Uint8Array && b instanceof Uint8Array) return a.length === b.length && a.every((byte, index) => byte === b[index]);
+  if (a instanceof Uint8Array && b instanceof Uint8Array) {
+    if (a.length !== b.length) return false;
+    evaluation.work(a.length);
+    return compare(a, b) === 0;
+  }
   if (a instanceof Timestamp && b instanceof Timestamp) return a.nanos === b.nanos;
   if (a instanceof Duration && b instanceof Duration) return a.nanos === b.nanos;
   if (a instanceof TypeValue && b instanceof TypeValue) return a.type === b.type;
@@ -28,19 +32,28 @@ export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
 function equalLists(a: ListValue, b: ListValue, evaluation: Evaluation): boolean {
   if (a.size !== b.size) return false;
   if (a instanceof JsonList && b instanceof JsonList && a.unordered && b.unordered) {
-    return [...a].every((item) => [...b].some((other) => equal(item, other, evaluation)));
+    evaluation.workOnItems(a.size);
+    const others = [...b];
+    return [...a].every((item) => others.some((other) => equal(item, other, evaluation)));
   }
   for (let index = 0; index < a.size; index++) if (!equal(a.at(index), b.at(index), evaluation)) return false;
   return true;
 }
 
 function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
-  if (a.size !== b.size) return false;
+  if (sizeOf(a, evaluation) !== sizeOf(b, evaluation)) return false;
   for (const key of a.keys()) {
     const [mine, other] = [a.get(key), b.get(key)];
     if (mine === undefined || other === undefined ? mine !== other : !equal(mine, other, evaluation)) return false;
   }
   return true;
+}
+
+/** A map that wraps JSON has to list its keys to count them. */
+export function sizeOf(map: MapValue, evaluation: Evaluation): number {
+  const { size } = map;
+  evaluation.workOnItems(size);
+  return size;
 }
 
 export type Numeric = bigint | number | Uint;

@@ -12,7 +12,7 @@ export class CompileError extends Error {
   readonly issues: readonly Issue[];
 
   constructor(expression: string, issues: readonly Issue[]) {
-    super(issues.map((issue) => report(expression, issue)).join("\n"));
+    super(reportAll(expression, issues));
     this.issues = issues;
   }
 }
@@ -23,6 +23,14 @@ export class CompileError extends Error {
  */
 export class EvaluationError extends Error {
   override name = "EvaluationError";
+
+  /** It has no stack trace. An expression can cause and ignore 100,000 errors, and their traces would take most of the time. */
+  constructor(message: string) {
+    const limit: unknown = Reflect.get(Error, "stackTraceLimit");
+    Reflect.set(Error, "stackTraceLimit", 0);
+    super(message);
+    Reflect.set(Error, "stackTraceLimit", limit);
+  }
 }
 
 /** The cost limit is exceeded. No operator ignores this error. */
@@ -32,6 +40,22 @@ export class CostError extends Error {
   constructor() {
     super("operation cancelled: actual cost limit exceeded");
   }
+}
+
+/** As in cel-go, a message has at most this many errors. Each repeats its line of the expression, so their size is limited, too. */
+const REPORTS_MAX = 100;
+const REPORTS_CHARS_MAX = 100_000;
+
+function reportAll(expression: string, issues: readonly Issue[]): string {
+  const reports: string[] = [];
+  let chars = 0;
+  for (const issue of issues) {
+    if (reports.length >= REPORTS_MAX || chars >= REPORTS_CHARS_MAX) break;
+    reports.push(report(expression, issue));
+    chars += Math.max(reports.at(-1)!.length, expression.length);
+  }
+  if (reports.length < issues.length) reports.push(`${issues.length - reports.length} more errors were truncated`);
+  return reports.join("\n");
 }
 
 function report(expression: string, { at, message }: Issue): string {

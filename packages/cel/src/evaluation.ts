@@ -13,10 +13,17 @@ export interface Budget {
   left: number;
 }
 
+/**
+ * Upstream's cost model counts some calls as one unit although they read their whole argument, such as size() of a string. This limits
+ * the characters that such calls may read or build in one evaluation. The cost limit allows other calls 10,000,000.
+ */
+const WORK_CHARS_MAX = 20_000_000;
+
 export class Evaluation {
   /** The values of all variables: the given bindings, and the variables of comprehensions and cel.bind. */
   readonly slots: (Value | undefined)[];
   private cost = 0;
+  private work_chars = 0;
   private readonly max: number;
 
   constructor(slots: (Value | undefined)[], cost_max: number) {
@@ -35,6 +42,20 @@ export class Evaluation {
   charge(cost: number): void {
     this.cost += cost;
     if (this.cost > this.max) throw new CostError();
+  }
+
+  /**
+   * Counts work that isn't part of the cost, so that costs stay those of upstream. Call it before doing the work.
+   * @throws CostError if there was too much
+   */
+  work(chars: number): void {
+    this.work_chars += chars;
+    if (this.work_chars > WORK_CHARS_MAX) throw new CostError();
+  }
+
+  /** Counts the visit of list items or map entries as work. */
+  workOnItems(items: number): void {
+    this.work(items * 10);
   }
 
   /** Adds the cost of reading a text: a tenth per character, as in upstream. */

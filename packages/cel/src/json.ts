@@ -2,7 +2,9 @@
  * Converts JSON to CEL values. Objects and lists are only wrapped, because an expression reads just a few fields of a large
  * object.
  */
+import { toBase64 } from "@flotilla/api/base64.ts";
 import { isInt64, wholeNumber } from "@flotilla/base";
+import { Evaluation } from "./evaluation.ts";
 import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "./time.ts";
 import { type CelType, DYN } from "./types.ts";
 import { Duration, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, typeNameOf, Uint, type Value } from "./values.ts";
@@ -128,19 +130,54 @@ export class LazyObject extends MapValue {
   }
 }
 
-/** Converts a value to JSON. Opaque values become the names of their types. */
+/**
+ * Counts the work of writing out a whole value. That can be exponentially more than it cost to build, because a list can contain the same
+ * list many times.
+ * @throws CostError
+ */
+export function countWork(value: Value, evaluation: Evaluation): void {
+  evaluation.workOnItems(1);
+  if (typeof value === "string" || value instanceof Uint8Array) evaluation.work(value.length);
+  else if (value instanceof Optional) countWork(value.value ?? null, evaluation);
+  else if (value instanceof JsonList) countJson(value.items, evaluation);
+  else if (value instanceof JsonMap) countJson(value.json, evaluation);
+  else if (value instanceof ListValue) for (const item of value) countWork(item, evaluation);
+  else if (value instanceof MapValue) {
+    for (const key of value.keys()) {
+      countWork(key, evaluation);
+      countWork(value.get(key) ?? null, evaluation);
+    }
+  }
+}
+
+function countJson(json: unknown, evaluation: Evaluation): void {
+  evaluation.workOnItems(1);
+  if (typeof json === "string") evaluation.work(json.length);
+  else if (typeof json === "object" && json !== null) for (const member of Object.values(json)) countJson(member, evaluation);
+}
+
+/**
+ * Converts a value to JSON. Opaque values become the names of their types.
+ * @throws CostError if the result would be too large
+ */
 export function toJson(value: Value): unknown {
+  // Wrapped JSON is returned as it is, at no cost.
+  if (!(value instanceof JsonList || value instanceof JsonMap)) countWork(value, new Evaluation([], 0));
+  return convert(value);
+}
+
+function convert(value: Value): unknown {
   if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "number") return value;
   if (typeof value === "bigint") return wholeNumber(value);
   if (value instanceof Uint) return isInt64(value.value) ? wholeNumber(value.value) : Number(value.value);
-  if (value instanceof Uint8Array) return btoa(String.fromCharCode(...value));
+  if (value instanceof Uint8Array) return toBase64(value);
   if (value instanceof Timestamp) return formatTimestamp(value);
   if (value instanceof Duration) return formatDuration(value);
-  if (value instanceof Optional) return value.value === undefined ? null : toJson(value.value);
+  if (value instanceof Optional) return value.value === undefined ? null : convert(value.value);
   if (value instanceof JsonList) return value.items;
-  if (value instanceof ListValue) return Array.from(value, toJson);
+  if (value instanceof ListValue) return Array.from(value, convert);
   if (value instanceof JsonMap) return value.json;
   if (value instanceof MapValue)
-    return Object.fromEntries(Array.from(value.keys(), (key) => [String(toJson(key)), toJson(value.get(key)!)]));
+    return Object.fromEntries(Array.from(value.keys(), (key) => [String(convert(key)), convert(value.get(key)!)]));
   return typeNameOf(value);
 }

@@ -26,6 +26,7 @@ export function checkLiterals(compiler: Compiler, name: string, at: number, args
   try {
     if (text !== undefined) parse!(text);
   } catch {
+    // The parsers have different error classes, and each only fails for malformed text.
     compiler.issue(args[index!]!.at, `invalid ${name} argument`);
   }
 }

@@ -28,7 +28,7 @@ export function parse(text: string, binds = false): Node {
     if (unknown.length === 0) return node;
   } catch (error) {
     if (!(error instanceof CompileError)) throw error;
-    unknown.push(...error.issues);
+    for (const issue of error.issues) unknown.push(issue);
   }
   throw new CompileError(
     text,

@@ -4,6 +4,7 @@
  * Approach").
  */
 import { RE2JS } from "@bufbuild/re2";
+import { checkProgramSize } from "@flotilla/api/custom/regex.ts";
 import { EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 
@@ -17,6 +18,7 @@ export function compileRegex(pattern: string): RE2JS {
   if (compiled) return compiled;
   if (pattern.length > PATTERN_CHARS_MAX) throw new EvaluationError("error parsing regexp: expression too large");
   try {
+    checkProgramSize(pattern);
     compiled = RE2JS.compile(pattern);
   } catch (error) {
     throw new EvaluationError((error as Error).message);
@@ -48,7 +50,13 @@ export function findAll(text: string, pattern: string, max: number, evaluation: 
     if (!match) break;
     const { start, end } = match;
     // As in Go, an empty match directly after another match doesn't count.
-    if (!(start === end && start === lastEnd)) found.push(String.fromCodePoint(...runes.slice(start, end)));
+    if (!(start === end && start === lastEnd))
+      found.push(
+        runes
+          .slice(start, end)
+          .map((rune) => String.fromCodePoint(rune))
+          .join(""),
+      );
     lastEnd = end;
     from = end > start ? end : end + 1;
   }
@@ -88,6 +96,7 @@ function findFrom(
   let threads: Thread[] = [];
   let best: { start: number; end: number } | undefined;
   for (let at = from; at <= runes.length; at++) {
+    evaluation.work(program.numInst() >> 3);
     const seen = new Uint8Array(program.numInst());
     const current: Thread[] = [];
     for (const thread of threads) follow(program, thread.pc, thread.start, at, runes, seen, current);

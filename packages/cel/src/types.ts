@@ -74,6 +74,19 @@ export function objectType(name: string, fields: Record<string, CelType>): Objec
 
 export const isDyn = (type: CelType): boolean => type.kind === "simple" && type.name === "dyn";
 
+const typeSizes = new WeakMap<CelType, number>();
+
+/** Returns the number of parts that a type has when it is written out. Each `map(x, {x: x})` doubles it. */
+export function typeSize(type: CelType): number {
+  if (type.kind !== "list" && type.kind !== "map" && type.kind !== "optional") return 1;
+  let size = typeSizes.get(type);
+  if (size === undefined) {
+    size = 1 + typeSize(type.kind === "list" ? type.element : type.value) + (type.kind === "map" ? typeSize(type.key) : 0);
+    typeSizes.set(type, size);
+  }
+  return size;
+}
+
 export function typeText(type: CelType): string {
   switch (type.kind) {
     case "simple":

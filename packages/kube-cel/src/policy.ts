@@ -93,7 +93,9 @@ function variableType(type: CelType): CelType {
 /** Compiles the expressions of one policy. Variables must come first and in order, because each may use the earlier ones. */
 export class PolicyCompiler {
   private readonly names: Record<string, CelType>;
-  private readonly variables = new Map<string, FieldType>();
+  /** The declarations of each name, in their order. */
+  private readonly variables = new Map<string, { index: number; field: FieldType }[]>();
+  private declared = 0;
   private readonly strict: boolean;
 
   /** @param strict whether to check the types of results. The type checker only checks whether the expressions are valid */
@@ -105,7 +107,9 @@ export class PolicyCompiler {
   variable(name: string, expression: string): Compiled {
     const compiled = this.compile(expression, []);
     // An invalid variable is reported itself, so expressions that use it need no error of their own.
-    this.variables.set(name, { json: name, type: "program" in compiled ? variableType(compiled.program.type) : DYN });
+    const field = { json: name, type: "program" in compiled ? variableType(compiled.program.type) : DYN };
+    if (!this.variables.has(name)) this.variables.set(name, []);
+    this.variables.get(name)!.push({ index: this.declared++, field });
     return compiled;
   }
 
@@ -144,8 +148,10 @@ export class PolicyCompiler {
   private wanted = (types: readonly string[]): readonly string[] => (this.strict ? types : []);
 
   private withVariables(names: Record<string, CelType>): Record<string, CelType> {
-    const known = new Map(this.variables);
-    const variables: ObjectType = { kind: "object", name: "kubernetes.variables", field: (name) => known.get(name) };
+    // An expression sees only the variables before it. Copying them for each expression would take quadratic time.
+    const count = this.declared;
+    const field = (name: string) => this.variables.get(name)?.findLast(({ index }) => index < count)?.field;
+    const variables: ObjectType = { kind: "object", name: "kubernetes.variables", field };
     return { ...names, variables };
   }
 }

@@ -63,7 +63,8 @@ export function doubleText(value: number): string {
 function textOfBytes(bytes: Uint8Array): string {
   try {
     return STRICT_UTF8.decode(bytes);
-  } catch {
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
     throw new EvaluationError("invalid UTF-8 in bytes, cannot convert to string");
   }
 }

@@ -37,6 +37,7 @@ const parsing =
       parse(text);
       return [];
     } catch {
+      // The parsers have different error classes, and each only fails for malformed text.
       return [problem];
     }
   };

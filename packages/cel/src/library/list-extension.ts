@@ -26,12 +26,21 @@ function slice(list: ListValue, from: bigint, to: bigint, evaluation: Evaluation
   if (from < 0n || to < 0n) throw refuse("negative indexes not supported");
   if (from > to) throw refuse("start index must be less than or equal to end index");
   if (to > BigInt(list.size)) throw refuse(`list is length ${list.size}`);
-  return made(evaluation, [...list].slice(Number(from), Number(to)));
+  return made(
+    evaluation,
+    Array.from({ length: Number(to - from) }, (_, index) => list.at(Number(from) + index)),
+  );
 }
 
-function flatten(list: ListValue, depth: bigint): Value[] {
+function flatten(list: ListValue, depth: bigint, evaluation: Evaluation, flat: Value[] = []): Value[] {
   if (depth < 0n) throw new EvaluationError("level must be non-negative");
-  return [...list].flatMap((item) => (item instanceof ListValue && depth > 0n ? flatten(item, depth - 1n) : [item]));
+  // A list can contain the same list many times, so the result can be exponentially larger than what it cost to build.
+  evaluation.workOnItems(list.size);
+  for (const item of list) {
+    if (item instanceof ListValue && depth > 0n) flatten(item, depth - 1n, evaluation, flat);
+    else flat.push(item);
+  }
+  return flat;
 }
 
 function distinct(list: ListValue, evaluation: Evaluation): ListValue {
@@ -63,8 +72,8 @@ function range(count: bigint, evaluation: Evaluation): ListValue {
 
 export const LIST_EXTENSION: Library = [
   method("slice", "list<A>, int, int -> list<A>", ([list, from, to], evaluation) => slice(list, from, to, evaluation)),
-  method("flatten", "list<list<A>> -> list<A>", ([list], evaluation) => made(evaluation, flatten(list, 1n))),
-  method("flatten", "list<dyn>, int -> list<dyn>", ([list, depth], evaluation) => made(evaluation, flatten(list, depth))),
+  method("flatten", "list<list<A>> -> list<A>", ([list], evaluation) => made(evaluation, flatten(list, 1n, evaluation))),
+  method("flatten", "list<dyn>, int -> list<dyn>", ([list, depth], evaluation) => made(evaluation, flatten(list, depth, evaluation))),
   method("reverse", "list<A> -> list<A>", ([list], evaluation) => made(evaluation, [...list].reverse())),
   method("distinct", "list<A> -> list<A>", ([list], evaluation) => distinct(list, evaluation)),
   ...COMPARABLE.map(

@@ -1,5 +1,5 @@
 /** Arithmetic, comparisons, membership and size (CEL language definition, "List of Standard Definitions"). */
-import { compare, equal } from "../equal.ts";
+import { compare, equal, sizeOf } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method, type Overload } from "../functions.ts";
@@ -59,7 +59,10 @@ const joins: Overload[] = [
   }),
   fn("_+_", "bytes, bytes -> bytes", ([a, b], evaluation) => {
     evaluation.chargeText(a.length + b.length);
-    return Uint8Array.from([...a, ...b]);
+    const joined = new Uint8Array(a.length + b.length);
+    joined.set(a);
+    joined.set(b, a.length);
+    return joined;
   }),
   fn("_+_", "list<A>, list<A> -> list<A>", ([a, b], evaluation) => {
     evaluation.charge(1 + Math.ceil((a.size + b.size) / 10));
@@ -102,6 +105,7 @@ const orders: Overload[] = Object.entries(ORDERS).flatMap(([name, holds]) =>
   PAIRS.map((pair) =>
     fn(name, `${pair} -> bool`, ([a, b], evaluation) => {
       if (typeof a === "string") evaluation.chargeText(Math.min(a.length, b.length));
+      else if (a instanceof Uint8Array) evaluation.work(Math.min(a.length, b.length));
       return holds(compare(a, b)!);
     }),
   ),
@@ -117,11 +121,18 @@ export function contains(list: ListValue, value: Value, evaluation: Evaluation):
   return false;
 }
 
+function codePoints(text: string, evaluation: Evaluation): number {
+  evaluation.work(text.length);
+  let count = 0;
+  for (let at = 0; at < text.length; at += text.codePointAt(at)! > 0xffff ? 2 : 1) count++;
+  return count;
+}
+
 const sizes = [
-  ["string", ([text]: [string]) => BigInt([...text].length)],
+  ["string", ([text]: [string], evaluation: Evaluation) => BigInt(codePoints(text, evaluation))],
   ["bytes", ([bytes]: [Uint8Array]) => BigInt(bytes.length)],
   ["list<A>", ([list]: [ListValue]) => BigInt(list.size)],
-  ["map<A, B>", ([map]: [MapValue]) => BigInt(map.size)],
+  ["map<A, B>", ([map]: [MapValue], evaluation: Evaluation) => BigInt(sizeOf(map, evaluation))],
 ] as const;
 
 export const OPERATORS: Library = [

@@ -103,7 +103,8 @@ function isSemver(text: string, normalize: boolean): boolean {
   try {
     semver(text, normalize);
     return true;
-  } catch {
+  } catch (error) {
+    if (!(error instanceof EvaluationError)) throw error;
     return false;
   }
 }

@@ -1,6 +1,8 @@
 /** The standard functions for strings and cel-go's strings extension. Positions are counted in code points. */
 import { EvaluationError } from "../errors.ts";
+import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method } from "../functions.ts";
+import { countWork } from "../json.ts";
 import { matches } from "../regex.ts";
 import { ArrayList, type ListValue } from "../values.ts";
 import { format } from "./format.ts";
@@ -28,13 +30,24 @@ function search(text: string, part: string, from: bigint, direction: "indexOf" |
 const ASCII_UPPER = (text: string): string => text.replace(/[a-z]+/g, (part) => part.toUpperCase());
 const ASCII_LOWER = (text: string): string => text.replace(/[A-Z]+/g, (part) => part.toLowerCase());
 /** Matches the same white space as Go's unicode.IsSpace. */
-const TRIM =
-  /^[\t-\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+|[\t-\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+$/gu;
+const SPACE = /[\t-\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/;
 
-function replace(text: string, old: string, by: string, count: bigint): string {
-  if (count < 0n) return text.replaceAll(old, () => by);
-  let left = count;
-  return text.replaceAll(old, (found) => (left-- > 0n ? by : found));
+/** A regular expression for spaces at the end would take quadratic time for spaces in the middle. */
+function trim(text: string): string {
+  let start = 0;
+  let end = text.length;
+  while (start < end && SPACE.test(text[start]!)) start++;
+  while (start < end && SPACE.test(text[end - 1]!)) end--;
+  return text.slice(start, end);
+}
+
+function replace(text: string, old: string, by: string, count: bigint, evaluation: Evaluation): string {
+  let left = count < 0n ? Number.POSITIVE_INFINITY : Number(count);
+  return text.replaceAll(old, (found) => {
+    if (left-- <= 0) return found;
+    evaluation.work(by.length);
+    return by;
+  });
 }
 
 function split(text: string, separator: string, count: bigint): ListValue {
@@ -45,9 +58,10 @@ function split(text: string, separator: string, count: bigint): ListValue {
   return new ArrayList([...kept, parts.slice(Number(count) - 1).join(separator)]);
 }
 
-function join(list: ListValue, separator: string): string {
+function join(list: ListValue, separator: string, evaluation: Evaluation): string {
   return Array.from(list, (item) => {
     if (typeof item !== "string") throw new EvaluationError("no such overload");
+    evaluation.work(item.length + separator.length);
     return item;
   }).join(separator);
 }
@@ -69,8 +83,14 @@ const plain: Library = [
     evaluation.chargeText(text.length);
     return text.includes(part);
   }),
-  method("startsWith", "string, string -> bool", ([text, part]) => text.startsWith(part)),
-  method("endsWith", "string, string -> bool", ([text, part]) => text.endsWith(part)),
+  method("startsWith", "string, string -> bool", ([text, part], evaluation) => {
+    evaluation.work(part.length);
+    return text.startsWith(part);
+  }),
+  method("endsWith", "string, string -> bool", ([text, part], evaluation) => {
+    evaluation.work(part.length);
+    return text.endsWith(part);
+  }),
   method("matches", "string, string -> bool", ([text, pattern], evaluation) => matches(text, pattern, evaluation)),
   fn("matches", "string, string -> bool", ([text, pattern], evaluation) => matches(text, pattern, evaluation)),
 ];
@@ -84,9 +104,11 @@ const extension: Library = [
   method("lastIndexOf", "string, string, int -> int", ([text, part, from]) => search(text, part, from, "lastIndexOf")),
   method("lowerAscii", "string -> string", ([text]) => ASCII_LOWER(text)),
   method("upperAscii", "string -> string", ([text]) => ASCII_UPPER(text)),
-  method("trim", "string -> string", ([text]) => text.replace(TRIM, "")),
-  method("replace", "string, string, string -> string", ([text, old, by]) => replace(text, old, by, -1n)),
-  method("replace", "string, string, string, int -> string", ([text, old, by, count]) => replace(text, old, by, count)),
+  method("trim", "string -> string", ([text]) => trim(text)),
+  method("replace", "string, string, string -> string", ([text, old, by], evaluation) => replace(text, old, by, -1n, evaluation)),
+  method("replace", "string, string, string, int -> string", ([text, old, by, count], evaluation) =>
+    replace(text, old, by, count, evaluation),
+  ),
   method("split", "string, string -> list<string>", ([text, separator]) => split(text, separator, -1n)),
   method("split", "string, string, int -> list<string>", ([text, separator, count]) => split(text, separator, count)),
   method("substring", "string, int -> string", ([text, from]) => text.slice(unitsBefore(text, from))),
@@ -98,8 +120,8 @@ const extension: Library = [
 ];
 
 const lists: Library = [
-  method("join", "list<string> -> string", ([list]) => join(list, "")),
-  method("join", "list<string>, string -> string", ([list, separator]) => join(list, separator)),
+  method("join", "list<string> -> string", ([list], evaluation) => join(list, "", evaluation)),
+  method("join", "list<string>, string -> string", ([list, separator], evaluation) => join(list, separator, evaluation)),
 ];
 
 export const STRINGS: Library = [
@@ -125,6 +147,7 @@ export const STRINGS: Library = [
     },
   })),
   method("format", "string, list<dyn> -> string", ([text, list], evaluation) => {
+    countWork(list, evaluation);
     const result = format(text, list);
     evaluation.chargeText(result.length);
     return result;

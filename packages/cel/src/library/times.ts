@@ -4,6 +4,8 @@ import { type Library, method, type Overload } from "../functions.ts";
 import type { Duration, Timestamp } from "../values.ts";
 
 const MILLI = 1_000_000n;
+/** Looking up a named time zone takes as long as reading this many characters. */
+const ZONE_LOOKUP_CHARS = 20_000;
 
 /** Returns a Date whose UTC fields show the local time in this zone. */
 function localDate(time: Timestamp, zone: string): Date {
@@ -20,7 +22,8 @@ function offset_ms(zone: string, utc_ms: number): number {
     const parts = new Intl.DateTimeFormat("en-US", { timeZone: zone, timeZoneName: "longOffset" }).formatToParts(new Date(utc_ms));
     const named = /GMT([+-])(\d\d):(\d\d)/.exec(parts.find(({ type }) => type === "timeZoneName")!.value);
     return named ? (named[1] === "-" ? -1 : 1) * (Number(named[2]) * 60 + Number(named[3])) * 60_000 : 0;
-  } catch {
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
     throw new EvaluationError(`unknown time zone ${zone}`);
   }
 }
@@ -51,7 +54,10 @@ const DURATION_PARTS: Record<string, (nanos: bigint) => bigint> = {
 export const TIMES: Library = [
   ...Object.entries(DATE_PARTS).flatMap(([name, part]): Overload[] => [
     method(name, "timestamp -> int", ([time]) => BigInt(part(localDate(time, "")))),
-    method(name, "timestamp, string -> int", ([time, zone]) => BigInt(part(localDate(time, zone)))),
+    method(name, "timestamp, string -> int", ([time, zone], evaluation) => {
+      if (zone !== "UTC" && /^[A-Za-z]/.test(zone)) evaluation.work(ZONE_LOOKUP_CHARS);
+      return BigInt(part(localDate(time, zone)));
+    }),
   ]),
   ...Object.entries(DURATION_PARTS).map(([name, part]) =>
     method(name, "duration -> int", ([duration]: Duration[]) => part(duration!.nanos)),
