@@ -84,7 +84,7 @@ export function createCore(ports: CorePorts, config: Config): Core {
   const network = createServiceNetwork(ports, config, store);
   const hooks = new Map([
     ["services", serviceHook(network)],
-    ["events", eventHook(store, clock, config.eventTtl_seconds)],
+    ["events", eventHook(store, clock, config.eventTtl_seconds, log)],
   ]);
   const { minRequestTimeout_seconds } = config;
   const kernel: Kernel = { clock, random, log, definitions, store, authorizer, admission, hooks, minRequestTimeout_seconds };

@@ -110,7 +110,8 @@ function listOf(text: string | undefined): string[] {
   try {
     const list: unknown = readJson(text ?? "[]");
     return Array.isArray(list) ? list.map(String) : [];
-  } catch {
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
     return [];
   }
 }

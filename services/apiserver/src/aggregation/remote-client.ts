@@ -87,8 +87,8 @@ export class RemoteClient {
             const bytes = Buffer.concat(chunks);
             const text = response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: ANSWER_BYTES_MAX }) : bytes;
             resolve({ url, json: readJson(text.toString()) });
-          } catch {
-            fail("the answer is no JSON");
+          } catch (error) {
+            fail(error instanceof SyntaxError ? "the answer is no JSON" : `failed to read the response: ${(error as Error).message}`);
           }
         });
       });

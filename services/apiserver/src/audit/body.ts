@@ -1,6 +1,5 @@
-import { type Definitions, decodeAs } from "@flotilla/api";
+import { type Definitions, decodeAs, parseJson } from "@flotilla/api";
 import { readYaml } from "@flotilla/api/decode/yaml-text.ts";
-import { readJson } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import { isMutating } from "../request/request-info.ts";
 
@@ -25,8 +24,9 @@ export function shownBody(definitions: Pick<Definitions, "find">, call: Call, by
   try {
     if (mediaType === PROTOBUF) return decoded(definitions, call, bytes);
     const text = Buffer.from(bytes).toString();
-    return mediaType.endsWith("yaml") ? readYaml(text, false).tree : readJson(text);
+    return mediaType.endsWith("yaml") ? readYaml(text, false).tree : parseJson(text);
   } catch {
+    // Whatever is wrong with the body, the response says it, and the event is written without the body.
     return undefined;
   }
 }

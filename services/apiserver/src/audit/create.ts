@@ -44,7 +44,7 @@ export function createAudit(
   const lost = reportLosses(ports.clock, ports.log, auditMetrics);
   const parsed = parseAuditPolicy(policy);
   const backends = [
-    ...(log ? [backendOf(ports, logSink(new LogFile(ports.clock, log)), log, lost)] : []),
+    ...(log ? [backendOf(ports, logSink(new LogFile(ports.clock, log, ports.log)), log, lost)] : []),
     ...(webhook ? [backendOf(ports, new WebhookSink(ports, webhook.target, webhook), webhook, lost)] : []),
   ];
   return new Audit({ clock: ports.clock, metrics: auditMetrics, definitions }, parsed, backends);

@@ -3,7 +3,7 @@ import { readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
-import type { Clock } from "@flotilla/base";
+import { type Clock, hasErrorCode, type Logger, silentLogger } from "@flotilla/base";
 
 export interface LogFileOptions {
   /** Path of the file, or "-" for standard output. */
@@ -42,15 +42,17 @@ const truncateFile = promisify(ftruncate);
 export class LogFile {
   private readonly clock: Clock;
   private readonly options: LogFileOptions;
+  private readonly log: Logger;
   private readonly waiting: Waiting[] = [];
   private writing: Promise<void> | undefined;
   private fd: number;
   private size_bytes: number;
 
   /** @throws Error if the file can't be opened for writing. */
-  constructor(clock: Clock, options: LogFileOptions) {
+  constructor(clock: Clock, options: LogFileOptions, log: Logger = silentLogger) {
     this.clock = clock;
     this.options = options;
+    this.log = log;
     const { path } = options;
     if (path !== "-") mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     this.fd = path === "-" ? STDOUT : openSync(path, "a", 0o600);
@@ -108,7 +110,9 @@ export class LogFile {
       }
     } catch (error) {
       // A full disk may have taken a part of the lines. Devices and pipes can't be truncated.
-      await truncateFile(this.fd, this.size_bytes).catch(() => {});
+      await truncateFile(this.fd, this.size_bytes).catch((cause) => {
+        if (!hasErrorCode(cause, "EINVAL")) this.log.warn("failed to remove a partial line from the audit log", { error: cause });
+      });
       throw error;
     }
     this.size_bytes += bytes.length;
@@ -123,10 +127,10 @@ export class LogFile {
     this.fd = openSync(path, "a", 0o600);
     this.size_bytes = 0;
     await closeFile(full);
-    // The lines have been written already, so errors don't matter here. The file stays uncompressed, or the next rotation deletes
+    // The lines have been written already, so errors are only logged. The file stays uncompressed, or the next rotation deletes
     // old files.
-    if (compress) await compressed(backup).catch(() => {});
-    await this.prune().catch(() => {});
+    if (compress) await compressed(backup).catch((error) => this.log.warn("failed to compress an audit log", { path: backup, error }));
+    await this.prune().catch((error) => this.log.warn("failed to delete old audit logs", { error }));
   }
 
   /** Returns a name with a time that no other backup has, so that two rotations in one millisecond don't overwrite each other. */

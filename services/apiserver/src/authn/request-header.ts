@@ -59,7 +59,8 @@ export function* pairs(headers: RawHeaders): Generator<[string, string]> {
 export function unescapeKey(key: string): string {
   try {
     return decodeURIComponent(key);
-  } catch {
+  } catch (error) {
+    if (!(error instanceof URIError)) throw error;
     return key;
   }
 }

@@ -1,3 +1,4 @@
+import { apiError } from "@flotilla/api";
 import { has, pathMatches } from "../request/patterns.ts";
 import type { Attributes, PolicyRule } from "./authorizer.ts";
 
@@ -18,11 +19,25 @@ function resourceMatches(pattern: string, resource: string, subresource: string)
   return pattern === asked || (subresource !== "" && pattern === `*/${subresource}`);
 }
 
+/** A rule grants each combination of its verbs, groups, resources and names, so 2 KB can be 100,000,000 permissions to check. */
+const PERMISSIONS_MAX = 50_000;
+
+function permissionCount({ verbs = [], apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] }: PolicyRule): number {
+  // Empty lists count as one, because `split` still loops over the others.
+  const count = (list: readonly string[]) => Math.max(list.length, 1);
+  return count(verbs) * (nonResourceURLs.length + count(apiGroups) * count(resources) * count(resourceNames));
+}
+
 /**
  * Returns the permissions in `wanted` that `owned` doesn't cover (upstream's validation.Covers). Users can only grant what they
  * hold.
+ * @throws ApiError RequestEntityTooLarge
  */
 export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
+  if (wanted.reduce((sum, rule) => sum + permissionCount(rule), 0) > PERMISSIONS_MAX) {
+    const problem = `a role with more than ${PERMISSIONS_MAX} permissions needs the verb "escalate" or "bind"`;
+    throw apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);
+  }
   return wanted.flatMap(split).filter((one) => !owned.some((rule) => covers(rule, one)));
 }
 

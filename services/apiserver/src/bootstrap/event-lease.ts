@@ -1,4 +1,5 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, type Logger, silentLogger } from "@flotilla/base";
+import { Code, RpcError } from "@flotilla/rpc";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHook } from "../storage/hooks.ts";
 
@@ -13,14 +14,18 @@ export function eventHook(
   store: Pick<EtcdStore, "grantLease" | "revokeLease">,
   clock: Pick<Clock, "monotonic">,
   ttl_seconds: number,
+  log: Logger = silentLogger,
 ): StoreHook {
   const share_ms = Math.max(1_000, ttl_seconds * 1_000 * SHARE_FRACTION);
   const lifetime_seconds = Math.ceil(ttl_seconds + share_ms / 1_000);
   let shared: { lease: Promise<string>; granted_ms: number } | undefined;
   const granted: { id: string; end_ms: number }[] = [];
+  const report = (error: unknown) => {
+    // Usually the lease has expired already.
+    if (!(error instanceof RpcError && error.code === Code.NOT_FOUND)) log.warn("failed to revoke a lease of events", { error });
+  };
   const endOld = (now_ms: number) => {
-    // Usually the store has ended it already, and answers that there is no such lease.
-    while (granted[0] && granted[0].end_ms < now_ms) store.revokeLease(granted.shift()!.id).catch(() => {});
+    while (granted[0] && granted[0].end_ms < now_ms) store.revokeLease(granted.shift()!.id).catch(report);
   };
   return {
     lease: () => {

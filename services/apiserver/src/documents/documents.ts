@@ -55,7 +55,8 @@ export class Documents {
 
   async serve(call: Call): Promise<Reply> {
     if (call.info.verb !== "get" && call.info.verb !== "head") throw methodNotAllowed();
-    const path = call.info.path.replace(/\/+$/, "") || "/";
+    // Without the lookbehind, many slashes in the middle would take quadratic time.
+    const path = call.info.path.replace(/(?<!\/)\/+$/, "") || "/";
     const { checks } = this.sources;
     if (/^\/(healthz|livez|readyz)(\/|$)/.test(path)) return healthReply(path, checks, call.query, this.health);
     if (path === "/metrics") {

@@ -27,6 +27,8 @@ import { typeOf } from "@flotilla/kube-cel";
 /** Limit on the cost of all rules that run for one object. */
 const OBJECT_COST_MAX = 10_000_000;
 
+export const newBudget = (): Budget => ({ left: OBJECT_COST_MAX });
+
 interface CompiledRule {
   rule: Rule;
   program: Program;
@@ -56,7 +58,7 @@ export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = placeOf(schema, true);
   if (!root) return undefined;
   return (obj, old, errors, warn) => {
-    const run = new Run(errors, "object");
+    const run = new Run(errors, "object", newBudget());
     run.place(root, obj, old, "");
     for (const { field, message } of run.tolerated.list) warn?.(`${field}: ${message}`);
   };
@@ -65,14 +67,16 @@ export function compileRules(schema: Structural): RuleCheck | undefined {
 /**
  * Checks a schema's default value against the rules of the schema: as an update that keeps the value, and as a new value. Errors name
  * `path`, the place of the default.
+ * @param budget is shared by all defaults of a definition, as in upstream. The default that uses it up gets an error
  */
-export function checkDefault(schema: Structural, path: string, errors: FieldErrors): void {
+export function checkDefault(schema: Structural, path: string, errors: FieldErrors, budget: Budget = newBudget()): void {
+  if (budget.left < 0) return;
   const place = placeOf(schema, schema.embedded);
   if (!place) return;
   const { defaultValue } = schema;
   const known = errors.list.length;
-  new Run(errors, "default").place(place, defaultValue, defaultValue, path);
-  if (errors.list.length === known) new Run(errors, "default").place(place, defaultValue, undefined, path);
+  new Run(errors, "default", budget).place(place, defaultValue, defaultValue, path);
+  if (errors.list.length === known) new Run(errors, "default", budget).place(place, defaultValue, undefined, path);
 }
 
 function placeOf(schema: Structural, resource: boolean): Place | undefined {
@@ -149,6 +153,7 @@ function messageProgram(schema: Structural, rule: Rule, resource: boolean): Prog
   try {
     return compileMessage(schema, rule, resource)?.program;
   } catch {
+    // Validation of the CustomResourceDefinition reports every kind of compile error.
     return undefined;
   }
 }
@@ -174,10 +179,11 @@ class Run {
   readonly tolerated = new FieldErrors();
   private readonly errors: FieldErrors;
   private readonly subject: "object" | "default";
-  private readonly budget: Budget = { left: OBJECT_COST_MAX };
+  private readonly budget: Budget;
   private over = false;
 
-  constructor(errors: FieldErrors, subject: "object" | "default") {
+  constructor(errors: FieldErrors, subject: "object" | "default", budget: Budget) {
+    this.budget = budget;
     this.errors = errors;
     this.subject = subject;
   }

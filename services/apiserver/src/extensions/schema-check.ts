@@ -6,6 +6,7 @@ import {
   isStructural,
   type JsonSchema,
   jsonEqual,
+  MESSAGES_MAX,
   type ResourceDefinition,
   type Rule,
   type Structural,
@@ -13,9 +14,10 @@ import {
   structuralOf,
   type WriteContext,
 } from "@flotilla/api";
+import type { Budget } from "@flotilla/cel";
 import { occurrencesMax, typeOf } from "@flotilla/kube-cel";
 import { EXPRESSION_COST_MAX, excess, SchemaCost } from "./rule-costs.ts";
-import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, speaksOfOld } from "./rules.ts";
+import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, newBudget, speaksOfOld } from "./rules.ts";
 
 /** Adds these checks to the definition of CustomResourceDefinition. Returns all other definitions unchanged. */
 export function withRuleChecks(definition: ResourceDefinition): ResourceDefinition {
@@ -38,19 +40,20 @@ export function withRuleChecks(definition: ResourceDefinition): ResourceDefiniti
 }
 
 function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition | undefined, errors: FieldErrors): void {
-  const unsound = errors.list.map(({ field }) => field);
+  const unsound = errors.list.slice(0, MESSAGES_MAX).map(({ field }) => field);
   const before = old ? schemaPaths(old).map(({ schema }) => schema) : [];
   const found = new FieldErrors();
+  const budget = newBudget();
   for (const { path, schema } of schemaPaths(crd)) {
     if (!isStructural(schema)) continue;
     const structural = structuralOf(schema);
     const known = found.list.length;
-    checkDefaults({ ...structural, embedded: true }, path, found);
+    checkDefaults({ ...structural, embedded: true }, path, found, budget);
     // As in upstream, the rules themselves are only checked if all defaults pass them.
     if (found.list.length > known) {
       // Upstream checks the defaults before the keywords, except for nullable at the root.
       const at = errors.list.findIndex(({ field }) => field.startsWith(`${path}.`) && field !== `${path}.nullable`);
-      if (at >= 0) errors.list.splice(at, 0, ...found.list.splice(known));
+      if (at >= 0) errors.append([...found.list.splice(known), ...errors.list.splice(at)]);
       continue;
     }
     const check = new RuleChecks(found, unsound);
@@ -59,16 +62,18 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
     check.schema(structural, path, { root: true, occurrences: 1, uncorrelated: undefined, unchanged });
     check.cost.report(path, found);
   }
+  // More errors than a response can show needn't be put in order.
+  if (errors.list.length + found.list.length > MESSAGES_MAX) return errors.append(found.list);
   for (const error of found.list) errors.list.splice(errors.list.findLastIndex((other) => rank(other) <= rank(error)) + 1, 0, error);
 }
 
 /** Defaults inside of additionalProperties have no effect, so they aren't checked. */
-function checkDefaults(schema: Structural, path: string, errors: FieldErrors): void {
+function checkDefaults(schema: Structural, path: string, errors: FieldErrors, budget: Budget): void {
   const { defaultValue, items, properties, hasDefaults } = schema;
   if (!hasDefaults) return;
-  if (defaultValue !== undefined) checkDefault(schema, `${path}.default`, errors);
-  if (items) checkDefaults(items, `${path}.items`, errors);
-  for (const [name, property] of properties) checkDefaults(property, `${path}.properties[${name}]`, errors);
+  if (defaultValue !== undefined) checkDefault(schema, `${path}.default`, errors, budget);
+  if (items) checkDefaults(items, `${path}.items`, errors, budget);
+  for (const [name, property] of properties) checkDefaults(property, `${path}.properties[${name}]`, errors, budget);
 }
 
 /** The parts of a definition in the order in which upstream checks them. It compiles rules when it gets there, and we do so at last. */
@@ -119,9 +124,8 @@ class RuleChecks {
     if (typeof additional === "object") this.schema(additional, `${path}.additionalProperties`, inside);
     // Only items of lists with listType "map" can be matched with their old versions. A list without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
-    if (this.unsound.some((field) => isWithin(field, path))) return;
-    if (rules.length > 0 && !typeOf(schema, place.root || schema.embedded))
-      return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
+    if (rules.length === 0 || this.unsound.some((field) => isWithin(field, path))) return;
+    if (!typeOf(schema, place.root || schema.embedded)) return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
     for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, place);
   }
 

@@ -14,6 +14,7 @@ import {
 import { assert } from "@flotilla/base";
 import type { Format } from "../request/negotiate.ts";
 import type { ListMetadata, Reply, StoredObject } from "../request/reply.ts";
+import { yamlText } from "./yaml.ts";
 
 export interface Rendered {
   contentType: string;
@@ -35,7 +36,7 @@ const LIST_END = Buffer.from("]}\n");
 /** Formats an object or a list as JSON, YAML or protobuf, whichever was negotiated. */
 export async function render(reply: Extract<Reply, { type: "object" | "list" }>, options: RenderOptions): Promise<Rendered> {
   const { format } = options;
-  if (format.media === "yaml") return { contentType: "application/yaml", body: await yaml(objectOf(reply, options)) };
+  if (format.media === "yaml") return { contentType: "application/yaml", body: Buffer.from(await yamlText(objectOf(reply, options))) };
   if (format.media === "protobuf") return { contentType: PROTOBUF_MEDIA_TYPE, body: protobufOf(objectOf(reply, options)) };
   return { contentType: "application/json", body: jsonOf(reply, options) };
 }
@@ -147,10 +148,4 @@ function itemOf(def: ResourceDefinition, object: KubeObject): object {
   if (def.custom) return object;
   const { kind: _, apiVersion: __, ...fields } = object;
   return fields;
-}
-
-async function yaml(object: object): Promise<Buffer> {
-  const { stringify } = await import("yaml");
-  // Go's YAML library sorts keys, and quotes strings that YAML 1.1 would read as another type, such as "yes".
-  return Buffer.from(stringify(object, { sortMapEntries: true, indentSeq: false, version: "1.1" }));
 }

@@ -72,14 +72,17 @@ const SHORT_WARNING_CHARS = 256;
 
 /** Clients and proxies refuse long headers. So if the warnings are too long together, each is cut and the last ones are left out. */
 function shortened(warnings: readonly string[]): readonly string[] {
-  const texts = warnings.map((text) => [...text]);
-  if (texts.reduce((sum, { length }) => sum + length, 0) <= WARNINGS_CHARS_MAX) return warnings;
+  // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it is too long.
+  const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);
+  let total = 0;
+  if (warnings.every((text) => (total += charsOf(text, WARNINGS_CHARS_MAX + 1).length) <= WARNINGS_CHARS_MAX)) return warnings;
   const kept: string[] = [];
   let written = 0;
-  for (const text of texts) {
+  for (const text of warnings) {
     if (written >= WARNINGS_CHARS_MAX) break;
-    written += Math.min(text.length, SHORT_WARNING_CHARS);
-    kept.push(text.slice(0, SHORT_WARNING_CHARS).join(""));
+    const chars = charsOf(text, SHORT_WARNING_CHARS);
+    written += chars.length;
+    kept.push(chars.join(""));
   }
   return kept;
 }

@@ -151,10 +151,16 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
   const held = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
   const ports = service.spec!.ports ?? [];
   const seen = new Set<string>();
+  const firstNodePorts = new Map(
+    ports
+      .filter(({ nodePort }) => nodePort)
+      .reverse()
+      .map(({ port, nodePort }) => [port, nodePort]),
+  );
   for (const [index, port] of ports.entries()) {
     // A new Service has the same node port for all protocols of a port, such as TCP and UDP of a DNS server.
-    const same = old ? undefined : ports.find((other) => other.port === port.port && other.nodePort);
-    if (!port.nodePort && same?.nodePort && takesNodePorts(service.spec!)) port.nodePort = same.nodePort;
+    const same = old ? undefined : firstNodePorts.get(port.port);
+    if (!port.nodePort && same && takesNodePorts(service.spec!)) port.nodePort = same;
     const key = `${port.protocol} ${port.nodePort}`;
     if (old && port.nodePort && seen.has(key)) throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
@@ -166,6 +172,7 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
     };
     port.nodePort = await allocatePort(network, ownerOf(service as KubeObject), port.nodePort, claims, refuse);
     held.add(port.nodePort);
+    if (!firstNodePorts.has(port.port)) firstNodePorts.set(port.port, port.nodePort);
   }
 }
 

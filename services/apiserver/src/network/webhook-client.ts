@@ -76,6 +76,7 @@ export class WebhookClient {
     try {
       return readJson(text);
     } catch {
+      // Any failure to parse, also a stack overflow, means that the response is unusable.
       throw new WebhookError("answer", "failed to call webhook: the answer is no JSON");
     }
   }
@@ -198,6 +199,7 @@ function statusMessage(text: string): string | undefined {
     const { kind, status, message } = readJson(text) as Record<string, unknown>;
     return kind === "Status" && status === "Failure" && typeof message === "string" ? message : undefined;
   } catch {
+    // Any failure to parse, also a stack overflow, means that the response is unusable.
     return undefined;
   }
 }

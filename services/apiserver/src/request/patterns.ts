@@ -6,5 +6,5 @@ export const has = (values: readonly string[] | undefined, wanted: string): bool
 
 /** Returns whether a pattern for paths matches: "*", "/healthz", or "/apis/*" for everything that begins with "/apis/". */
 export function pathMatches(pattern: string, path: string): boolean {
-  return pattern === "*" || pattern === path || (pattern.endsWith("*") && path.startsWith(pattern.replace(/\*+$/, "")));
+  return pattern === "*" || pattern === path || (pattern.endsWith("*") && path.startsWith(pattern.replace(/(?<!\*)\*+$/, "")));
 }

@@ -93,7 +93,8 @@ function decode(part: string): string {
   if (!part.includes("%")) return part;
   try {
     return decodeURIComponent(part);
-  } catch {
+  } catch (error) {
+    if (!(error instanceof URIError)) throw error;
     return part;
   }
 }

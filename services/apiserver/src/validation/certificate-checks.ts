@@ -58,6 +58,7 @@ function checkCertificates(certificate: string, cryptography: Cryptography, erro
   try {
     for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? []) cryptography.parseCertificate(block);
   } catch {
+    // Every error of the parser means that the certificate is malformed.
     errors.invalid("status.certificate", "<certificate data>", "x509: malformed certificate");
   }
 }

@@ -46,8 +46,12 @@ export function checkStatusAccess(
 
 /** Returns the names of the drivers whose reports an update adds, changes or removes. */
 function changedDrivers({ devices = [] }: Status, { devices: before = [] }: Status): string[] {
-  const without = (list: readonly DeviceStatus[], others: readonly DeviceStatus[]) =>
-    list.filter((device) => !others.some((other) => jsonEqual(device, other)));
+  const idOf = ({ driver, pool, device, shareID }: DeviceStatus) => JSON.stringify([driver, pool, device, shareID]);
+  const without = (list: readonly DeviceStatus[], others: readonly DeviceStatus[]) => {
+    // Validation refuses two reports for one device. Until then, all but the last count as changed.
+    const byId = new Map(others.map((other) => [idOf(other), other]));
+    return list.filter((device) => !jsonEqual(device, byId.get(idOf(device))));
+  };
   return [...new Set([...without(devices, before), ...without(before, devices)].map(({ driver }) => driver))].sort();
 }
 

@@ -44,7 +44,7 @@ export function withDeviceChecks(definition: ResourceDefinition, ports: DevicePo
     const isAdmin = () => !isNew || isAdminIn(metadata.namespace);
     const denied = new FieldErrors();
     checkSpec(definition.kind, spec, errors, denied, isAdmin);
-    errors.list.unshift(...denied.list);
+    errors.append([...denied.list, ...errors.list.splice(0)]);
   };
   const { strategy, subresources } = definition;
   const statusChecks: UpdateStrategy["validateUpdate"] = (claim: ResourceClaim, old: ResourceClaim, errors, context) => {

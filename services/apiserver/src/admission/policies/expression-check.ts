@@ -118,6 +118,7 @@ function isAfterExpression({ type, field }: FieldError, i: number, j: number): b
 }
 
 function report(expression: string | undefined, field: string, errors: FieldErrors, compile: () => Compiled): void {
+  if (errors.isFull) return; // the object is refused already
   if (!expression?.trim()) return; // the kind's own validation reports a missing expression
   reportProblem(compile(), field, errors);
 }

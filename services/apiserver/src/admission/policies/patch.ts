@@ -7,10 +7,12 @@ import { misplaced, type PatchType } from "@flotilla/kube-cel";
  * @throws Error with upstream's message if the patch doesn't fit, and ApiError if the result isn't a valid object of the kind.
  */
 export function patched(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
+  // This comes first, because it refuses values that are too large to visit.
+  const json = toJson(value);
   const wrong = misplaced(value);
   if (wrong.length > 0) throw new Error(`type mismatch: ${wrong.join("\n")}`);
   // The patch may contain parts of the request's own object. They are copied, so that they don't change together with the object.
-  const patch = cloneJson(toJson(value)) as object;
+  const patch = cloneJson(json) as object;
   return patchType === "JSONPatch" ? operated(definition, object, patch) : configured(definition, object, patch);
 }
 

@@ -19,12 +19,12 @@ interface Step {
  */
 export class ViewQueue {
   private readonly def: ResourceDefinition;
-  private readonly watch: { flush(): void; end(): void };
+  private readonly watch: { flush(): void; end(error?: unknown): void };
   private waiting: Step[] = [];
   private converting = false;
 
   /** @param watch is flushed after each answer of the webhook, and ended if the webhook fails */
-  constructor(def: ResourceDefinition, watch: { flush(): void; end(): void }) {
+  constructor(def: ResourceDefinition, watch: { flush(): void; end(error?: unknown): void }) {
     this.def = def;
     this.watch = watch;
   }
@@ -49,7 +49,7 @@ export class ViewQueue {
     if (!(views instanceof Promise)) return run(views);
     this.converting = true;
     // If the webhook fails, `converting` stays true, so nothing that comes later is shown.
-    this.convert(views, run).catch(() => this.watch.end());
+    this.convert(views, run).catch((error) => this.watch.end(error));
   }
 
   private async convert(first: Promise<Iterable<Entry>>, run: Step["run"]): Promise<void> {

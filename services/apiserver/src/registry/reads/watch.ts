@@ -101,7 +101,13 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
     sink.end();
   };
   let from = plan.revision;
-  const views = new ViewQueue(def, { flush: () => sink.flush(), end });
+  const views = new ViewQueue(def, {
+    flush: () => sink.flush(),
+    end(error) {
+      if (error !== undefined) kernel.log.warn("closing a watch because its objects can't be converted", { resource: def.resource, error });
+      end();
+    },
+  });
   const bookmark = () => {
     // This server can be behind another one that has served the client before.
     if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, kernel.store.revision), false);

@@ -29,6 +29,7 @@ import { cacheOf, keyOf } from "../../storage/keys.ts";
 import { viewOf } from "../../storage/views.ts";
 import { type Kernel, writeContext } from "../kernel.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
+import { pacer } from "../pacer.ts";
 import { dedupOwners } from "./owners.ts";
 import { writeObject } from "./transaction.ts";
 import { validated } from "./validated.ts";
@@ -39,10 +40,14 @@ const GENERATED_NAMES_MAX = 8;
 export async function create(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
   if (call.info.name !== "" || (def.namespaced && call.info.namespace === "")) throw methodNotAllowed();
   const options = writeOptions(call);
-  const decoded = decodeBody(def, await call.body(), decodeOptionsOf(call, options));
+  const body = await call.body();
+  const pace = pacer(kernel.clock);
+  const decoded = decodeBody(def, body, decodeOptionsOf(call, options));
   call.warnings.push(...decoded.warnings);
-  removeSystemFields(decoded.object.metadata);
+  // This comes first, because it adds the metadata that a custom resource may lack.
   checkIdentity(def, decoded.object, { namespace: call.info.namespace });
+  removeSystemFields(decoded.object.metadata);
+  await pace();
   return createObject(kernel, call, def, decoded, options);
 }
 
@@ -98,6 +103,7 @@ async function createOnce(
   reservation: Reservation,
 ): Promise<Reply> {
   const { namespace } = call.info;
+  const pace = pacer(kernel.clock);
   const context = writeContext(kernel, namespace, call);
   const attributes = admissionAttributes(call, {
     operation: "CREATE",
@@ -110,18 +116,23 @@ async function createOnce(
   });
   dedupOwners(object, call.warnings, false);
   applyDefaults(def, object);
+  await pace();
   // This comes before admission and the strategy, so that the fields they add belong to no field manager.
   const write = { manager: options.manager, now_ms: context.now_ms };
   if (!options.applied && spansVersions(def, object)) await trackAcrossVersions(def, object, undefined, write);
   else if (!options.applied) trackManagedFields(def, object, undefined, write);
+  await pace();
   await kernel.admission.mutate(attributes, object, undefined);
+  await pace();
   dedupOwners(object, call.warnings, true);
   const draft = await validated(kernel, def, object, undefined, attributes, () => beforeCreate(def, object, context));
+  await pace();
   await kernel.admission.validate(
     { ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" },
     draft?.object ?? object,
     undefined,
   );
+  await pace();
   if (options.dryRun) {
     if (cacheOf(kernel, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw taken(kernel, def, object);
     await hookOf(kernel.hooks, def)?.beforeDryRun?.(object, undefined);

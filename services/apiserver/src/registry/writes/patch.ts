@@ -1,8 +1,8 @@
 import {
   apiError,
   applyAcrossVersions,
+  applyInSteps,
   applyPatch,
-  applyServerSide,
   checkIdentity,
   type Decoded,
   isAlreadyExists,
@@ -16,6 +16,7 @@ import type { Reply } from "../../request/reply.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
 import type { Kernel } from "../kernel.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
+import { pacer } from "../pacer.ts";
 import { createInstead } from "./create.ts";
 import { modify } from "./update.ts";
 import { upsert } from "./upsert.ts";
@@ -77,11 +78,11 @@ async function apply(kernel: Kernel, call: Call, def: ResourceDefinition, option
     modify(kernel, call, def, options, (current) => {
       const timed = { ...request, now_ms: kernel.clock.now() };
       if (spansVersions(def, current)) return applyAcrossVersions(def, current, timed).then(accepted);
-      return accepted(applyServerSide(def, current, timed));
+      return applyInSteps(def, current, timed, pacer(kernel.clock)).then(accepted);
     });
   if (subresource !== "") return update();
   const create = async () => {
-    const { object, warnings } = applyServerSide(def, undefined, { ...request, now_ms: kernel.clock.now() });
+    const { object, warnings } = await applyInSteps(def, undefined, { ...request, now_ms: kernel.clock.now() }, pacer(kernel.clock));
     call.warnings.push(...warnings);
     // With a UID, a client applies to one particular object. If that is gone, it must not come back.
     const { uid } = object.metadata;

@@ -29,6 +29,7 @@ import { keyOf, shownKey } from "../../storage/keys.ts";
 import { viewOf } from "../../storage/views.ts";
 import { type Kernel, writeContext } from "../kernel.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
+import { pacer } from "../pacer.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import { checkVersion, createInstead, decodeOptionsOf } from "./create.ts";
 import { dedupOwners } from "./owners.ts";
@@ -61,7 +62,9 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
     return decoded.object;
   };
   // An attempt to write the object changes it, so further attempts read the body again.
+  const pace = pacer(kernel.clock);
   let unused: KubeObject | undefined = read(call.warnings);
+  await pace();
   const next = () => {
     const object = unused ?? read([]);
     unused = undefined;
@@ -107,11 +110,14 @@ async function attemptUpdate(
 ): Promise<Attempt<Reply>> {
   const { namespace, name, subresource } = call.info;
   const entry = await viewOf(def, stored);
+  const pace = pacer(kernel.clock);
   // Strategies copy parts of the old object into the new one and modify them.
   // So this is a copy, since other requests read the same cached entry.
   const hasUnset = UNSET.some((text) => entry.json.includes(text));
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
+  await pace();
   const { object, applied } = await transform(old);
+  await pace();
   const { dryRun } = options;
   checkPreconditions(def, object, shownKey(def, stored.key, dryRun), old, call.info);
   const context = writeContext(kernel, namespace, call);
@@ -121,7 +127,9 @@ async function attemptUpdate(
   // As in create, fields that admission and the strategy add belong to no field manager.
   if (!applied && spansVersions(def, object, old)) await trackAcrossVersions(def, object, old, write);
   else if (!applied) trackManagedFields(def, object, old, write);
+  await pace();
   await kernel.admission.mutate(attributes, object, old);
+  await pace();
   // A write that changes nothing keeps the times of the managers, because it isn't stored. A dry run shows the same times.
   if (dryRun && old.metadata.managedFields && sameButTimes(withoutUnset(def, object), withoutUnset(def, entry.object)))
     object.metadata.managedFields = old.metadata.managedFields;
@@ -129,7 +137,9 @@ async function attemptUpdate(
   const validate = () => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context);
   if (subresource !== "") call.warnings.push(...validate());
   const draft = subresource === "" ? await validated(kernel, def, object, old, attributes, validate) : undefined;
+  await pace();
   await kernel.admission.validate(attributes, draft?.object ?? object, old);
+  await pace();
   const reply = (of: KubeObject, at?: Entry): Reply => ({
     type: "object",
     code: 200,

@@ -1,0 +1,18 @@
+import type { Clock } from "@flotilla/base";
+
+/** Ordinary writes are finished long before this. */
+const SLICE_MS = 20;
+
+/**
+ * Returns a function to await between the steps of a write. If the write has run for a while, the function lets the event loop serve other
+ * requests first. So a large object blocks the server only for its longest step, not for the sum of its steps.
+ */
+export function pacer(clock: Pick<Clock, "monotonic">): () => Promise<void> | undefined {
+  let start_ms = clock.monotonic();
+  const pause = async () => {
+    // Two turns, because the first may end before the event loop has polled its sockets.
+    await new Promise<void>((resolve) => setImmediate(() => setImmediate(resolve)));
+    start_ms = clock.monotonic();
+  };
+  return () => (clock.monotonic() - start_ms < SLICE_MS ? undefined : pause());
+}
