@@ -18,6 +18,7 @@ const names = [
   "dns",
   "api",
   "api-churn",
+  "request-cost",
   "store",
   "stability",
   "workloads",

@@ -1,0 +1,27 @@
+// Runs the cost fuzzer in a process of its own, so that no other work is measured. Prints its result as JSON.
+// Usage: child.ts search PLAN_AS_JSON | child.ts measure ID SIZE_BYTES
+import { readFileSync, writeFileSync } from "node:fs";
+import { readJson } from "@flotilla/base";
+import { measure } from "./measure.ts";
+import { inputOf, search } from "./search.ts";
+
+const memory_mb = (field: string): number =>
+  Math.round(Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync("/proc/self/status", "utf8"))![1]) / 1024);
+
+async function measureWithMemory(id: string, size_bytes: number): Promise<object> {
+  const input = inputOf(id);
+  // A running server has compiled its code.
+  await measure(input, 16 * 1024);
+  let before_mb = 0;
+  const cost = await measure(input, size_bytes, () => {
+    globalThis.gc?.();
+    // This resets the peak to the current size (Linux only).
+    writeFileSync("/proc/self/clear_refs", "5");
+    before_mb = memory_mb("VmRSS");
+  });
+  return { id, name: input.name, ...cost, memory_mb: memory_mb("VmHWM") - before_mb };
+}
+
+const [command, first = "", second] = process.argv.slice(2);
+const result = command === "search" ? await search(readJson(first)) : await measureWithMemory(first, Number(second));
+process.stdout.write(JSON.stringify(result));

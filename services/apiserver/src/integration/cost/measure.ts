@@ -1,0 +1,143 @@
+/** Measures what a request costs an API server: its real decoding, admission, validation and rendering, with a store in memory. */
+import { builtinDefinitions, type CustomResourceDefinition, customDefinitions } from "@flotilla/api";
+import { type Logger, silentLogger } from "@flotilla/base";
+import { Code, RpcError } from "@flotilla/rpc";
+import { createAdmission } from "../../admission/admission.ts";
+import { chosenPlugins } from "../../admission/choose.ts";
+import type { AdmissionPorts } from "../../admission/plugins/index.ts";
+import { withExpressionChecks } from "../../admission/policies/expression-check.ts";
+import { compileRules } from "../../extensions/rules.ts";
+import { withRuleChecks } from "../../extensions/schema-check.ts";
+import { render, renderStatus } from "../../http/render.ts";
+import { statusOf, warningHeaders } from "../../http/respond.ts";
+import { dispatch } from "../../registry/dispatch.ts";
+import type { Kernel } from "../../registry/kernel.ts";
+import { kernelRig } from "../../registry/testing/kernel.ts";
+import type { Call } from "../../request/call.ts";
+import { negotiate } from "../../request/negotiate.ts";
+import { parseRequestInfo } from "../../request/request-info.ts";
+import { withDeviceChecks } from "../../validation/device-checks.ts";
+import { type Input, MEDIA, type Request } from "./input.ts";
+
+export interface Cost {
+  size_bytes: number;
+  /** CPU time of the main thread, so that other load on the machine matters little. */
+  cpu_ms: number;
+  /** The longest stretch of that time in which no other request could run. */
+  block_ms: number;
+  code: number;
+  /** The stack of an error that the server didn't expect. */
+  bug?: string;
+}
+
+/** etcd's default limit. */
+const STORED_BYTES_MAX = 1.5 * 1024 * 1024;
+
+/** The custom resource Thing has a free-form `spec`, and a `checked` part with a schema and rules. */
+export const THINGS = "/apis/example.com/v1/namespaces/ns/things";
+
+const strings = { type: "array", items: { type: "string" } };
+const THING_SCHEMA = {
+  type: "object",
+  properties: {
+    spec: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+    checked: {
+      type: "object",
+      properties: {
+        set: { ...strings, "x-kubernetes-list-type": "set", "x-kubernetes-validations": [{ rule: "self == oldSelf" }] },
+        lists: { type: "object", additionalProperties: strings },
+        text: { type: "string", "x-kubernetes-validations": [{ rule: "self.trim() != ''" }] },
+      },
+    },
+  },
+};
+
+function cpuTime_ms(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1000;
+}
+
+function createKernel(): Kernel {
+  const { kernel, store, clock } = kernelRig();
+  store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
+  store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
+  const swap = store.swap.bind(store);
+  store.swap = async (key, revision, value, ...rest) => {
+    if (value.length > STORED_BYTES_MAX) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
+    return swap(key, revision, value, ...rest);
+  };
+  clock.monotonic = cpuTime_ms;
+  const devices = { namespaceOf: () => undefined, authorize: kernel.authorizer.authorize };
+  const definitions = builtinDefinitions((each) => withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices));
+  const names = { plural: "things", singular: "thing", kind: "Thing", listKind: "ThingList" };
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: THING_SCHEMA } }];
+  const crd = { metadata: { name: "things.example.com" }, spec: { group: "example.com", scope: "Namespaced", names, versions } };
+  const custom = customDefinitions(crd as CustomResourceDefinition, { rules: compileRules, converter: () => async (objects) => objects });
+  for (const definition of custom) definitions.add(definition);
+  // The plugins that are left in need no network and no metrics.
+  const ports = { ...kernel, definitions, tolerations: {} } as unknown as AdmissionPorts;
+  const admission = createAdmission(chosenPlugins(ports, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
+  return { ...kernel, definitions, admission };
+}
+
+async function serve(kernel: Kernel, request: Request, body: Uint8Array): Promise<Pick<Cost, "code" | "bug">> {
+  const { pathname, searchParams } = new URL(request.uri, "http://server");
+  const call = {
+    info: parseRequestInfo(request.method, pathname, searchParams),
+    query: searchParams,
+    contentType: request.contentType ?? MEDIA.json,
+    userAgent: "fuzzer",
+    user: { name: "jane", groups: [] },
+    warnings: [] as string[],
+    annotations: {},
+    body: async () => body,
+  };
+  try {
+    // The registry reads no other fields of a call.
+    const reply = await dispatch(kernel, new Map(), call as unknown as Call);
+    const options = { format: negotiate(request.accept, false), includeObject: null, now_ms: 0 };
+    if (reply.type === "object" || reply.type === "list") await render(reply, options);
+    return { code: 200 };
+  } catch (error) {
+    let isBug = error instanceof RangeError;
+    const log: Logger = { ...silentLogger, error: () => void (isBug = true) };
+    const status = statusOf(error, log);
+    renderStatus(status, undefined);
+    return { code: status.code, ...(isBug ? { bug: (error as Error).stack!.slice(0, 500) } : {}) };
+  } finally {
+    warningHeaders(call.warnings);
+  }
+}
+
+const bytesOf = ({ body = "" }: Request): Uint8Array => (typeof body === "string" ? Buffer.from(body) : body);
+
+/** @param onReady is called when only the measured request is left */
+export async function measure({ build }: Input, size_bytes: number, onReady?: () => void): Promise<Cost> {
+  const kernel = createKernel();
+  const requests = build(size_bytes);
+  const request = requests.pop()!;
+  for (const earlier of requests.splice(0)) await serve(kernel, earlier, bytesOf(earlier));
+  const body = bytesOf(request);
+  onReady?.();
+  const start_ms = cpuTime_ms();
+  let turn_ms = start_ms;
+  let block_ms = 0;
+  let next: NodeJS.Immediate | undefined;
+  const onTurn = () => {
+    const now_ms = cpuTime_ms();
+    block_ms = Math.max(block_ms, now_ms - turn_ms);
+    turn_ms = now_ms;
+    next = setImmediate(onTurn);
+  };
+  onTurn();
+  const outcome = await serve(kernel, request, body);
+  clearImmediate(next);
+  onTurn();
+  clearImmediate(next);
+  return {
+    size_bytes: body.length + request.uri.length,
+    cpu_ms: Math.round(turn_ms - start_ms),
+    block_ms: Math.round(block_ms),
+    ...outcome,
+  };
+}
