@@ -10,20 +10,22 @@ interface ChaosObject extends KubeObject {
   status?: { conditions?: { type: string; status: string }[]; time?: string };
 }
 
-const INSTALL_TIMEOUT_MS = 120_000;
-const POLL_INTERVAL_MS = 250;
+/** It usually takes seconds, but minutes on an overloaded host. */
+const INSTALL_TIMEOUT_MS = 600_000;
+const POLL_INTERVAL_MS = 500;
 
 /** Waits until the API server serves all kinds. The controller creates the CRD of WorkflowNode last. @throws UsageError */
 export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> {
   let problem = "";
   for (const end_ms = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < end_ms; await sleep(clock, POLL_INTERVAL_MS)) {
     try {
+      // This request is cheap as long as it fails, unlike a list of all schemas.
+      await api.get(CustomResourceDefinitions, `workflownodes.${GROUP}`);
       const kinds = (await api.list(CustomResourceDefinitions)).items.filter(({ spec }) => spec.group === GROUP);
-      const areAllCreated = kinds.some(({ spec }) => spec.names.kind === "WorkflowNode");
-      if (areAllCreated && kinds.every(({ status }) => isConditionTrue(status?.conditions, "Established"))) return;
+      if (kinds.every(({ status }) => isConditionTrue(status?.conditions, "Established"))) return;
       problem = "see chaos.log in the cluster's log directory";
     } catch (error) {
-      problem = errorMessage(error); // the API server may be starting
+      problem = errorMessage(error); // the CRD may not exist yet, or the API server may be starting
     }
   }
   throw new UsageError(`the Chaos Mesh CRDs are not established yet: ${problem}`);

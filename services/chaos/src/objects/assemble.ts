@@ -30,10 +30,11 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
   const faults = FAULT_KINDS.map((kind) => new FaultController(kind, CHAOS_TYPES.get(kind.name)!, all));
   const controllers = [...faults, new ScheduleController(all), new WorkflowController(all)];
   const run = async () => {
+    const applied = new Set<CustomResourceDefinition>();
     // The API server may just be starting, or be the target of a fault.
     while (!over.signal.aborted) {
       try {
-        await define(api);
+        await define(api, applied);
         break;
       } catch (error) {
         log.warn("could not create the kinds of faults, and will try again", { error });
@@ -56,18 +57,24 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
   };
 }
 
-/** Creates the definitions, or updates those of an earlier version. @throws Error if the API server doesn't serve them yet */
-async function define(api: ApiClient): Promise<void> {
+/**
+ * Creates the definitions, or updates those of an earlier version.
+ * @param applied those of earlier attempts. They are large, and a busy API server would never catch up if all were sent again
+ * @throws Error if the API server doesn't serve them yet
+ */
+async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): Promise<void> {
   const options = { fieldManager: "flotilla-chaos", force: true };
   // The policy comes first, so that no object is ever admitted without it.
   const { name } = AUTHORIZATION_POLICY.metadata;
   await api.patch(ValidatingAdmissionPolicies, name!, { type: "apply", body: AUTHORIZATION_POLICY }, options);
   await api.patch(ValidatingAdmissionPolicyBindings, name!, { type: "apply", body: AUTHORIZATION_BINDING }, options);
-  const apply = async (definition: CustomResourceDefinition) => {
-    const { status } = await api.patch(CustomResourceDefinitions, definition.metadata.name!, { type: "apply", body: definition }, options);
-    return isConditionTrue(status?.conditions, "Established");
-  };
   // `flotilla chaos install` takes the last definition, that of WorkflowNode, as the sign that all others exist.
-  const established = [...(await Promise.all(DEFINITIONS.slice(0, -1).map(apply))), await apply(DEFINITIONS.at(-1)!)];
-  if (established.includes(false)) throw new Error("the API server does not serve them yet");
+  for (const definition of DEFINITIONS.filter((each) => !applied.has(each))) {
+    await api.patch(CustomResourceDefinitions, definition.metadata.name!, { type: "apply", body: definition }, options);
+    applied.add(definition);
+  }
+  for (const { metadata } of DEFINITIONS) {
+    const { status } = await api.get(CustomResourceDefinitions, metadata.name!);
+    if (!isConditionTrue(status?.conditions, "Established")) throw new Error("the API server does not serve them yet");
+  }
 }
