@@ -2,7 +2,10 @@
 import { RE2JS } from "@bufbuild/re2";
 
 const CACHE_MAX = 1_000;
+/** An instruction takes about 600 bytes, so the size of the cached programs is limited, too. */
+const CACHED_INSTRUCTIONS_MAX = 150_000;
 const cache = new Map<string, RE2JS>();
+let cachedInstructions = 0;
 
 /**
  * Compiles a pattern.
@@ -11,9 +14,13 @@ const cache = new Map<string, RE2JS>();
 export function compilePattern(pattern: string): RE2JS {
   let compiled = cache.get(pattern);
   if (!compiled) {
-    checkProgramSize(pattern);
+    const size = checkProgramSize(pattern);
     compiled = RE2JS.compile(pattern);
-    if (cache.size >= CACHE_MAX) cache.delete(cache.keys().next().value!);
+    if (cache.size >= CACHE_MAX || cachedInstructions + size > CACHED_INSTRUCTIONS_MAX) {
+      cache.clear();
+      cachedInstructions = 0;
+    }
+    cachedInstructions += size;
     cache.set(pattern, compiled);
   }
   return compiled;
@@ -28,7 +35,7 @@ const PATTERN_PARTS = /\\.|\[\^?\]?(?:\\.|[^\]\\])*\]?|\{(\d{1,4})(?:,(\d{0,4}))
  * Estimates the size of a pattern's program without compiling it.
  * @throws Error with the message of Go's regexp if it is too large
  */
-export function checkProgramSize(pattern: string): void {
+export function checkProgramSize(pattern: string): number {
   const tooLarge = () => new Error("error parsing regexp: expression too large");
   if (pattern.length > INSTRUCTIONS_MAX) throw tooLarge();
   const groupStarts: number[] = [];
@@ -43,6 +50,7 @@ export function checkProgramSize(pattern: string): void {
     } else size += lastPart * Math.max(Number(max || min) - 1, 0);
     if (size > INSTRUCTIONS_MAX) throw tooLarge();
   }
+  return size;
 }
 
 /** Returns whether the pattern matches anywhere in the text, as JSON Schema defines it. */
