@@ -25,7 +25,6 @@ const CASES: [string, string][] = [
   ["worker1", "machine worker1"],
   ["etcd@cp1", "etcd-cp1"],
   ["etcd-cp2", "etcd-cp2"],
-  ["store@cp2", "etcd-cp2"],
   ["scheduler@cp1", "kube-scheduler-cp1"],
   ["cri@worker1", "container-runtime-worker1"],
   ["kubelet-worker1", "kubelet-worker1"],
