@@ -1,10 +1,12 @@
-// Makes the pages of the site's documentation: README.md, docs/*.md, and every other document to which one of them leads.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+// Makes the pages of the site's documentation: the index docs/README.md, and every document that is reachable from it.
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path/posix";
 import { Marked } from "marked";
 
+const INDEX = "docs/README.md";
+
 /** "docs/live-page.md" becomes docs/live-page.html, and all others are below docs/, too: docs/packages/raft/README.html. */
-const pageOf = (path) => join("docs", path.replace(/^docs\//, "").replace(/\.md$/, ".html"));
+const pageOf = (path) => (path === INDEX ? "docs/index.html" : join("docs", path.replace(/^docs\//, "").replace(/\.md$/, ".html")));
 
 /**
  * Returns the files of the documentation by their paths in the site.
@@ -13,13 +15,7 @@ const pageOf = (path) => join("docs", path.replace(/^docs\//, "").replace(/\.md$
  */
 export function documentPages(root, { style, icon }) {
   const files = new Map();
-  const waiting = [
-    "README.md",
-    ...readdirSync(join(root, "docs"))
-      .filter((name) => name.endsWith(".md"))
-      .map((name) => `docs/${name}`),
-  ];
-  const titles = new Map();
+  const waiting = [INDEX];
   for (const path of waiting) {
     const text = readFileSync(join(root, path), "utf8");
     /** Returns where a link leads in the site, or undefined if it leads to a source. */
@@ -33,29 +29,16 @@ export function documentPages(root, { style, icon }) {
       if (!isDocument) files.set(pageOf(found), readFileSync(join(root, found)));
       return relative(dirname(pageOf(path)), pageOf(found)) + (anchor ? `#${anchor}` : "");
     };
-    const { html, title, about } = render(text, target);
-    titles.set(path, { title, about });
+    const { html, title } = render(text, target);
     files.set(pageOf(path), page({ title, html, up: relative(dirname(pageOf(path)), "."), style, icon }));
   }
-  const list = waiting.filter((path) => /^docs\//.test(path)).sort((a, b) => order(root, a) - order(root, b));
-  const html = `<h1>Documentation</h1><p><a href="README.html">What Flotilla is, and how to start it</a></p><dl>${list
-    .map((path) => `<dt><a href="${relative("docs", pageOf(path))}">${titles.get(path).title}</a></dt><dd>${titles.get(path).about}</dd>`)
-    .join("\n")}</dl>`;
-  files.set("docs/index.html", page({ title: "Documentation", html, up: "..", style, icon }));
   return files;
-}
-
-/** Documents are in the order in which README.md mentions them. */
-function order(root, path) {
-  const at = readFileSync(join(root, "README.md"), "utf8").indexOf(path);
-  return at < 0 ? Number.POSITIVE_INFINITY : at;
 }
 
 const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
 
 function render(text, target) {
   let title = "";
-  let about = "";
   const anchors = new Set();
   const marked = new Marked({
     renderer: {
@@ -64,10 +47,6 @@ function render(text, target) {
         const plain = this.parser.parseInline(tokens, this.parser.textRenderer);
         if (depth === 1) title ||= plain;
         return `<h${depth} id="${anchorOf(plain, anchors)}">${html}</h${depth}>\n`;
-      },
-      paragraph({ tokens }) {
-        about ||= this.parser.parseInline(tokens, this.parser.textRenderer);
-        return `<p>${this.parser.parseInline(tokens)}</p>\n`;
       },
       link({ href, tokens }) {
         const to = target(href);
@@ -85,8 +64,7 @@ function render(text, target) {
     .replaceAll("<table>", '<div class="table" tabindex="0"><table>')
     .replaceAll("</table>", "</table></div>")
     .replaceAll("<pre>", '<pre tabindex="0">');
-  // The list of all documents has the first sentence of each.
-  return { html, title: escaped(title), about: escaped(/^.*?[.:](?=\s|$)/s.exec(about)?.[0] ?? about) };
+  return { html, title: escaped(title) };
 }
 
 /** Returns the anchor of a heading, as GitHub makes it. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { imports, sources, TEST_FOLDER } from "./sources.ts";
 
-/** For each room, the Flotilla rooms that it may import. ARCHITECTURE.md explains why. */
+/** For each room, the Flotilla rooms that it may import. docs/design/packages.md explains why. */
 const ARROWS: Record<string, string[]> = {
   "packages/base": [],
   "packages/raft": ["base"],

@@ -33,8 +33,14 @@ test("each room has a README, to which ARCHITECTURE.md links, and which links to
   const overview = new Set(parts(documents.get("ARCHITECTURE.md")!).links);
   const missing = [...rooms].filter((room) => {
     const links = parts(documents.get(`${room}/README.md`) ?? "").links;
-    return !overview.has(`${room}/README.md`) || !links.some((link) => link.startsWith("../../ARCHITECTURE.md#"));
+    return !overview.has(`${room}/README.md`) || !links.some((link) => link.startsWith("../../docs/design/"));
   });
+  assert.deepEqual(missing, []);
+});
+
+test("docs/README.md links to every page in docs/", () => {
+  const listed = new Set(parts(documents.get("docs/README.md")!).links.map((link) => join("docs", link)));
+  const missing = [...documents.keys()].filter((path) => path.startsWith("docs/") && path !== "docs/README.md" && !listed.has(path));
   assert.deepEqual(missing, []);
 });
 

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { imports, type Source, sources } from "./sources.ts";
 
 /**
- * The layers of the API server, from top to bottom. Files of one layer may only import files of lower layers. ARCHITECTURE.md
- * shows the path of a request through them. New folders must be added here.
+ * The layers of the API server, from top to bottom. Files of one layer may only import files of lower layers.
+ * docs/design/api-server.md shows the path of a request through them. New folders must be added here.
  */
 const API_SERVER: readonly string[][] = [
   ["main.ts", "index.ts"],

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 
-/** Paths of everything that belongs to one cluster; ARCHITECTURE.md explains them under "machine root". */
+/** Paths of everything that belongs to one cluster; docs/design/interfaces.md explains them under "Files". */
 export interface Layout {
   state: string;
   /**

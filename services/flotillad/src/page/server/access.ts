@@ -14,7 +14,7 @@ export interface Refusal {
 
 /**
  * Decides who may use the page. Whoever may use it has a shell on this host, so only the link with the token opens it. The cookie
- * and the secret path are derived from the token. ARCHITECTURE.md explains why there is a secret path.
+ * and the secret path are derived from the token. docs/design/chaos-and-dashboard.md explains why there is a secret path.
  */
 export class Access {
   /** The path below which everything is, such as "/x8Jk…/". */
