@@ -8,7 +8,7 @@ IMAGE="${1:-flotilla/machine:dev}"
 NODE=node_modules/node/bin/node
 
 node scripts/start.mjs --prepare
-command -v docker >/dev/null || { echo "docker is not here; the image needs it" >&2; exit 1; }
+command -v docker >/dev/null || { echo "docker not found; it is required to build the image" >&2; exit 1; }
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -48,17 +48,17 @@ if command -v busybox >/dev/null; then
   take "$(command -v busybox)" /usr/bin/busybox
   mkdir -p "$root/opt/busybox"
   busybox --install -s "$root/opt/busybox"
-else echo "there is no busybox here: in containers of this image, most labs won't work" >&2; fi
+else echo "busybox not found: in containers of this image, most labs won't work" >&2; fi
 KUBECTL=${KUBECTL:-$(command -v kubectl || true)}
 if [ -x "$KUBECTL" ]; then take "$KUBECTL" /usr/bin/kubectl
-else echo "there is no kubectl here: in containers of this image, labs and the terminals of pods won't work" >&2; fi
+else echo "kubectl not found: in containers of this image, labs and the terminals of pods won't work" >&2; fi
 # A lab makes an image with Redis.
 if redis=$(examples/dockercoins/find-redis.sh "$PWD/examples/dockercoins/dist/redis-packages"); then
   LD_LIBRARY_PATH=$(ls -d "${redis%/usr/bin/*}"/usr/lib/*-linux-gnu 2>/dev/null || true)
   export LD_LIBRARY_PATH
   take "$redis" /usr/bin/redis-server
   unset LD_LIBRARY_PATH
-else echo "there is no redis-server here: in containers of this image, the lab about DockerCoins won't work" >&2; fi
+else echo "redis-server not found: in containers of this image, the lab about DockerCoins won't work" >&2; fi
 # xtables finds its extensions at run time.
 for extensions in /usr/lib/*/xtables; do [ -d "$extensions" ] && cp -R --parents "$extensions" "$root" 2>/dev/null || true; done
 

@@ -25,7 +25,7 @@ own_system() {
 has_rights() {
   unshare --mount --net true 2>/dev/null && return
   cat >&2 <<'TEXT'
-This container isn't allowed to make networks and mounts, which a cluster needs. Start it again with --privileged, or with these options:
+This container isn't allowed to create network namespaces and mounts, which a cluster needs. Run it with --privileged, or with these options:
   --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_NICE --cap-add SYS_PTRACE \
   --security-opt seccomp=unconfined --security-opt apparmor=unconfined --device-cgroup-rule "c 10:200 rwm"
 TEXT
@@ -40,7 +40,7 @@ cluster_exists() {
 # Docker Compose goes on starting a container that has failed, so only its log can tell what to do.
 explain_options() {
   case ${FLOTILLA_REMOVAL:-} in *compose*) ;; *) return ;; esac
-  echo "No cluster was made. docker-compose.yml takes these options from variables such as FLOTILLA_WORKERS, which the file .env or your shell sets. Correct them, then run: docker compose up -d" >&2
+  echo "No cluster was created. docker-compose.yml takes these options from variables such as FLOTILLA_WORKERS, which the file .env or your shell sets. Correct them, then run: docker compose up -d" >&2
 }
 
 # On a very busy machine, `flotilla up` may run out of time. It then goes on where it was. Other problems need somebody to act, such as a
@@ -66,7 +66,7 @@ wanted() {
 
 whole_cluster() {
   if [ -e "$FLOTILLA_HOME/pki" ] || [ -e "$FLOTILLA_HOME/compose/pki" ]; then
-    echo "This volume has a cluster of an earlier version of docker-compose.yml, which can't go on here. Remove it with: docker compose down -v" >&2
+    echo "This volume contains a cluster from an earlier version of docker-compose.yml, which is incompatible. Remove it with: docker compose down -v" >&2
     exit 1
   fi
   own_system

@@ -39,7 +39,7 @@ export function installCommands(say, commands, install = installPackages) {
   const command = install(say, more);
   if (!command) return;
   if (isRoot && onPath("apt-get")) throw new Error(`packages could not be installed: ${command}`);
-  say(`this machine lacks programs; install them, for example with: ${command}`);
+  say(`this host lacks programs; install them, for example with: ${command}`);
 }
 
 const dockerAnswers = () => spawnSync("docker", ["version", "--format", "{{.Server.Version}}"], { stdio: "ignore" }).status === 0;
@@ -82,7 +82,7 @@ export function openTun(say) {
 export function run(command, args, env = {}) {
   const result = spawnSync(command, args, { cwd: ROOT, stdio: ["ignore", "inherit", "inherit"], env: { ...process.env, ...env } });
   if (result.error) throw new Error(`${command} could not be run: ${result.error.message}`);
-  if (result.status !== 0) throw new Error(`${command} ${args.join(" ")} ended with ${result.status ?? result.signal}`);
+  if (result.status !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${result.status ?? result.signal}`);
 }
 
 /**

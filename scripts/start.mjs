@@ -12,7 +12,7 @@ const say = (text) => process.stderr.write(`${text}\n`);
 function run(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });
   if (result.error) return { ok: false, why: result.error.message };
-  return { ok: result.status === 0, why: `${command} ${args.join(" ")} ended with ${result.status ?? result.signal}` };
+  return { ok: result.status === 0, why: `${command} ${args.join(" ")} exited with ${result.status ?? result.signal}` };
 }
 
 function stop(why, next) {
@@ -40,18 +40,19 @@ function installPackages() {
   const result = run("npm", ["install", "--no-save", "--no-audit", "--no-fund", "--loglevel=error"], {
     stdio: ["ignore", "ignore", "inherit"],
   });
-  if (!result.ok) stop(result.why, "Is the package registry reachable? Try `npm install` by hand.");
+  if (!result.ok) stop(result.why, "Is the package registry reachable? Try `npm install` manually.");
   // npm doesn't update the file's time if nothing had to be installed.
   if (existsSync(mark)) utimesSync(mark, new Date(), new Date());
-  if (!existsSync(join(root, "node_modules/node/bin/node"))) stop("npm did not bring the pinned Node", "Try: npm rebuild node");
+  if (!existsSync(join(root, "node_modules/node/bin/node")))
+    stop("npm did not install the pinned Node.js version", "Try: npm rebuild node");
 }
 
 function installSystem() {
   if (process.platform !== "linux") {
-    stop("machines are Linux network namespaces, and this is not Linux", "Use Docker instead: docker compose up");
+    stop("nodes are Linux network namespaces, and this is not Linux", "Use Docker instead: docker compose up");
   }
   const command = installSystemPackages((text) => say(` • ${text}`));
-  if (command) stop("this machine lacks programs for the cluster's network", `Install them, for example with: ${command}`);
+  if (command) stop("this host is missing tools that cluster networking requires", `Install them, for example with: ${command}`);
 }
 
 function newestSource(folder) {
@@ -77,7 +78,7 @@ installPackages();
 installSystem();
 build();
 if (process.argv[2] === "--prepare") process.exit(0);
-if (!onPath("kubectl")) say(" • There is no kubectl here; get one from https://kubernetes.io/docs/tasks/tools/");
+if (!onPath("kubectl")) say(" • kubectl not found; install it from https://kubernetes.io/docs/tasks/tools/");
 const result = spawnSync(join(root, "flotilla"), ["up", ...process.argv.slice(2)], {
   stdio: "inherit",
   env: { ...process.env, FLOTILLA_COMMAND: "./flotilla" },

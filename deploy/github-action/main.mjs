@@ -11,7 +11,7 @@ function run(command, args) {
   console.log(`[command]${command} ${args.join(" ")}`);
   const { status, error } = spawnSync(command, args, { stdio: "inherit" });
   if (status === 0) return;
-  console.log(`::error::${command} ${args.join(" ")} ${error ? `could not be run: ${error.message}` : `ended with ${status}`}`);
+  console.log(`::error::${command} ${args.join(" ")} ${error ? `could not be run: ${error.message}` : `exited with ${status}`}`);
   process.exit(1);
 }
 

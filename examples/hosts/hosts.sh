@@ -1,16 +1,16 @@
 #!/bin/sh
-# Makes small hosts on this Linux machine, on which `flotilla init` and `flotilla join` can be tried. It needs root.
+# Creates simulated hosts on this Linux computer for trying `flotilla init` and `flotilla join`. Requires root.
 #
-#   flotilla hosts up berlin madrid     starts hosts, each in a network of its own with a firewall, and a router between them
-#   flotilla hosts up --nat rome        starts a host behind a router of its own, which hides it from the others
-#   flotilla hosts enter berlin         opens a shell on a host; with a command behind it, runs that
-#   flotilla hosts off berlin           switches a host off, like a power failure; up starts it again
+#   flotilla hosts up berlin madrid     starts hosts, each in its own network with a firewall, and a router between them
+#   flotilla hosts up --nat rome        starts a host behind its own NAT router
+#   flotilla hosts enter berlin         opens a shell on a host, or runs the given command
+#   flotilla hosts off berlin           powers off a host, like a power failure; up restarts it
 #   flotilla hosts down                 removes all of them
 #
 #   [berlin 10.61.1.2] ── 10.61.1.1 [router] 10.61.2.1 ── [madrid 10.61.2.2]
 #                                   10.61.3.1 ── 10.61.3.2 [router with NAT] 192.168.1.1 ── [rome 192.168.1.2]
 #
-# Each host has its own network, processes, name, /etc, /var/lib, /var/log and /run. Programs are this machine's. HOSTS_DIR is the folder
+# Each host has its own network, processes, hostname, /etc, /var/lib, /var/log and /run. Binaries are shared. HOSTS_DIR is the directory
 # for all of this.
 set -eu
 dir=${HOSTS_DIR:-/var/lib/flotilla-hosts}
@@ -182,7 +182,7 @@ case $command in
   enter)
     name=${1:?which host?}
     shift
-    runs "$name" || { echo "$name doesn't run: flotilla hosts up $name" >&2; exit 1; }
+    runs "$name" || { echo "$name is not running; start it with: flotilla hosts up $name" >&2; exit 1; }
     [ $# -gt 0 ] || set -- env "PS1=$name# " sh
     # The command is `flotilla` on all hosts, also in what it prints.
     PATH=$PATH:$(cd "$(dirname "$0")/../.." && pwd)

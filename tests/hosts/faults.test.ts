@@ -65,7 +65,7 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     const { podIP } = JSON.parse(await kube(["get", "pod", "there", "-o", "json"])).status;
     const fetch = () => berlin.sh(`timeout 3 busybox wget -q -O - http://${podIP}:8080/`);
     await eventually("the pod on the other host answers", fetch);
-    assert.match(await flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", "20s"), /end it earlier with: flotilla chaos stop/);
+    assert.match(await flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", "20s"), /stop it early with: flotilla chaos stop/);
     await assert.rejects(fetch(), "nothing gets there");
     await eventually("the fault has lost packets", async () => /packets lost/.test(await flotilla("chaos", "ls")));
     await eventually("the pod answers again", fetch);
@@ -131,6 +131,6 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
 
   test("a host that dies is reported", async () => {
     madrid.powerOff();
-    await eventually("status says so", async () => /^Warning: madrid has been silent/m.test(await flotilla("status")));
+    await eventually("status says so", async () => /^Warning: madrid has stopped reporting/m.test(await flotilla("status")));
   });
 });

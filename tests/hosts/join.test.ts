@@ -74,7 +74,7 @@ nft add table ip flotilla-mine`);
     assert.equal(expired.code, 1);
     assert.match(expired.stderr, /: could not find a JWS signature in the cluster-info ConfigMap for token ID "[a-z0-9]{6}"$/m);
     const behindNat = await worker.flotilla(...command, "--behind-nat");
-    assert.match(behindNat.stderr, /--behind-nat: only encrypted packets can pass a router with NAT/);
+    assert.match(behindNat.stderr, /--behind-nat: only encrypted packets can traverse NAT/);
     assert.deepEqual(await worker.traces(), clean, "nothing was changed");
   });
 

@@ -93,7 +93,7 @@ describe("what a cluster over several hosts has confirmed", { concurrency: 1, sk
     await eventually("writes go on", () => confirmed.size > before + 5, RECOVERY_MS);
     await eventually(
       "status names the host",
-      async () => /^Warning: paris has been silent/m.test(success(await at("berlin").flotilla("status"))),
+      async () => /^Warning: paris has stopped reporting/m.test(success(await at("berlin").flotilla("status"))),
       RECOVERY_MS,
     );
   });

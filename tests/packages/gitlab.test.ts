@@ -49,5 +49,5 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: whyNot() }, 
   const printed = await play([...job.before_script, ...job.script]);
   assert.match(printed, /worker2 +Ready/);
   assert.match(printed, /configmap\/colours created/);
-  assert.match(await play(job.after_script), /Cluster "flotilla" is gone/);
+  assert.match(await play(job.after_script), /Cluster "flotilla" deleted/);
 });

@@ -67,7 +67,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     const starting = cluster.tryFlotilla(["start", "worker1"]);
     await eventually("the start has begun", async () => !JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).down.length);
     await cluster.flotilla(["stop"]);
-    assert.match((await starting).stderr, /the start was given up/);
+    assert.match((await starting).stderr, /startup was aborted/);
   });
 
   test("up names a damaged file that it needs", async () => {
@@ -131,7 +131,7 @@ for (const uid of [undefined, 65534]) {
     const file = join(cluster.stateFolder, cluster.name, "cluster.json");
     await eventually("the start has begun", async () => !JSON.parse(readFileSync(file, "utf8")).down.length);
     await cluster.flotilla(["down"]);
-    assert.match((await starting).stderr, /flotillad ended meanwhile/);
+    assert.match((await starting).stderr, /flotillad exited unexpectedly/);
     assert.deepEqual(processesIn(cluster.home), []);
     assert.deepEqual(readdirSync(cluster.stateFolder), []);
   });

@@ -7,7 +7,7 @@ if (["up", "init", "join"].includes(command) && process.platform === "linux" && 
   const say = (text) => process.stderr.write(` • ${text}\n`);
   const byHand = installSystemPackages(say);
   if (byHand) {
-    process.stderr.write(` ✗ this machine lacks programs for the cluster's network\n   Install them, for example with: ${byHand}\n`);
+    process.stderr.write(` ✗ this host is missing tools that cluster networking requires\n   Install them, for example with: ${byHand}\n`);
     process.exit(1);
   }
 }

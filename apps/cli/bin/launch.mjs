@@ -28,7 +28,7 @@ function pinnedNode() {
   const pinned = installedNode();
   if (pinned) return pinned;
   process.stderr.write(
-    `flotilla needs Node ${MAJOR_NEEDED}, and this is ${process.version}. Run "npm install" in ${root}: it brings its own.\n`,
+    `flotilla needs Node ${MAJOR_NEEDED}, and this is ${process.version}. Run "npm install" in ${root}: it installs the right version.\n`,
   );
   process.exit(1);
 }

@@ -40,7 +40,7 @@ export async function withControl<T>(
   if (!create && !clusterExists(settings)) {
     const others = options.name ? [] : clustersIn(dirname(settings.stateDir));
     const choose = others.length > 0 ? `choose another with --name (${others.join(", ")}), or ` : "";
-    throw new NoClusterError(`there is no cluster "${settings.name}"; ${choose}make it with: flotilla up`);
+    throw new NoClusterError(`there is no cluster "${settings.name}"; ${choose}create it with: flotilla up`);
   }
   const control = await connectDaemon(settings, context.around, context.clock);
   try {

@@ -16,8 +16,8 @@ export class ControlError extends Error {
 function toControlError(error: unknown): Error {
   if (!(error instanceof RpcError)) return error as Error;
   const { code, message } = error;
-  if (code === Code.UNAVAILABLE) return new ControlError("flotillad ended meanwhile; see its log, or run the command again", false);
-  if (code === Code.UNIMPLEMENTED) return new ControlError("clusters over several hosts don't have this command yet", true);
+  if (code === Code.UNAVAILABLE) return new ControlError("flotillad exited unexpectedly; see its log, or run the command again", false);
+  if (code === Code.UNIMPLEMENTED) return new ControlError("this command is not supported on multi-host clusters yet", true);
   return new ControlError(message, code === Code.INVALID_ARGUMENT);
 }
 

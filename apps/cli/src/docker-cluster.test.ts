@@ -81,7 +81,7 @@ test("a container that doesn't run is no reason to make another cluster", async 
     assert.deepEqual([code, ran], [1, []]);
     return told;
   };
-  assert.match(await told("house-flotilla-1 exited house\n"), /doesn't run \(exited\).* docker compose up -d/);
+  assert.match(await told("house-flotilla-1 exited house\n"), /is not running \(exited\).* docker compose up -d/);
   assert.match(await told("mine exited \n"), /docker start mine/);
   assert.match(await told("mine paused \n"), /docker unpause mine/);
   assert.match(await told("mine restarting \n"), /can't start its cluster.* docker logs --tail 9 mine/);

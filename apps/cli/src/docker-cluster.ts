@@ -13,7 +13,7 @@ export interface DockerPorts {
 }
 
 /** These make or remove a cluster on this machine itself, or only print help. */
-const LOCAL = new Set(["up", "help", "--help", "-h", "--version", "-V"]);
+const LOCAL = new Set(["up", "completion", "__complete", "help", "--help", "-h", "--version", "-V"]);
 /** Commands that read files of this machine, which the container can't see. */
 const READS_FILES = /^(image (load|add)|chaos run) /;
 /** Commands that write a file into the present folder. In the container, nobody would find it. */
@@ -42,16 +42,16 @@ async function findContainer(run: RunProgram): Promise<Container | undefined> {
   const found = running.length > 0 ? running : all;
   if (found.length > 1) {
     const names = found.map(({ name }) => name);
-    throw new Error(`several containers have a cluster (${names.join(", ")}); say which one: docker exec ${names[0]} flotilla …`);
+    throw new Error(`several containers have a cluster (${names.join(", ")}); specify one: docker exec ${names[0]} flotilla …`);
   }
   return found[0];
 }
 
 /** Tells that nobody can answer in the container, and how it goes on. */
 function notRunning({ name, state, isCompose }: Container): string {
-  if (state === "restarting") return `The container ${name} can't start its cluster. This tells why: docker logs --tail 9 ${name}\n`;
+  if (state === "restarting") return `The container ${name} can't start its cluster. See the logs: docker logs --tail 9 ${name}\n`;
   const command = state === "paused" ? `docker unpause ${name}` : isCompose ? "docker compose up -d" : `docker start ${name}`;
-  return `The cluster is in the container ${name}, which doesn't run (${state}). It goes on with: ${command}\n`;
+  return `The cluster is in the container ${name}, which is not running (${state}). Start it with: ${command}\n`;
 }
 
 /**

@@ -138,7 +138,7 @@ async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => 
   // If the file is a symbolic link, its target is replaced and the link stays.
   const target = realPath(file);
   if (statSync(target, { throwIfNoEntry: false })?.isFile() === false) {
-    throw new Error(`${file} is not a regular file; name another kubeconfig with --kubeconfig`);
+    throw new Error(`${file} is not a regular file; specify another kubeconfig with --kubeconfig`);
   }
   const owner = ownerFor(target);
   makeDirectory(dirname(target), owner);
@@ -177,7 +177,7 @@ function parseDoc(file: string, text: string): KubeconfigDoc {
     if (typeof doc !== "object" || Array.isArray(doc)) throw new Error("not a mapping");
     return doc as KubeconfigDoc;
   } catch (error) {
-    throw new Error(`${file} is not a kubeconfig (${(error as Error).message}); mend it, or name another with --kubeconfig`, {
+    throw new Error(`${file} is not a kubeconfig (${(error as Error).message}); fix it, or specify another with --kubeconfig`, {
       cause: error,
     });
   }
@@ -191,7 +191,7 @@ async function takeLock(lock: string, clock: Clock): Promise<void> {
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-      if (clock.monotonic() > end_ms) throw new Error(`${lock} is held by somebody else; remove it if nobody does`);
+      if (clock.monotonic() > end_ms) throw new Error(`${lock} is held by another process; remove it if it is stale`);
       await sleep(clock, 20);
     }
   }

@@ -22,18 +22,26 @@ async function cliIn(place: { removal?: string; dist?: string }, ...argv: string
 
 /** Command line, expected exit code and expected output. */
 const CASES: [string, number, RegExp][] = [
-  ["--help", 0, /up .*bring up a cluster/],
+  ["--help", 0, /Manage clusters:\n +up +Create or update a cluster \(idempotent\)\n +\$ \.\/flotilla up --workers 2\n/],
+  ["completion bash", 0, /complete -o default -F _flotilla flotilla/],
+  ["completion zsh", 0, /compdef _flotilla flotilla/],
+  ["completion fish", 0, /complete -c flotilla/],
+  ["completion csh", 2, /Allowed choices are bash, zsh, fish/],
+  ["__complete --", 0, /^status$/m],
+  ["__complete -- image", 0, /^pull$/m],
+  ["__complete -- up --name b", 0, /^--workers$/m],
+  ["__complete -- up --runtime", 0, /^docker\nprocess\ncontainerd\n$/],
   ["--version", 0, /\d+\.\d+\.\d+/],
   ["up --help", 0, /--control-planes <n>/],
   ["kill --help", 0, /etcd-leader/],
   ["nonsense", 2, /unknown command 'nonsense'/],
-  ["up --workers many", 2, /Use a whole number from 0 to 179/],
+  ["up --workers many", 2, /Use an integer from 0 to 179/],
   ["up --runtime podman", 2, /Allowed choices are docker, process, containerd/],
   ["up --name UPPER", 2, /--name "UPPER": use up to 32 lower-case letters/],
   ["status -o yaml", 2, /use text or json/],
   ["kill", 2, /missing required argument 'target'/],
   [`status --state-dir /${"long/".repeat(20)}`, 2, /too long a path for unix sockets/],
-  ["status", 1, /there is no cluster "flotilla"; make it with: \.\/flotilla up\n/],
+  ["status", 1, /there is no cluster "flotilla"; create it with: \.\/flotilla up\n/],
   ["status --name b", 1, /\.\/flotilla up --name b\n/],
   ["down", 0, /nothing to do/],
 ];
@@ -94,12 +102,15 @@ for (const line of [
   "ssh worker1 --name=b -- ls -l",
 ]) {
   test(`flotilla ${line}: applies to cluster b`, async () => {
-    assert.match((await cli(...line.split(" "))).text, /there is no cluster "b"; make it with: \.\/flotilla up --name b\n/);
+    assert.match((await cli(...line.split(" "))).text, /there is no cluster "b"; create it with: \.\/flotilla up --name b\n/);
   });
 }
 
 test("flotilla ssh worker1 ls --name c: the option belongs to ls", async () => {
-  assert.match((await cli("ssh", "worker1", "ls", "--name", "c")).text, /there is no cluster "flotilla"; make it with: \.\/flotilla up\n/);
+  assert.match(
+    (await cli("ssh", "worker1", "ls", "--name", "c")).text,
+    /there is no cluster "flotilla"; create it with: \.\/flotilla up\n/,
+  );
 });
 
 for (const command of ["up", "down"]) {
@@ -141,4 +152,11 @@ test("flotilla down: the context of a cluster with the same name in another stat
   assert.match(readFileSync(file, "utf8"), /flotilla-a/);
   await cli("down", "--name", "a", "--kubeconfig", file, "--state-dir", join(home, "first"));
   assert.doesNotMatch(readFileSync(file, "utf8"), /flotilla-a/);
+});
+
+test("flotilla --help: every command has a group and an example", async () => {
+  const { text } = await cli("--help");
+  assert.doesNotMatch(text, /^Commands:/m);
+  const commands = (await cli("__complete")).text.split("\n").filter((word) => /^[a-z]/.test(word) && word !== "help");
+  for (const name of commands) assert.ok(text.includes(`$ ./flotilla ${name} `), name);
 });

@@ -3,6 +3,7 @@ import { actCommands } from "./commands/act.ts";
 import { chaosCommands } from "./commands/chaos.ts";
 import { cloudCommands } from "./commands/cloud.ts";
 import { clusterCommands } from "./commands/cluster.ts";
+import { completionCommands } from "./commands/completion.ts";
 import { federationCommands } from "./commands/federation.ts";
 import { hostCommands } from "./commands/host.ts";
 import { imageCommands } from "./commands/image.ts";
@@ -12,12 +13,13 @@ import { lookCommands } from "./commands/look.ts";
 import { timelineCommand } from "./commands/timeline.ts";
 import { whyCommand } from "./commands/why.ts";
 import { type Context, withControl } from "./context.ts";
+import { groupCommands } from "./help.ts";
 import { spellHints } from "./hints.ts";
 import { runCommands } from "./run-commands.ts";
 import { DEFAULT_NAME } from "./which-cluster.ts";
 import { withApi } from "./why/with-api.ts";
 
-/** All commands, in the order of `flotilla --help`. */
+/** Adds all commands. */
 function addCommands(program: Command, context: Context): void {
   clusterCommands(program, context);
   lookCommands(program, context);
@@ -34,6 +36,8 @@ function addCommands(program: Command, context: Context): void {
   });
   labCommands(program, context);
   hostCommands(program, context);
+  completionCommands(program, context);
+  groupCommands(program);
 }
 
 /** Runs one command line and resolves to the exit code. */

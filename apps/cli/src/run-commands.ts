@@ -9,16 +9,16 @@ const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
 function createProgram(context: CommandContext, add: (program: Command) => void): Command {
   const program = new Command(context.around.command)
-    .description("A whole Kubernetes cluster of small real processes on this machine.")
+    .description("Run a multi-node Kubernetes cluster of small, real processes on this host.")
     .version(FLOTILLA_VERSION)
     .enablePositionalOptions()
-    .showHelpAfterError("(add --help for what it takes)")
+    .showHelpAfterError("(add --help for usage)")
     .configureOutput({ writeOut: context.print, writeErr: context.tell })
     .exitOverride();
   add(program);
   for (const command of [program, ...program.commands, ...program.commands.flatMap((c) => c.commands)]) {
     command.exitOverride().configureOutput({ writeOut: context.print, writeErr: context.tell });
-    command.showHelpAfterError("(add --help for what it takes)");
+    command.showHelpAfterError("(add --help for usage)");
   }
   return program;
 }

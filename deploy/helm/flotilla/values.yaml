@@ -1,12 +1,12 @@
 # The cluster that runs inside of the pod.
 controlPlanes: 3
 workers: 3
-# true: each machine is a pod of its own, with a disk of its own. So the cluster can be larger than a node, and a pod that is killed is a
-# machine without power. Faults are fewer then: docs/kubernetes.md says which.
+# true: each node runs in its own pod with its own volume. The cluster can then outgrow one node of the host cluster, and killing a pod
+# simulates a power failure. Fewer faults are supported in this mode: see docs/kubernetes.md.
 podPerMachine: false
 # "fast" replaces the pods of a dead node after half a minute instead of five.
 failover: default
-# Further fields of Flotilla's cluster file (docs/cluster-file.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
+# Additional fields of Flotilla's cluster file (docs/cluster-file.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
 clusterFile: {}
 
 image:
@@ -24,19 +24,19 @@ replicas: 1
 resources:
   requests: { cpu: "1", memory: 3Gi }
 
-# What each pod gets with podPerMachine.
+# Resources of each pod with podPerMachine.
 machineResources:
   requests: { cpu: 250m, memory: 1Gi }
-# With podPerMachine, addresses of the machines, and of the pods and Services of the cluster in them. Your own cluster must not use them.
+# With podPerMachine, the node, pod and Service CIDRs of the nested cluster. They must not overlap with those of the host cluster.
 ranges:
   machines: 10.200.0.0/16
   pods: 10.201.0.0/16
   services: 10.202.0.0/16
 
 persistence:
-  # Without it, the cluster is gone when its pod is.
+  # If disabled, the cluster's data is lost when its pod is deleted.
   enabled: true
-  # Empty: the default class of your cluster.
+  # Empty: the default StorageClass of your cluster.
   storageClassName: ""
   size: 10Gi
   accessModes: [ReadWriteOnce]
@@ -50,7 +50,7 @@ service:
   nodePorts: { api: "", page: "", services: "" }
   loadBalancerSourceRanges: []
 
-# Makes the live page reachable at a host name. Whoever has its link, with the token, controls the cluster in the pod.
+# Exposes the dashboard through an Ingress. Anyone who has its URL, including the token, controls the cluster in the pod.
 ingress:
   enabled: false
   className: ""
@@ -59,20 +59,20 @@ ingress:
   # The Secret with the certificate. Without one, browsers use http.
   tlsSecretName: ""
 
-# A Secret whose key `token` opens the live page. Without it, Flotilla makes a token, which `flotilla open --print` shows.
+# A Secret whose key `token` holds the dashboard's access token. If empty, Flotilla generates a token, which `flotilla open --print` shows.
 pageTokenSecret: ""
 
 # Experimental.
-# Installs no cluster, but the controller that makes one for each student of a Classroom (docs/kubernetes.md). The values above then
-# apply to the clusters of all students, and those of `ingress` to the entrance to their pages.
+# Instead of a cluster, installs the controller that creates one for each student of a Classroom (docs/kubernetes.md). The values above then
+# apply to the clusters of all students, and those of `ingress` to the Ingress for their dashboards.
 classroom:
   enabled: false
-  # Each student's page is at a name below this one. All of these names must lead to your Ingress controller.
+  # Each student's dashboard is at a subdomain of this domain. All subdomains must resolve to your Ingress controller.
   domain: class.example.com
   resources:
     requests: { cpu: 50m, memory: 128Mi }
 
-# Every privilege of the pod. docs/kubernetes.md says what each of them is for.
+# All privileges of the pod. docs/kubernetes.md explains why each is needed.
 securityContext:
   capabilities:
     drop: [ALL]
@@ -107,5 +107,5 @@ affinity: {}
 priorityClassName: ""
 # The command that removes the cluster, as Flotilla prints it. Empty: helm uninstall.
 removal: ""
-# Further environment variables, such as HTTPS_PROXY for the images that the cluster pulls.
+# Additional environment variables, such as HTTPS_PROXY for the images that the cluster pulls.
 env: []

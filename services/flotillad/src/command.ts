@@ -30,7 +30,7 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
     child.on("close", (code, signal) => {
       if (code === 0) return resolve(stdout);
       const printed = (stderr || stdout).trim();
-      reject(new CommandError(`${argv.join(" ")} ended with ${code ?? signal}: ${printed}`, printed));
+      reject(new CommandError(`${argv.join(" ")} exited with ${code ?? signal}: ${printed}`, printed));
     });
     child.stdin.on("error", () => {});
     child.stdin.end(options.stdin ?? "");

@@ -16,33 +16,33 @@ const NICE = -10;
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 const FLAGS = {
-  "state-dir": { type: "string", default: "", help: "the cluster's folder" },
+  "state-dir": { type: "string", default: "", help: "the cluster's directory" },
   remove: { type: "bool", default: false, help: "delete the cluster with its data and exit, as `flotilla down` does" },
-  "dist-dir": { type: "string", default: dirname(fileURLToPath(import.meta.url)), help: "the folder of the components' bundles" },
-  "cni-bin-dir": { type: "string", default: "/usr/lib/cni:/opt/cni/bin", help: "the folders of the CNI plug-ins, separated by colons" },
-  "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "where Docker answers" },
+  "dist-dir": { type: "string", default: dirname(fileURLToPath(import.meta.url)), help: "the directory of the components' bundles" },
+  "cni-bin-dir": { type: "string", default: "/usr/lib/cni:/opt/cni/bin", help: "the directories of the CNI plugins, separated by colons" },
+  "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "the Docker endpoint" },
   "docker-config": { type: "string", default: "", help: "the file in which `docker login` keeps credentials; default: in HOME" },
   "bind-address": {
     type: "string",
     default: "127.0.0.1",
-    help: "where the API, the live page and the port for Services listen; in a container 0.0.0.0, since Docker leads published ports to the container's own address",
+    help: "where the API, the dashboard and the port for Services listen; in a container 0.0.0.0, since Docker leads published ports to the container's own address",
   },
-  "page-port": { type: "int", default: 0, help: "the live page's port; 0 means the first free one from 7070 on" },
+  "page-port": { type: "int", default: 0, help: "the dashboard's port; 0 means the first free one from 7070 on" },
   "page-url": {
     type: "string",
     default: "",
-    help: "where browsers find the live page if a proxy leads there, such as https://cluster.example.com; default: http://127.0.0.1:PORT",
+    help: "where browsers find the dashboard if a proxy leads there, such as https://cluster.example.com; default: http://127.0.0.1:PORT",
   },
   "page-token-file": {
     type: "string",
     default: "",
     isFile: true,
-    help: "file with the token that opens the live page; default: a random one, which is kept in the cluster's folder",
+    help: "file with the token that opens the dashboard; default: a random one, which is kept in the cluster's directory",
   },
   "switches-dir": {
     type: "string",
     default: "",
-    help: "the folder in which Docker containers have their pipes that switch machines on and off (docker-compose.yml)",
+    help: "the directory with the pipes through which Docker containers power nodes on and off (docker-compose.yml)",
   },
 } as const satisfies FlagSpecs;
 
@@ -54,7 +54,7 @@ const withEnvironment = (argv: readonly string[]): string[] => [...flagsFromEnvi
 
 await runMain(
   "flotillad",
-  "Keeps the machines of one Flotilla cluster running and serves flotilla.control.v1 on <state-dir>/run/control.sock.",
+  "Keeps the nodes of one Flotilla cluster running and serves flotilla.control.v1 on <state-dir>/run/control.sock.",
   FLAGS,
   async (flags, ports) => {
     if (!flags["state-dir"].startsWith("/")) throw new Error("--state-dir must be an absolute path");

@@ -61,7 +61,7 @@ export function resolveTarget<C extends Component>(
   const split = at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtMachine(text, machines);
   if (split) {
     const [component, machine] = [COMPONENT_ALIASES[split[0]!] ?? split[0]!, split[1]!];
-    if (!machines.includes(machine)) return { kind: "unknown", why: `there is no machine "${machine}"; there are ${machines.join(", ")}` };
+    if (!machines.includes(machine)) return { kind: "unknown", why: `there is no node "${machine}"; there are ${machines.join(", ")}` };
     const found = components.filter((c) => c.machine === machine && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };
     const there = components.filter((c) => c.machine === machine).map((c) => c.component);
@@ -73,10 +73,10 @@ export function resolveTarget<C extends Component>(
   if (everywhere.length > 1) {
     return {
       kind: "unknown",
-      why: `"${text}" runs on several machines; say which: ${everywhere.map((c) => `${name}@${c.machine}`).join(", ")}`,
+      why: `"${text}" runs on several nodes; specify one: ${everywhere.map((c) => `${name}@${c.machine}`).join(", ")}`,
     };
   }
-  return { kind: "unknown", why: `there is no machine or component "${text}"; \`flotilla status\` lists them` };
+  return { kind: "unknown", why: `there is no node or component "${text}"; \`flotilla status\` lists them` };
 }
 
 function leaderTarget<C extends Component>(component: keyof Leaders, components: readonly C[], leaders: Leaders): Target<C> {

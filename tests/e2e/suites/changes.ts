@@ -15,13 +15,13 @@ export function changesSuite(cluster: TestCluster): void {
   test("up gives a component another flag, or says why it can't run with it and takes it back", async () => {
     await cluster.kubectl("config", "set-context", "--current", "--namespace=kube-public");
     const unknown = await cluster.tryFlotilla(["up", "--scheduler-flag", "nonsense=1"]);
-    assert.match(unknown.stderr, /kube-scheduler can't take these flags .*unknown flag: --nonsense/);
+    assert.match(unknown.stderr, /kube-scheduler rejected these flags .*unknown flag: --nonsense/);
     const missing = await cluster.tryFlotilla(["up", "--apiserver-flag", "encryption-provider-config=/no/such/file"]);
-    assert.match(missing.stderr, /kube-apiserver can't take these flags .*open \/no\/such\/file: no such file or directory/);
+    assert.match(missing.stderr, /kube-apiserver rejected these flags .*open \/no\/such\/file: no such file or directory/);
     const file = join(cluster.home, "encryption.yaml");
     writeFileSync(file, "kind: Nonsense\n");
     const impossible = await cluster.tryFlotilla(["up", "--apiserver-flag", `encryption-provider-config=${file}`]);
-    assert.match(impossible.stderr, /kube-apiserver on cp1 ends again and again: .* taken back/);
+    assert.match(impossible.stderr, /kube-apiserver on cp1 keeps crashing: .* rolled back/);
     await cluster.flotilla(["up", "--scheduler-flag", "v=1"]);
     await shows("kube-scheduler", "--v=1");
     const namespace = await cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
@@ -35,7 +35,7 @@ export function changesSuite(cluster: TestCluster): void {
     await cluster.flotilla(["stop", "cp1"]);
     writeFileSync(file, text.replace("--v=1", "--v=0"));
     const { stderr } = await cluster.tryFlotilla(["start", "cp1"]);
-    assert.match(stderr, /kube-scheduler.yaml was edited and stays as it is/);
+    assert.match(stderr, /kube-scheduler.yaml was edited and is left unchanged/);
     await shows("kube-scheduler", "--v=0");
     rmSync(file);
     await cluster.flotilla(["start", "cp1"]);

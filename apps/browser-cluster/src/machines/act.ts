@@ -42,7 +42,7 @@ export async function act(ports: HandPorts, action: ActRequest_Action, text: str
     ({ machine, component }) => partsOf(cluster).find((one) => one.machine === machine && one.component === component)!,
   );
   const dead = components.find(({ state }) => state === "exited");
-  if (dead) throw new UsageError(`${dead.name} does not run right now; try again`);
+  if (dead) throw new UsageError(`${dead.name} is not running; retry`);
   note(components.map(({ machine, component }): Key => `process/${machine}/${component}`));
   for (const part of parts) {
     if (action === ActRequest_Action.PAUSE) part.pause();
@@ -58,12 +58,12 @@ function actOnMachine(machine: PretendedMachine, action: ActRequest_Action): str
   const { name } = machine.facts;
   if (action === ActRequest_Action.KILL) {
     machine.switchOff();
-    return `killed ${name} and all that ran on it; bring it back with: flotilla start ${name}`;
+    return `killed ${name} and all of its processes; start it with: flotilla start ${name}`;
   }
   if (action === ActRequest_Action.PAUSE) {
-    if (machine.state === "dead") throw new UsageError(`${name} does not run; bring it back with: flotilla start ${name}`);
+    if (machine.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
     machine.pause();
-    return `paused ${name}; go on with: flotilla resume ${name}`;
+    return `paused ${name}; resume it with: flotilla resume ${name}`;
   }
   if (action === ActRequest_Action.RESUME && machine.state !== "dead") {
     machine.resume();
@@ -78,7 +78,7 @@ async function actOnPod({ cluster, live, uidOf }: HandPorts, action: ActRequest_
   const uid = await uidOf(pod);
   const runtime = cluster.machine(live.get(pod)?.machine ?? "")?.runtime;
   const name = pod.slice("pod/".length);
-  if (!uid || !runtime) throw new UsageError(`there is no pod "${name}" on any machine; see: kubectl get pods -A`);
+  if (!uid || !runtime) throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
   if (action === ActRequest_Action.PAUSE || action === ActRequest_Action.RESUME) throw onlyAtHome("Pausing a pod");
   const killed = runtime.kill(uid);
   if (killed.length === 0) throw new UsageError(`no container of ${name} runs just now`);
@@ -87,4 +87,4 @@ async function actOnPod({ cluster, live, uidOf }: HandPorts, action: ActRequest_
 
 /** The error for what a browser can't do. It names the command that brings up a cluster which can. */
 export const onlyAtHome = (what: string): UsageError =>
-  new UsageError(`${what} needs a cluster with real machines. On your own computer, this starts one: npm start`);
+  new UsageError(`${what} needs a cluster with real nodes. On your own computer, this starts one: npm start`);

@@ -66,7 +66,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
   if (lossPermille < 1000 || podFlows.length > 0) throw onlyAtHome("A network that is only slow or loses some packets");
   const urlsOf = (name: string): readonly string[] => {
     const machine = cluster.machine(name);
-    if (!machine) throw new UsageError(`there is no machine "${name}"`);
+    if (!machine) throw new UsageError(`there is no node "${name}"`);
     return machine.urls;
   };
   const pairs = flows.flatMap(({ from, to }) => urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)));
@@ -85,7 +85,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
 /** A good disk needs about a millisecond for a sync. */
 function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): Injected {
   const disk = cluster.members.get(machine)?.disk;
-  if (!disk) throw new UsageError(`${machine} has no member of the store`);
+  if (!disk) throw new UsageError(`${machine} has no etcd member`);
   return {
     async strike() {
       disk.slowness = delay_ms;

@@ -76,7 +76,7 @@ export function storePart(machine: string, member: SimMember, simulator: Simulat
     resume: () => member.resume(),
     switchOff() {
       isOn = false;
-      member.stop("the machine is off", true);
+      member.stop("the node is off", true);
     },
     switchOn() {
       isOn = true;

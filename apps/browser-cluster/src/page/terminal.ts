@@ -10,7 +10,7 @@ export function openTerminal(site: Site, socket: PageSocket, query: URLSearchPar
   const { clock, simulator, http, home } = site;
   const show = (text: string) => socket.send(text);
   if (query.has("machine") || query.has("pod"))
-    show("This machine is pretended, so nobody can log in. On your own computer, `npm start` brings up real ones.\r\n\r\n");
+    show("This node is simulated, so you can't log in. On your own computer, `npm start` starts real nodes.\r\n\r\n");
   const programs = [flotillaProgram(site), ...webPrograms(site)];
   const type = openShell({ clock, random: simulator.random, connection: http, files: home, programs, show, forward: forwardFrom(site) });
   socket.on("typed", type);

@@ -4,17 +4,17 @@ import type { CommandContext } from "../command-context.ts";
 import { common } from "./common.ts";
 
 const ACTIONS: [string, ActRequest_Action, string][] = [
-  ["kill", ActRequest_Action.KILL, "SIGKILL a component, or everything on a machine"],
-  ["pause", ActRequest_Action.PAUSE, "freeze a component or a machine (SIGSTOP)"],
-  ["resume", ActRequest_Action.RESUME, "let a paused one go on"],
-  ["restart", ActRequest_Action.RESTART, "end a component or a machine in order and start it again"],
+  ["kill", ActRequest_Action.KILL, "Kill a component, or every process on a node (SIGKILL)"],
+  ["pause", ActRequest_Action.PAUSE, "Pause a component or node (SIGSTOP)"],
+  ["resume", ActRequest_Action.RESUME, "Resume a paused component or node"],
+  ["restart", ActRequest_Action.RESTART, "Gracefully restart a component or node"],
 ];
 
 const TARGETS = `
-A target is a machine (worker1), a component on one (etcd@cp1, kubelet@worker2), a pod
+A target is a node (worker1), a component on a node (etcd@cp1, kubelet@worker2), a pod
 (pod/NAME, pod/NAMESPACE/NAME), or a leader (etcd-leader, scheduler-leader,
-controller-manager-leader). If there is no leader right now, a cluster on one host
-waits for one for up to 10 seconds.`;
+controller-manager-leader). If there is currently no leader, a single-host cluster
+waits up to 10 seconds for one to be elected.`;
 
 /** Adds the commands that act on machines: kill, pause, resume and restart. */
 export function actCommands(program: Command, context: CommandContext): void {
@@ -22,7 +22,7 @@ export function actCommands(program: Command, context: CommandContext): void {
     common(program.command(`${name} <target>`))
       .summary(summary)
       .description(`${summary}.\n${TARGETS}`)
-      .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: that of your kubectl context)")
+      .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: from your kubectl context)")
       .action((given: string, options) =>
         context.withCluster(options, async ({ control, settings, meantNamespace }) => {
           const pod = /^pod\/([^/]+)$/.exec(given)?.[1];

@@ -50,7 +50,7 @@ type Ask = <T extends object>(options: object, work: (client: CloudClient) => Pr
 
 /** Adds the commands cloud ls, create, stop, start, delete and scale. */
 export function cloudCommands(program: Command, context: Context): void {
-  const cloud = program.command("cloud").summary("the pretended cloud of a cluster (up --cloud; experimental)");
+  const cloud = program.command("cloud").summary("Manage the simulated cloud provider (up --cloud; experimental)");
   const ask: Ask = (options, work, print) =>
     withControl(context, options, async ({ control, settings }) => {
       const { socket, token } = await control.call(ControlService.cloudAccess, {});
@@ -77,7 +77,7 @@ export function cloudCommands(program: Command, context: Context): void {
     });
   instanceCommands(cloud, ask);
   common(cloud.command("scale <group>"))
-    .summary("change how many instances a node group should have")
+    .summary("set the target size of a node group")
     .argument("<target>", "the number of instances", wholeNumber)
     .action((group: string, target: number, options) =>
       ask(
@@ -90,9 +90,9 @@ export function cloudCommands(program: Command, context: Context): void {
 
 function instanceCommands(cloud: Command, ask: Ask): void {
   common(cloud.command("create"))
-    .summary("make an instance, which joins the cluster as a worker")
-    .option("--instance-name <name>", "name of the instance and its node (default: a new one)")
-    .option("--zone <zone>", "where to make it (default: the zone with the fewest)")
+    .summary("create an instance that joins the cluster as a worker node")
+    .option("--instance-name <name>", "name of the instance and its node (default: generated)")
+    .option("--zone <zone>", "zone of the instance (default: the zone with the fewest instances)")
     .option("--type <type>", "its size: small, medium, large or host")
     .action(({ instanceName: name, zone, type, ...options }) =>
       ask(
@@ -117,7 +117,7 @@ function instanceCommands(cloud: Command, ask: Ask): void {
           () => `${id} ${done}\n`,
         ),
       );
-  act("stop", "switch an instance off", "is off");
-  act("start", "switch an instance on again", "starts");
-  act("delete", "remove an instance with its data, without draining its node", "is gone");
+  act("stop", "stop an instance", "is stopped");
+  act("start", "start a stopped instance", "starts");
+  act("delete", "remove an instance with its data, without draining its node", "is deleted");
 }

@@ -18,9 +18,9 @@ export function clusterCommands(program: Command, context: Context): void {
   upCommand(program, context);
 
   common(program.command("down"))
-    .summary("remove a cluster and everything of it")
+    .summary("Delete a cluster and its data")
     .description(
-      "Removes every process, container, namespace and file of a cluster, and its kubeconfig context. It also works if the cluster is damaged, and refuses a directory that Flotilla has not created.",
+      "Deletes every process, container, namespace and file of a cluster, and its kubeconfig context. It also works if the cluster is damaged, and refuses a directory that Flotilla did not create.",
     )
     .action((options) => down(context, options));
 
@@ -43,12 +43,12 @@ async function down(context: Context, options: any): Promise<void> {
   }
   if (!options.name && clusters.length > 1) {
     throw new UsageError(
-      `there are several clusters (${clusters.join(", ")}); say which one to remove: flotilla down --name ${settings.name}`,
+      `there are several clusters (${clusters.join(", ")}); specify which one to delete: flotilla down --name ${settings.name}`,
     );
   }
   if (await meansHostCluster(options, settings)) {
     throw new UsageError(
-      "this host belongs to a cluster over several hosts, which `flotilla reset` leaves. To delete a local cluster, give its --name",
+      "this host belongs to a multi-host cluster; leave it with `flotilla reset`. To delete a local cluster, specify its --name",
     );
   }
   context.meant.cluster = settings.name;
@@ -56,10 +56,10 @@ async function down(context: Context, options: any): Promise<void> {
   if (ownership === "foreign") throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
   const existed = clusterExists(settings);
   const warnings = await removeContexts(settings, existed, context.clock);
-  if (existed) context.tell(" • Removing machines, containers and data\n");
+  if (existed) context.tell(" • Deleting nodes, containers and data\n");
   if (ownership === "owned") warnings.push(...(await runRemoval(settings, context.around)));
   for (const warning of warnings) context.tell(`Warning: ${warning}\n`);
-  context.tell(existed ? `Cluster "${settings.name}" is gone.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
+  context.tell(existed ? `Cluster "${settings.name}" deleted.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
 }
 
 const GONE_PATIENCE_MS = 5000;

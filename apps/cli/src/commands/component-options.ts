@@ -22,7 +22,7 @@ const flag =
   (component: string) =>
   (text: string, before: FlagChange[] = []): FlagChange[] => {
     const [, name, value] = /^(?:--)?([a-z][-a-z0-9]*?)(?:=(.*)|-)$/s.exec(text) ?? [];
-    if (name === undefined) throw new InvalidArgumentError("Use name=value, or name- to take a flag back.");
+    if (name === undefined) throw new InvalidArgumentError("Use name=value, or name- to unset a flag.");
     return [...before, { component, name, value: value ?? "", remove: value === undefined }];
   };
 
@@ -34,7 +34,7 @@ const gates = (text: string): string => {
 /** Adds the options that configure a cluster's components. */
 export function componentOptions(command: Command): Command {
   for (const [option, component] of Object.entries(FLAG_OPTIONS)) {
-    command.option(`--${option} <name=value>`, `a flag of ${component}; may be given again, and stays with the cluster`, flag(component));
+    command.option(`--${option} <name=value>`, `set a ${component} flag; can be repeated, and is saved with the cluster`, flag(component));
   }
   return command
     .option("--feature-gates <gates>", "Name=true,Other=false for every component but etcd", gates)

@@ -7,28 +7,28 @@ import { common, count } from "./common.ts";
 
 const duration = (text: string): number => {
   const value_ms = parseDuration(text);
-  if (value_ms === undefined || value_ms <= 0) throw new InvalidArgumentError("Use a time such as 30s or 5m.");
+  if (value_ms === undefined || value_ms <= 0) throw new InvalidArgumentError("Use a duration such as 30s or 5m.");
   return value_ms;
 };
 
 /** Adds the commands for single faults: inject, show and stop. */
 export function faultCommands(chaos: Command, context: CommandContext): void {
   common(chaos.command("inject <fault> <targets...>"))
-    .summary("break something for a while")
+    .summary("Inject a fault for a limited time")
     .description(
-      `Breaks something for a while. The faults are:
-  cut A B        nothing gets from one machine to the other
-  delay A B      packets between two machines arrive later
-  loss A B       a part of the packets between two machines is lost
-  pause X        a machine or a component is frozen
-  down X         a machine is switched off, or a component is killed each time it starts
-  slow-disk X    the member of the store on this machine waits longer for its disk
-  stale-reads X  the API server on this machine no longer learns what changes`,
+      `Injects a fault for a limited time. Available faults:
+  cut A B        network partition between two nodes
+  delay A B      added latency between two nodes
+  loss A B       packet loss between two nodes
+  pause X        a node or component is paused
+  down X         a node is powered off, or a component is killed each time it starts
+  slow-disk X    added disk latency for the etcd member on this node
+  stale-reads X  the API server on this node stops receiving watch events`,
     )
-    .requiredOption("--for <duration>", "when the fault ends, such as 30s or 5m", duration)
-    .option("--one-way", "only what the first machine sends to the second one")
-    .option("--by <duration>", "how much longer packets take with `delay`, and each write to the disk with `slow-disk`", duration, 0)
-    .option("--percent <n>", "the share of packets that `loss` loses", count(0, 100), 0)
+    .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration)
+    .option("--one-way", "only affect traffic from the first node to the second")
+    .option("--by <duration>", "latency added to packets by `delay`, or to each disk write by `slow-disk`", duration, 0)
+    .option("--percent <n>", "percentage of packets that `loss` drops", count(0, 100), 0)
     .action((action: string, targets: string[], options) =>
       context.withCluster(options, async ({ control, settings }) => {
         const request = {
@@ -41,17 +41,17 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
         };
         const fault = await control.call(ControlService.break, { ...request, owner: "flotilla chaos inject" });
         if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
-        else context.print(context.spell(`${fault.effect}; end it earlier with: flotilla chaos stop ${fault.id}\n`));
+        else context.print(context.spell(`${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`));
       }),
     );
 
   common(chaos.command("show <id>"))
-    .summary("show a fault that lasts, in full")
+    .summary("show the details of an active fault")
     .action((id: string, options) =>
       context.withCluster(options, async ({ control }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
         const fault = faults.find((each) => each.id === id);
-        if (!fault) throw new UsageError(`there is no fault "${id}"; see them with: flotilla chaos ls`);
+        if (!fault) throw new UsageError(`there is no fault "${id}"; list them with: flotilla chaos ls`);
         context.print(`${JSON.stringify(fault, null, 2)}\n`);
       }),
     );
@@ -59,11 +59,11 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
   common(chaos.command("stop [ids...]"))
     .summary("heal faults")
     .description("Heals faults. With --all, it also ends running experiments, pauses Schedules and aborts Workflows.")
-    .option("--all", "heal all of them, and stop what would cause new ones")
+    .option("--all", "heal all faults, and stop anything that would inject new ones")
     .action((ids: string[], options) =>
       context.withCluster(options, async ({ control }) => {
         if (options.all ? ids.length > 0 : ids.length === 0)
-          throw new UsageError("name faults, as `flotilla chaos ls` shows them, or use --all");
+          throw new UsageError("specify fault IDs from `flotilla chaos ls`, or use --all");
         const { faults, causes, problems } = await control.call(ControlService.heal, { ids });
         const lines = [...faults.map(({ id, effect }) => `healed ${id}: ${effect}`), ...causes];
         if (lines.length + problems.length === 0) lines.push("No faults.");

@@ -28,7 +28,7 @@ function federationFolder(options: CommonOptions, context: Context): string {
   });
   if (found.length === 1) return joinPath(folder, found[0]!);
   if (found.length > 1) throw new UsageError(`there are several federations: ${found.join(", ")}; choose one with --name`);
-  throw new UsageError("there is no federation; make one with: flotilla up --name fleet --federation");
+  throw new UsageError("there is no federation; create one with: flotilla up --name fleet --federation");
 }
 
 /** Returns the kubeconfig of a member: the given one, or that of the cluster of this name on this machine. */
@@ -36,23 +36,23 @@ function memberFile(name: string, options: MemberOptions, federation: string): s
   if (options.clusterKubeconfig) return options.clusterKubeconfig;
   const file = joinPath(dirname(federation), name, "admin.conf");
   if (existsSync(file)) return file;
-  throw new UsageError(`there is no cluster "${name}" on this machine; --cluster-kubeconfig names the kubeconfig of another one`);
+  throw new UsageError(`there is no cluster "${name}" on this host; --cluster-kubeconfig names the kubeconfig of another one`);
 }
 
 /** The options with which a command finds a member. Names and meanings are those of karmadactl. */
 const memberOptions = (command: Command): Command =>
   common(command)
-    .option("--cluster-kubeconfig <file>", "kubeconfig of the cluster (default: that of the cluster with this name on this machine)")
+    .option("--cluster-kubeconfig <file>", "kubeconfig of the cluster (default: that of the cluster with this name on this host)")
     .option("--cluster-context <name>", "context in that file (default: the current one)");
 
 /** Adds the commands federation join and federation unjoin. */
 export function federationCommands(program: Command, context: Context): void {
   const { clock, print, tell } = context;
-  const federation = program.command("federation").summary("several clusters under one API (up --federation; experimental)");
+  const federation = program.command("federation").summary("Manage several clusters through one API (up --federation; experimental)");
   memberOptions(federation.command("join <cluster>"))
     .summary("add a cluster to the federation")
-    .option("--cluster-provider <name>", "who runs the cluster; placements can select it")
-    .option("--cluster-region <name>", "where the cluster is; placements can select it")
+    .option("--cluster-provider <name>", "provider of the cluster; placements can select it")
+    .option("--cluster-region <name>", "region of the cluster; placements can select it")
     .option("--cluster-zones <names>", "zones of the cluster, separated by commas", (text: string) => text.split(","))
     .action(async (name: string, options: MemberOptions) => {
       const folder = federationFolder(options, context);
@@ -67,7 +67,7 @@ export function federationCommands(program: Command, context: Context): void {
       print(`cluster(${name}) is joined successfully\n`);
     });
   memberOptions(federation.command("unjoin <cluster>"))
-    .summary("take a cluster out of the federation, and delete the objects that the federation created in it")
+    .summary("remove a cluster from the federation, and delete the objects that the federation created in it")
     .action(async (name: string, options: MemberOptions) => {
       const folder = federationFolder(options, context);
       const gone = await withApi(clock, folder, ({ api }) => unjoin(clock, api, name));

@@ -4,12 +4,12 @@ import type { Context } from "../context.ts";
 import { runHere } from "../run-here.ts";
 
 const COMMANDS = {
-  init: "make this host the first control plane of a cluster over several hosts",
-  join: "make this host a node of such a cluster",
-  certs: "show when the certificates of this host expire, and renew them",
-  config: "list and save the images that hosts with another container runtime need",
-  token: "create, list and delete the tokens with which hosts join",
-  reset: "undo what init or join has done to this host",
+  init: "Set up this host as the first control plane node of a multi-host cluster",
+  join: "Join this host to a multi-host cluster",
+  certs: "Check the expiration of this host's certificates, or renew them",
+  config: "List and save the images for hosts with another container runtime",
+  token: "Manage bootstrap tokens",
+  reset: "Revert the changes that init or join made to this host",
 };
 
 const HOSTS = "hosts";
@@ -34,5 +34,5 @@ export function hostCommands(program: Command, context: Context): void {
       });
   const { dist } = context.around;
   for (const [name, summary] of Object.entries(COMMANDS)) add(name, summary, [process.execPath, join(dist, "host.mjs"), name]);
-  add(HOSTS, "make small hosts on this machine, to try these commands", ["sh", join(dist, "../examples/hosts/hosts.sh")]);
+  add(HOSTS, "Create simulated hosts to try init and join", ["sh", join(dist, "../examples/hosts/hosts.sh")]);
 }

@@ -14,15 +14,15 @@ const collect = (value: string, before: string[]) => [...before, value];
 
 /** Adds the commands image add, pull, load, ls, rm and prune. */
 export function imageCommands(program: Command, context: Context): void {
-  const image = program.command("image").summary("images of the process runtime");
+  const image = program.command("image").summary("Manage the images of the process runtime");
 
   common(image.command("add <image>"))
-    .summary("make a folder or tar archive an image of the process runtime")
-    .requiredOption("--path <path>", "the image's root: a folder, used in place, or a tar archive, unpacked")
-    .option("--entrypoint <word>", "one word of the entry point; give it again for more", collect, [])
-    .option("--cmd <word>", "one word of the default arguments; give it again for more", collect, [])
-    .option("--env <KEY=value>", "an environment variable; give it again for more", collect, [])
-    .option("--workdir <dir>", "where the process starts", "")
+    .summary("add a directory or tar archive as an image of the process runtime")
+    .requiredOption("--path <path>", "root filesystem: a directory (used in place) or a tar archive (extracted)")
+    .option("--entrypoint <word>", "an element of the entrypoint; can be repeated", collect, [])
+    .option("--cmd <word>", "a default argument; can be repeated", collect, [])
+    .option("--env <KEY=value>", "an environment variable; can be repeated", collect, [])
+    .option("--workdir <dir>", "working directory of the process", "")
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
         const request = {
@@ -45,7 +45,7 @@ export function imageCommands(program: Command, context: Context): void {
     );
 
   common(image.command("pull <image>"))
-    .summary("bring an image from its registry: for all process clusters of this machine, or into its Docker")
+    .summary("pull an image for all process-runtime clusters on this host, or into the host's Docker")
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
         if (await usesDocker(control)) process.exitCode = await docker(context.around, "pull", name);
@@ -82,7 +82,7 @@ export function imageCommands(program: Command, context: Context): void {
     );
 
   common(image.command("load <archive>"))
-    .summary("load an archive of `docker save` or an OCI layout: into the cluster's runtime, which may be this machine's Docker")
+    .summary("load an archive of `docker save` or an OCI layout: into the cluster's runtime, which may be this host's Docker")
     .action((archive: string, options) => {
       if (!existsSync(archive)) throw new UsageError(`${archive}: there is no such file`);
       return withControl(context, options, async ({ control }) => {

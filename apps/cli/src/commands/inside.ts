@@ -9,9 +9,9 @@ import { common } from "./common.ts";
 export function insideCommands(program: Command, context: Context): void {
   program
     .command("etcdctl [arguments...]")
-    .summary("talk to the cluster's store with etcdctl's commands")
+    .summary("Run etcdctl against the cluster's etcd")
     .description(
-      "Runs a command of etcdctl on a control plane, with the addresses and certificates of the cluster's store:\n\n  etcdctl endpoint status -w table\n  etcdctl get /registry/namespaces --prefix --keys-only",
+      "Runs etcdctl on a control plane node, with the endpoints and certificates of the cluster's etcd:\n\n  etcdctl endpoint status -w table\n  etcdctl get /registry/namespaces --prefix --keys-only",
     )
     .allowUnknownOption()
     .helpOption(false)
@@ -20,15 +20,15 @@ export function insideCommands(program: Command, context: Context): void {
       return withControl(context, own, async ({ control }) => {
         const { machines } = await control.call(ControlService.status, {});
         const machine = machines.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
-        if (!machine) throw new Error("no control plane runs; see: flotilla status");
+        if (!machine) throw new Error("no control plane node is running; see: flotilla status");
         const enter = await control.call(ControlService.enter, { machine });
         const etcdctl = [process.execPath, join(context.around.dist, "etcdctl.mjs")];
         process.exitCode = await runInside({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.around.path);
       });
     });
 
-  const ssh = common(program.command("ssh <machine> [command...]"))
-    .summary("run a shell or a command inside a machine")
+  const ssh = common(program.command("ssh <node> [command...]"))
+    .summary("Run a shell or a command on a node")
     .passThroughOptions()
     .action((machine: string, rest: string[], before) => {
       const { command, options } = ownOptions(ssh, rest);

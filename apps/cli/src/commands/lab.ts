@@ -17,32 +17,32 @@ interface LabCommand {
 }
 
 const COMMANDS: LabCommand[] = [
-  { usage: "ls", summary: "list the labs, and how far you are", alone: true },
-  { usage: "start <lab>", summary: "prepare a lab and begin with it: its number, its name or its folder" },
-  { usage: "check", summary: "tell what you have reached and what comes next" },
+  { usage: "ls", summary: "list the labs and your progress", alone: true },
+  { usage: "start <lab>", summary: "set up and start a lab, given its number, name or directory" },
+  { usage: "check", summary: "show your progress and the next step" },
   { usage: "answer <answers...>", summary: "answer questions: leader=cp2 seconds=1" },
-  { usage: "hint", summary: "show one more hint for this step" },
-  { usage: "reset", summary: "begin the same lab anew" },
-  { usage: "stop", summary: "end the lab, and undo what it has changed" },
-  { usage: "follow", summary: "for other programs: show and conduct labs by lines of JSON" },
-  { usage: "results", summary: "write your results into a file for your teacher", alone: true },
-  { usage: "verify <files...>", summary: "for teachers: check the files of a class", alone: true },
-  { usage: "test [labs...]", summary: "for authors: play the solutions, and fail if a check is wrong" },
+  { usage: "hint", summary: "show the next hint for this step" },
+  { usage: "reset", summary: "restart the current lab" },
+  { usage: "stop", summary: "stop the lab and revert its changes" },
+  { usage: "follow", summary: "for integrations: list and run labs over JSON Lines" },
+  { usage: "results", summary: "export your results to a file for your teacher", alone: true },
+  { usage: "verify <files...>", summary: "for teachers: verify the result files of a class", alone: true },
+  { usage: "test [labs...]", summary: "for authors: run the solutions, and fail if a check is wrong" },
 ];
 
 /** Adds `flotilla lab` with its subcommands. The tutor, a program of its own, does what they say. */
 export function labCommands(program: Command, context: Context): void {
-  const lab = program.command("lab").summary("learn by experiments: predict, break, observe, explain");
+  const lab = program.command("lab").summary("Learn with guided labs: predict, break, observe, explain");
   for (const { usage, summary, alone } of COMMANDS) {
     const command = common(lab.command(usage))
       .summary(summary)
       .description(`${summary[0]!.toUpperCase()}${summary.slice(1)}.`)
-      .option("--student <name>", "your name, which decides the values in your labs (default: as the last time, or your user name)")
-      .option("--language <language>", "en or es (default: that of your terminal)");
+      .option("--student <name>", "your name, which determines the values in your labs (default: the last name used, or your user name)")
+      .option("--language <language>", "en or es (default: from your locale)");
     const name = command.name();
-    if (name === "check") command.option("-w, --watch", "go on until the lab is done");
-    if (name === "results") command.option("--file <file>", "where to write them (default: labs-NAME.json in this folder)");
-    if (name === "test") command.option("--timeout <seconds>", "how long a step may take after its solution", count(1, 86_400), 60);
+    if (name === "check") command.option("-w, --watch", "keep checking until the lab is done");
+    if (name === "results") command.option("--file <file>", "output file (default: labs-NAME.json in the current directory)");
+    if (name === "test") command.option("--timeout <seconds>", "timeout for each step after its solution has run", count(1, 86_400), 60);
     command.action(async (...given) => {
       const options = given.at(-2);
       const args = [given.slice(0, -2)].flat(2).filter((word) => word !== undefined) as string[];
@@ -55,7 +55,7 @@ export function labCommands(program: Command, context: Context): void {
       }
       if (alone) return run();
       return withControl(context, options, ({ settings }) => {
-        if (isOverHosts(settings)) throw new UsageError("labs need a cluster of `flotilla up`: say which one with --name");
+        if (isOverHosts(settings)) throw new UsageError("labs need a cluster created by `flotilla up`: specify one with --name");
         return run();
       });
     });

@@ -11,8 +11,8 @@ import { statusCommands } from "./status.ts";
 export function lookCommands(program: Command, context: Context): void {
   statusCommands(program, context);
   common(program.command("kubeconfig"))
-    .summary("print the cluster's kubeconfig")
-    .option("--server <url>", "where you reach the API, if not at 127.0.0.1: https://HOST:PORT", httpsUrl)
+    .summary("Print the cluster's kubeconfig")
+    .option("--server <url>", "URL of the API server, if not 127.0.0.1: https://HOST:PORT", httpsUrl)
     .action((options) =>
       withControl(context, options, async ({ control }) => {
         const { yaml } = await control.call(ControlService.kubeconfig, {});
@@ -21,11 +21,9 @@ export function lookCommands(program: Command, context: Context): void {
     );
 
   common(program.command("open"))
-    .summary("open the cluster's live page in your browser")
-    .description(
-      "Opens the live page of the cluster in your browser, and prints its address. Whoever has the address can control the cluster.",
-    )
-    .option("--print", "only print the address")
+    .summary("Open the dashboard in your browser")
+    .description("Opens the dashboard in your browser and prints its URL. Anyone who has the URL can control the cluster.")
+    .option("--print", "only print the URL")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const { url } = await control.call(ControlService.page, { once: false });

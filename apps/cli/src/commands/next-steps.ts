@@ -30,10 +30,10 @@ export function nextSteps(started: Started, command: string, removal?: string): 
     `  ${kubectl} create deployment web --image=IMAGE`,
     `  ${kubectl} expose deployment web --port=80      # and open ${services.replace("localhost", "web.default.svc.localhost")}`,
     `  ${command} status${flag}`,
-    `  ${command} kill etcd-leader${flag}      # and see it come back`,
+    `  ${command} kill etcd-leader${flag}      # and watch the failover`,
   ];
   const forClusters = [
-    `  ${command} federation join CLUSTER${flag}      # the name of another cluster on this machine`,
+    `  ${command} federation join CLUSTER${flag}      # the name of another cluster on this host`,
     `  ${kubectl} get clusters`,
     `  ${command} status${flag}`,
   ];
@@ -41,9 +41,9 @@ export function nextSteps(started: Started, command: string, removal?: string): 
     "",
     `Cluster "${name}" is up after ${elapsed_s.toFixed(1)} s: ${kubeconfig.server}${removal ? "" : `, context ${kubeconfig.context} in ${file}`}`,
     ...(isFederation ? [] : [`Open your Services and Ingresses in your browser: ${services}`]),
-    `Watch it and break it in your browser: ${page}`,
+    `Dashboard: ${page}`,
     "",
-    "What to type next:",
+    "Next steps:",
     ...(removal ? [saving] : []),
     ...(isFederation ? forClusters : forPods),
     `  ${removal ?? `${command} down${flag}`}`,

@@ -13,18 +13,20 @@ export interface WholeCluster {
 
 /** Adds the commands that switch machines off and on: stop and start. */
 export function powerCommands(program: Command, context: CommandContext, whole: WholeCluster): void {
-  common(program.command("stop [machine]"))
-    .summary("stop a cluster or one machine, keeping its data")
+  common(program.command("stop [node]"))
+    .summary("Stop a cluster or a node, keeping its data")
     .action((machine: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
         await control.follow(ControlService.stop, { machine: machine ?? "" }, display(context));
         const goOn = machine ? `flotilla start ${machine}` : "flotilla start";
-        context.tell(machine ? `Go on with: ${goOn}\n` : `Stopped; its data is in ${await whole.stopped(options)}. Go on with: ${goOn}\n`);
+        context.tell(
+          machine ? `Start it with: ${goOn}\n` : `Stopped; its data is in ${await whole.stopped(options)}. Start it with: ${goOn}\n`,
+        );
       }),
     );
 
-  common(program.command("start [machine]"))
-    .summary("start a stopped cluster, or one stopped or killed machine")
+  common(program.command("start [node]"))
+    .summary("Start a stopped cluster, or a stopped or killed node")
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((machine: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {

@@ -7,11 +7,11 @@ import { common } from "./common.ts";
 /** Adds `flotilla service`. */
 export function serviceCommand(program: Command, context: CommandContext): void {
   common(program.command("service <name>"))
-    .summary("make a service reachable from this machine")
+    .summary("Expose a Service on this host")
     .description(
-      "Opens a port on this machine for each TCP port of a service, and prints the URLs. They work as long as the cluster runs, and again when it is started again.",
+      "Opens a port on this host for each TCP port of a service, and prints the URLs. They work as long as the cluster runs, and again after a restart.",
     )
-    .option("-n, --namespace <namespace>", "the service's namespace (default: that of your kubectl context)")
+    .option("-n, --namespace <namespace>", "the service's namespace (default: from your kubectl context)")
     .option("--url", "print only the URL")
     .action((name: string, options) =>
       context.withCluster(options, async ({ control, settings, meantNamespace }) => {

@@ -8,7 +8,7 @@ import { common } from "./common.ts";
 /** Adds the commands that show what runs: status and logs. */
 export function statusCommands(program: Command, context: CommandContext): void {
   common(program.command("status"))
-    .summary("show machines and components")
+    .summary("Show the status of nodes and components")
     .action((options) =>
       context.withCluster(options, async ({ control, settings }) => {
         const status = await control.call(ControlService.status, {});
@@ -17,14 +17,14 @@ export function statusCommands(program: Command, context: CommandContext): void 
     );
 
   common(program.command("logs <component>"))
-    .summary("show the log of a component, such as etcd@cp1 or kubelet@worker2")
-    .option("-f, --follow", "go on as it grows")
+    .summary("Print the logs of a component")
+    .option("-f, --follow", "stream the logs")
     .option("-p, --previous", "show the log of the component's previous container, for example after a crash")
-    .option("--tail <n>", "only the last n lines", "-1")
+    .option("--tail <n>", "print only the last n lines", "-1")
     .action((target: string, options) =>
       context.withCluster(options, async ({ control }) => {
         const tailLines = Number(options.tail);
-        if (!Number.isInteger(tailLines)) throw new UsageError(`--tail "${options.tail}": use a whole number`);
+        if (!Number.isInteger(tailLines)) throw new UsageError(`--tail "${options.tail}": use an integer`);
         const request = { target, follow: options.follow === true, tailLines, previous: options.previous === true };
         for await (const { data } of control.replies(ControlService.logs, request)) context.print(data.toString("utf8"));
       }),
@@ -67,7 +67,7 @@ function toText(status: StatusReply): string {
   ]);
   return [
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n\n`,
-    table([["MACHINE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...machines]),
+    table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...machines]),
     "\n",
     table([["COMPONENT", "PID", "STATE", "RESTARTS", ""], ...components]),
     ...(status.warnings.length > 0 ? ["\n", ...status.warnings.map((warning) => `Warning: ${warning}\n`)] : []),

@@ -17,13 +17,13 @@ interface Happened {
 /** Adds `flotilla timeline`, which prints the events of the live page's time axis. */
 export function timelineCommand(program: Command, context: Context): void {
   common(program.command("timeline"))
-    .summary("print what has happened: faults, elections, requests, pods …")
-    .option("--since <duration>", "how far to look back, such as 30s or 1h", "5m")
-    .option("--save <file>", "write the live page with this time into an HTML file, for somebody who has no cluster")
+    .summary("Print recent events: faults, elections, requests and pod changes")
+    .option("--since <duration>", "only show events newer than this duration, such as 30s or 1h", "5m")
+    .option("--save <file>", "save the dashboard for this period as a standalone HTML file")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const since_ms = parseDuration(options.since);
-        if (since_ms === undefined || since_ms <= 0) throw new UsageError(`--since "${options.since}": use a time such as 30s or 1h`);
+        if (since_ms === undefined || since_ms <= 0) throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
         const { url } = await control.call(ControlService.page, { once: true });
         const from = context.clock.now() - since_ms;
         if (options.save) {
@@ -32,7 +32,7 @@ export function timelineCommand(program: Command, context: Context): void {
         }
         const { events } = JSON.parse(await ask(url, `history?from=${from}`)) as { events: Happened[] };
         if (settings.output === "json") context.print(`${JSON.stringify(events, null, 2)}\n`);
-        else context.print(events.length > 0 ? events.map(toLine).join("") : `Nothing has happened in the last ${options.since}.\n`);
+        else context.print(events.length > 0 ? events.map(toLine).join("") : `No events in the last ${options.since}.\n`);
       }),
     );
 }
@@ -44,7 +44,7 @@ async function ask(link: string, path: string): Promise<string> {
   const cookie = entrance.headers.get("set-cookie")?.split(";")[0] ?? "";
   const reply = await fetch(new URL(path, page), { headers: { cookie } });
   const text = await reply.text();
-  if (!reply.ok) throw new Error(`the live page answers ${reply.status}: ${text}`);
+  if (!reply.ok) throw new Error(`the dashboard returned ${reply.status}: ${text}`);
   return text;
 }
 

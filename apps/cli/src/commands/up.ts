@@ -16,41 +16,41 @@ const DEFAULT_DOCKER = "unix:///var/run/docker.sock";
 /** Adds the command `up` with its options. `configOf` converts them for flotillad. */
 export function upCommand(program: Command, context: Context): void {
   componentOptions(common(program.command("up")))
-    .summary("bring up a cluster (again: harmless)")
-    .description("Brings up a cluster, waits until every node is Ready and cluster DNS answers, and adds it to your kubeconfig.")
-    .option("--workers <n>", "worker machines (default: 3)", count(0, 179))
-    .option("--control-planes <n>", "control-plane machines, best an odd number (default: 3)", count(1, 7))
+    .summary("Create or update a cluster (idempotent)")
+    .description("Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.")
+    .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
+    .option("--control-planes <n>", "number of control plane nodes, preferably odd (default: 3)", count(1, 7))
     .addOption(
-      new Option("--runtime <runtime>", "where containers run (default: docker where it answers, else process)").choices([
+      new Option("--runtime <runtime>", "container runtime (default: docker if available, otherwise process)").choices([
         "docker",
         "process",
         "containerd",
       ]),
     )
     .addOption(
-      new Option("--driver <driver>", "what a machine is: a network namespace; for containers see docker-compose.yml")
+      new Option("--driver <driver>", "how nodes are isolated: a network namespace; for containers see docker-compose.yml")
         .choices(["netns", "compose"])
         .default("netns"),
     )
     .addOption(
-      new Option("--failover <speed>", "fast: node time-outs and leases ten times shorter than Kubernetes' own").choices([
+      new Option("--failover <speed>", "fast: node timeouts and leases ten times shorter than the Kubernetes defaults").choices([
         "default",
         "fast",
       ]),
     )
-    .option("--etcd-program <file>", "upstream's etcd, which then runs in place of Flotilla's store", (file: string) => resolve(file))
+    .option("--etcd-program <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
     .option(
       "--cloud [zones]",
-      "experimental: run in a pretended cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
+      "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
     )
     .option("--federation", "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)")
     .option("--api-port <port>", "port of the API on 127.0.0.1 (default: 6443, or the next free one)", count(1, 65535))
     .option(
       "--services-port <port>",
-      "port on 127.0.0.1 that leads to all Services and Ingresses (default: 7080, or the next free one)",
+      "port on 127.0.0.1 that proxies to all Services and Ingresses (default: 7080, or the next free one)",
       count(1, 65535),
     )
-    .option("--no-install", "install no missing system packages, which root otherwise gets with apt-get (or set FLOTILLA_NO_INSTALL=1)")
+    .option("--no-install", "don't install missing system packages with apt-get when run as root (or set FLOTILLA_NO_INSTALL=1)")
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((options) => {
       const file = options.config === undefined ? undefined : readConfigFile(options.config);
@@ -84,10 +84,10 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
 
 async function up(context: Context, options: any, clusterFile: ConfigFile | undefined): Promise<void> {
   if (options.driver === "compose") {
-    throw new UsageError("--driver compose: Docker Compose itself starts those machines, with: npm run image && docker-compose up -d");
+    throw new UsageError("--driver compose: Docker Compose itself starts those nodes, with: npm run image && docker-compose up -d");
   }
   if (options.federation && process.getuid?.() !== 0) {
-    throw new UsageError("--federation needs root: without it, clusters on the same machine can't reach each other");
+    throw new UsageError("--federation needs root: without it, clusters on the same host can't reach each other");
   }
   await withControl(
     context,

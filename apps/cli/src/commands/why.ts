@@ -17,13 +17,13 @@ export interface WhyPorts {
 /** Adds `flotilla why`. */
 export function whyCommand(program: Command, context: CommandContext, { locale, withApi }: WhyPorts): void {
   common(program.command("why [object...]"))
-    .summary("explain an object, such as pod/web-1, or what is wrong in the cluster")
+    .summary("Explain the state of an object, or diagnose the cluster")
     .description(
-      "Explains in plain sentences what an object waits for, why it fails, where it is and who has written it, with the evidence.\nWithout an object, it tells what is wrong in the whole cluster.",
+      "Explains what an object is waiting for, why it is failing, where it runs and who modified it, with evidence.\nWithout an object, it reports problems in the whole cluster.",
     )
     .option("-n, --namespace <namespace>", "the object's namespace (default: that of your kubectl context)")
-    .option("--language <language>", "en or es (default: that of your terminal)")
-    .option("-v, --verbose", "show who has written which fields, too, and don't shorten the evidence")
+    .option("--language <language>", "en or es (default: from your locale)")
+    .option("-v, --verbose", "also show field managers, and don't truncate the evidence")
     .action((words: string[], options) =>
       context.withCluster(options, async (session) => {
         const language = languageOf(options.language, locale);
@@ -46,6 +46,6 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
 function parseObject(words: readonly string[]): Named | undefined {
   if (words.length === 0) return undefined;
   const [kind, name, ...rest] = words.length === 1 ? words[0]!.split("/") : words;
-  if (!kind || !name || rest.length > 0) throw new UsageError(`"${words.join(" ")}": name one object, such as pod/web-1`);
+  if (!kind || !name || rest.length > 0) throw new UsageError(`"${words.join(" ")}": specify one object, such as pod/web-1`);
   return { kind, name };
 }

@@ -111,7 +111,7 @@ async function addressOf(member: ApiClient, server: string): Promise<string> {
   const shared = /server: (\S+)/.exec(info?.data?.["kubeconfig"] ?? "")?.[1];
   if (!shared)
     throw new UsageError(
-      `${server} only works on this machine, and the cluster has no ConfigMap kube-public/cluster-info with another address`,
+      `${server} only works on this host, and the cluster has no ConfigMap kube-public/cluster-info with another address`,
     );
   return shared;
 }
@@ -119,7 +119,7 @@ async function addressOf(member: ApiClient, server: string): Promise<string> {
 async function checkFederation(federation: ApiClient): Promise<Cluster[]> {
   const clusters = await federation.list(Clusters).catch(undefinedIfGone);
   if (clusters) return clusters.items;
-  throw new UsageError("this cluster is no federation; make one with: flotilla up --name fleet --federation");
+  throw new UsageError("this cluster is not a federation; create one with: flotilla up --name fleet --federation");
 }
 
 /** Adds a cluster to a federation. @returns what is wrong if the federation can't use the cluster yet @throws UsageError */
@@ -145,13 +145,13 @@ export async function join(
     return secret?.data?.["token"] ? secret.data : undefined;
   });
   if (!access)
-    throw new Error(`the cluster made no token for ${CREDENTIALS_NAMESPACE}/${accountOf(name)}; does its controller manager run?`);
+    throw new Error(`the cluster created no token for ${CREDENTIALS_NAMESPACE}/${accountOf(name)}; is its controller manager running?`);
   await create(federation, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   const data = { token: access["token"]!, caBundle: access["ca.crt"] ?? "" };
   await deleteOwned(federation, Secrets, secretRef); // an earlier cluster of this name may have left it
   await federation.create(Secrets, withOwner({ metadata: secretRef, data }));
   await federation.create(Clusters, { metadata: { name }, spec: { id, syncMode: "Push", apiEndpoint, secretRef, ...place } });
-  let last = "the federation has not looked at it yet";
+  let last = "the federation has not reconciled it yet";
   const ready = await wait(clock, async () => {
     const { status } = await federation.get(Clusters, name);
     last = status?.conditions?.find(({ type }) => type === "Ready")?.message ?? last;

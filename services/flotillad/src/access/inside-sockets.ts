@@ -26,7 +26,7 @@ export class InsideSockets {
   async open(address: string): Promise<string> {
     const [, host = "", port = ""] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
     if (!isIP(host) || Number(port) < 1 || Number(port) > 65535) {
-      throw new UsageError(`"${address}" is no address inside of the cluster; write it as 172.30.0.11:2379`);
+      throw new UsageError(`"${address}" is not an address in the cluster; write it as 172.30.0.11:2379`);
     }
     const socket = this.sockets.get(address) ?? this.listen(address);
     await socket.listening;

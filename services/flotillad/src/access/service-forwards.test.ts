@@ -71,6 +71,6 @@ test("a port keeps its number when flotillad starts again, and follows a Service
 
 test("a Service that nobody in the cluster answers for is refused", async () => {
   service("far", { type: "ExternalName", externalName: "example.com" });
-  await assert.rejects(forwards.urls("d", "far"), /only stands for the name example\.com/);
+  await assert.rejects(forwards.urls("d", "far"), /is an ExternalName for example\.com/);
   await assert.rejects(forwards.urls("d", "none"), /there is no service "none"/);
 });

@@ -107,7 +107,7 @@ export class ServiceForwards {
 function portsOf({ metadata, spec }: Service): { port: number; target: Target }[] {
   const { name = "", namespace = "" } = metadata;
   if (spec?.type === "ExternalName") {
-    throw new ServiceError(`service "${name}" only stands for the name ${spec.externalName}; nothing in this cluster answers for it`);
+    throw new ServiceError(`service "${name}" is an ExternalName for ${spec.externalName}; it has no endpoints in this cluster`);
   }
   const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
   if (ports.length === 0) throw new ServiceError(`service "${name}" has no TCP port`);

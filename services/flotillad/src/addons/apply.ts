@@ -116,7 +116,7 @@ export async function applyAddons(
     const key = keyOf(object);
     const last = written[key] === undefined ? undefined : (readJson(written[key]) as KubeObject);
     const how = await put(client, clock, type, object, last);
-    if (how) kept.push(`${object.kind} ${object.metadata.name} was ${how} and stays so`);
+    if (how) kept.push(`${object.kind} ${object.metadata.name} was ${how} and is left unchanged`);
     else written[key] = JSON.stringify(object);
   };
   for (const group of addonsOf(facts)) await Promise.all(group.map(write));

@@ -42,8 +42,5 @@ test("a leader is waited for ten seconds at most", async () => {
 test("other targets don't wait for a leader, also if they don't exist", async () => {
   assert.deepEqual(await search("cp1", 60_000), ["cp1", 0]);
   assert.deepEqual(await search("etcd@cp1", 60_000), ["etcd-cp1", 0]);
-  assert.deepEqual(await search("band-leader", 60_000), [
-    'there is no machine or component "band-leader"; `flotilla status` lists them',
-    0,
-  ]);
+  assert.deepEqual(await search("band-leader", 60_000), ['there is no node or component "band-leader"; `flotilla status` lists them', 0]);
 });

@@ -46,7 +46,8 @@ export function firstSpec(
   taken: readonly string[] = [],
 ): ClusterSpec {
   const { file } = asked;
-  if (file?.machines && asked.controlPlanes !== undefined) throw new SpecError("--control-planes: the cluster file's nodes say how many");
+  if (file?.machines && asked.controlPlanes !== undefined)
+    throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
   const given = file?.machines ?? plainMachines(...countsOf(asked));
   const sized = asked.workers === undefined ? { machines: given, leaving: [] } : resize(given, asked.workers);
   if (asked.federation && sized.machines.some(({ role }) => role === "worker")) {
@@ -92,7 +93,7 @@ export async function checkFlags(spec: ClusterSpec, install: Install, before?: C
   await Promise.all(
     fresh.map(async ({ where, component, flags }) => {
       const problem = await flagProblem(component, flags, check);
-      if (problem) throw new SpecError(`${where} can't take these flags (--${COMPONENTS[component].option}): ${problem}`);
+      if (problem) throw new SpecError(`${where} rejected these flags (--${COMPONENTS[component].option}): ${problem}`);
     }),
   );
 }

@@ -15,8 +15,8 @@ test("a cloud is completed with defaults", () => {
 });
 
 test("zones need different names", () => {
-  assert.throws(() => cloudOf({ zones: ["a", "a"] }), /"a" can't be the name of a zone/);
-  assert.throws(() => cloudOf({ zones: ["A"] }), /"A" can't be the name of a zone/);
+  assert.throws(() => cloudOf({ zones: ["a", "a"] }), /"a" is not a valid zone name/);
+  assert.throws(() => cloudOf({ zones: ["A"] }), /"A" is not a valid zone name/);
 });
 
 test("a cluster can't move into another cloud, and machines of the cloud don't count as workers", () => {

@@ -63,7 +63,7 @@ const FAULTS: [string, RegExp][] = [
     `${HEAD}nodes: [{role: control-plane, extraMounts: [{hostPath: no/such, containerPath: /x}]}]`,
     /nodes\[0\]\.extraMounts\[0\]\.hostPath: Invalid value: "no\/such": there is no \/no\/such/,
   ],
-  [`${HEAD}flags: {apiServer: {secure-port: 1}}`, /flags\.apiServer\.secure-port: Forbidden: the cluster gives every machine/],
+  [`${HEAD}flags: {apiServer: {secure-port: 1}}`, /flags\.apiServer\.secure-port: Forbidden: the cluster assigns each node/],
   [`${HEAD}flags: {apiServer: {v: [1]}}`, /flags\.apiServer\.v: Invalid value/],
   [`${HEAD}networking: {podSubnet: 10.96.0.0/16}`, /networking\.podSubnet: .*overlaps 10\.96\.0\.0\/12/],
   [`${HEAD}networking: {serviceSubnet: 172.30.0.0/16}`, /networking\.serviceSubnet: .*overlaps 172\.30\.0\.0\/24/],

@@ -13,10 +13,10 @@ interface Component {
   owned: Record<string, string>;
 }
 
-const ADDRESS = "the cluster gives every machine its address and ports";
-const FOLDER = "the cluster keeps each machine's files in its own folder";
+const ADDRESS = "the cluster assigns each node's address and ports";
+const FOLDER = "the cluster keeps each node's files in its own directory";
 const SUBNET = "set networking.serviceSubnet or networking.podSubnet in a cluster file instead";
-const ACCESS = "the cluster makes its own certificates";
+const ACCESS = "the cluster generates its own certificates";
 
 const owned = (why: string, ...names: string[]): Record<string, string> => Object.fromEntries(names.map((name) => [name, why]));
 

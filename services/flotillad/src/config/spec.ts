@@ -93,7 +93,7 @@ export function validateSpec(spec: ClusterSpec): void {
 /** @throws SpecError */
 export function checkCounts(controlPlanes: number, workers: number): void {
   if (!Number.isInteger(controlPlanes) || controlPlanes < 1 || controlPlanes > CONTROL_PLANES_MAX) {
-    throw new SpecError(`--control-planes ${controlPlanes}: use 1 to ${CONTROL_PLANES_MAX}; odd numbers survive best`);
+    throw new SpecError(`--control-planes ${controlPlanes}: use 1 to ${CONTROL_PLANES_MAX}; an odd number is best for quorum`);
   }
   if (!Number.isInteger(workers) || workers < 0 || workers > WORKERS_MAX) {
     throw new SpecError(`--workers ${workers}: use 0 to ${WORKERS_MAX}`);
@@ -146,11 +146,11 @@ export const controlPlanesOf = (spec: Pick<ClusterSpec, "machines">): MachineSpe
   spec.machines.filter(({ role }) => role === "control-plane");
 export const workersOf = (spec: ClusterSpec): MachineSpec[] => spec.machines.filter(({ role }) => role === "worker");
 
-/** Counts the machines, for people: "3 control-plane machines and 1 worker (process runtime)". */
+/** Counts the machines, for people: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
   const [planes, workers] = [controlPlanesOf(spec).length, workersOf(spec).length];
-  return `${count(planes, "control-plane machine")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
+  return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
 
 /** The format of `cluster.json` before machines had settings of their own: it only counted them. */

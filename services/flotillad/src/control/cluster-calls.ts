@@ -45,11 +45,12 @@ async function logFile(daemon: Daemon, asked: string, previous: boolean): Promis
   const leaders = /-leader$/.test(asked) ? await cluster.leaders() : {};
   const target = resolveTarget(asked, names, components, leaders);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind !== "components") throw new UsageError(`${target.name} is a machine; say which part: kubelet@${target.name}`);
+  if (target.kind !== "components") throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
   const { component, machine: name } = target.components[0]!;
   const machine = cluster.machine(name);
   if (previous) {
-    if (machine?.find(component)) throw new UsageError(`${asked} runs in no container, and its log has all earlier runs; omit --previous`);
+    if (machine?.find(component))
+      throw new UsageError(`${asked} does not run in a container, and its log includes all previous runs; omit --previous`);
     const earlier = previousContainerLog(cluster.layout.machine(name).podLogs, component);
     if (!earlier) throw new UsageError(`previous terminated container of ${asked} not found`);
     return earlier;

@@ -10,6 +10,6 @@ export async function fullDisk(folder: string, read: typeof statfs = statfs): Pr
   if (left_bytes >= LEFT_BYTES_MIN) return [];
   const left = `${Math.floor(left_bytes / 1e6)} MB`;
   return [
-    `the disk with ${folder} is full (${left} left). The store can't write, so kubectl waits in vain. Delete something there, and the cluster goes on by itself.`,
+    `the disk with ${folder} is full (${left} left). etcd can't write, so kubectl requests hang. Free up space, and the cluster recovers automatically.`,
   ];
 }

@@ -30,7 +30,7 @@ export class Images {
   async add({ image, path }: AddImageRequest): Promise<Image> {
     const folder = this.layout.images;
     if (!image?.name) throw new UsageError("give the image a name, such as web:1");
-    if (!path.startsWith("/") || !existsSync(path)) throw new UsageError(`--path ${path}: there is no such folder or archive`);
+    if (!path.startsWith("/") || !existsSync(path)) throw new UsageError(`--path ${path}: there is no such directory or archive`);
     const stored = await addImage(folder, {
       name: image.name,
       rootfs: statSync(path).isDirectory() ? path : await unpack(folder, image.name, path),

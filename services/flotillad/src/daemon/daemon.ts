@@ -89,7 +89,7 @@ export class Daemon {
 
   /** @throws UsageError if there is no cluster yet */
   cluster(): Cluster {
-    if (!this.current) throw new UsageError("there is no cluster yet; make one with: flotilla up");
+    if (!this.current) throw new UsageError("there is no cluster yet; create one with: flotilla up");
     return this.current;
   }
 
@@ -151,7 +151,7 @@ export class Daemon {
   addMachine(name: string, capacity: Readonly<Record<string, string>>): Promise<void> {
     return this.alone(async () => {
       const cluster = this.cluster();
-      if (cluster.machine(name)) throw new UsageError(`there is already a machine "${name}"`);
+      if (cluster.machine(name)) throw new UsageError(`there is already a node "${name}"`);
       const offer = Object.entries(capacity).map((pair) => pair.join("="));
       const kubeletFlags = offer.length > 0 ? { kubeletFlags: { "node-capacity": offer.join(",") } } : {};
       const spec = {
@@ -192,7 +192,7 @@ export class Daemon {
 
   enter(name: string): EnterReply {
     const machine = this.machine(name);
-    if (machine.state === "dead") throw new UsageError(`${name} does not run; bring it back with: flotilla start ${name}`);
+    if (machine.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
     const root = this.layout.machine(name).root;
     return {
       argv: machine.enter("visitor"),
@@ -220,7 +220,7 @@ export class Daemon {
     const names = this.cluster()
       .all()
       .map((machine) => machine.name);
-    throw new UsageError(`there is no machine "${name}"; there are ${names.join(", ")}`);
+    throw new UsageError(`there is no node "${name}"; there are ${names.join(", ")}`);
   }
 
   private stopMachine(name: string, steps: Steps): Promise<void> {
@@ -236,7 +236,7 @@ export class Daemon {
     cluster.state.wanted = "stopped";
     cluster.save();
     await this.ports.watchdog?.stop(0);
-    await steps.step("stop", "Stopping all machines", () => cluster.stop());
+    await steps.step("stop", "Stopping all nodes", () => cluster.stop());
     this.ports.exit();
   }
 
@@ -273,7 +273,7 @@ export class Daemon {
     validateSpec(spec);
     await checkFlags(spec, this.ports.install);
     claimSharedImages(this.layout);
-    if (spec.etcd) steps.info(`Store: etcd ${spec.etcd.version} (${spec.etcd.program})`);
+    if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.program})`);
     steps.info(wanted ? `Runtime: ${wanted}` : runtimeSentence(spec, noDocker));
     this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.ports);
     this.current.save();
@@ -282,7 +282,7 @@ export class Daemon {
 
   private async whyNoDocker(endpoint: string): Promise<string | undefined> {
     const { docker } = this.ports;
-    if (!(await docker.answers())) return `no Docker answers at ${endpoint}`;
+    if (!(await docker.answers())) return `Docker is not reachable at ${endpoint}`;
     return dockerProblem(docker, readFileSync("/proc/self/mountinfo", "utf8"), this.layout.state);
   }
 
@@ -297,7 +297,7 @@ export class Daemon {
     });
     if (edited.length > 0) {
       throw new UsageError(
-        `${edited.join(", ")}: edited by hand, so flags given here would not reach it. Write them there, or delete the file first`,
+        `${edited.join(", ")}: edited manually, so these flags would have no effect. Set them in that file, or delete the file first`,
       );
     }
     if (refused.length > 0) {

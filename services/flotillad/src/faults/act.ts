@@ -35,12 +35,11 @@ async function actOnMachine(cluster: Cluster, machine: Machine, action: ActReque
     case ActRequest_Action.KILL:
       cluster.setDown(machine.name, true);
       await machine.power.kill();
-      return `killed ${machine.name} and all that ran on it; bring it back with: flotilla start ${machine.name}`;
+      return `killed ${machine.name} and all of its processes; start it with: flotilla start ${machine.name}`;
     case ActRequest_Action.PAUSE:
-      if (machine.state === "dead")
-        throw new UsageError(`${machine.name} does not run; bring it back with: flotilla start ${machine.name}`);
+      if (machine.state === "dead") throw new UsageError(`${machine.name} is not running; start it with: flotilla start ${machine.name}`);
       await machine.power.pause();
-      return `paused ${machine.name}; go on with: flotilla resume ${machine.name}`;
+      return `paused ${machine.name}; resume it with: flotilla resume ${machine.name}`;
     case ActRequest_Action.RESUME:
       if (machine.state === "dead") return start(cluster, machine);
       await machine.power.resume();
@@ -59,8 +58,7 @@ async function start(cluster: Cluster, machine: Machine): Promise<string> {
 
 async function actOnComponent(cluster: Cluster, clock: Clock, component: ComponentStatus, action: ActRequest_Action): Promise<void> {
   const id = component.pid > 0 ? readStat(component.pid) : undefined;
-  if (!id || !isAlive(id))
-    throw new UsageError(`${component.name} does not run right now; try again, or see: flotilla logs ${component.name}`);
+  if (!id || !isAlive(id)) throw new UsageError(`${component.name} is not running; retry, or see: flotilla logs ${component.name}`);
   switch (action) {
     case ActRequest_Action.KILL:
       return signal(id, "SIGKILL");

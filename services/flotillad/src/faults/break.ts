@@ -8,32 +8,32 @@ const LINK_FAULTS = ["cut", "delay", "loss"];
 
 /** Translates what users ask for into a fault. @throws UsageError */
 export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, durationMs }: Omit<BreakRequest, "owner">): Fault {
-  if (durationMs <= 0) throw new UsageError("a fault needs a time after which it ends");
+  if (durationMs <= 0) throw new UsageError("a fault requires a duration");
   const state = STATES[action];
   if (state !== undefined) {
     const [target] = targets;
-    if (!target || targets.length !== 1) throw new UsageError(`${action} takes one machine or component`);
+    if (!target || targets.length !== 1) throw new UsageError(`${action} takes one node or component`);
     return { kind: { $case: "process", value: { target, state } } };
   }
   if (action === "slow-disk") {
     const [machine] = targets;
-    if (!machine || targets.length !== 1) throw new UsageError("slow-disk takes one machine of the control plane");
-    if (!(delayMs > 0)) throw new UsageError("slow-disk takes a time, such as 500 ms");
+    if (!machine || targets.length !== 1) throw new UsageError("slow-disk takes one control plane node");
+    if (!(delayMs > 0)) throw new UsageError("slow-disk takes a duration, such as 500 ms");
     const disk = { syncDelayMs: delayMs, syncFailurePermille: 0, full: false, fullAfterBytes: 0 };
     return { kind: { $case: "store", value: { machine, faults: FaultSet.create({ disk }) } } };
   }
   if (action === "stale-reads") {
     const [machine] = targets;
-    if (!machine || targets.length !== 1) throw new UsageError("stale-reads takes one machine of the control plane");
+    if (!machine || targets.length !== 1) throw new UsageError("stale-reads takes one control plane node");
     return { kind: { $case: "staleReads", value: { machine } } };
   }
   if (!LINK_FAULTS.includes(action)) {
     throw new UsageError(`there is no fault "${action}"; use ${LINK_FAULTS.join(", ")}, pause, down, slow-disk or stale-reads`);
   }
   const [from, to] = targets;
-  if (!from || !to || targets.length !== 2) throw new UsageError(`${action} takes two machines`);
-  if (action === "loss" && !(lossPercent > 0 && lossPercent <= 100)) throw new UsageError("loss takes a share from 1 to 100 percent");
-  if (action === "delay" && !(delayMs > 0)) throw new UsageError("delay takes a time, such as 100 ms");
+  if (!from || !to || targets.length !== 2) throw new UsageError(`${action} takes two nodes`);
+  if (action === "loss" && !(lossPercent > 0 && lossPercent <= 100)) throw new UsageError("loss takes a percentage from 1 to 100");
+  if (action === "delay" && !(delayMs > 0)) throw new UsageError("delay takes a duration, such as 100 ms");
   const flow = (a: string, b: string) => ({ from: a, to: b, toPorts: [], fromPorts: [] });
   const flows = [flow(from, to), ...(oneWay ? [] : [flow(to, from)])];
   const what = { cut: { lossPermille: 1000 }, loss: { lossPermille: lossPercent * 10 }, delay: { delayMs } }[action];

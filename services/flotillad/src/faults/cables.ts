@@ -31,7 +31,7 @@ export function findCables(cluster: Cluster, driver: Driver, holder: (pod: PodPl
       const [inside, outside] = [networkOf(await holder(pod)), driver.networkFile(specOf(pod.machine))];
       const [[card], others] = await Promise.all([links(inside, "dev", CARD), links(outside)]);
       const other = others.find(({ ifindex }) => ifindex === card!.link_index);
-      if (!other) throw new Error(`the network card of the pod has no other end on ${pod.machine}`);
+      if (!other) throw new Error(`no veth peer found for the pod's eth0 on ${pod.machine}`);
       return { inside: { network: inside, device: CARD }, outside: { network: outside, device: other.ifname } };
     },
     async machine(name) {

@@ -40,7 +40,7 @@ export class ExpiredCertificate implements Injected {
   constructor(layout: Layout, spec: ClusterSpec, { machine, component }: CertificateFault, ports: { clock: Clock; random: Random }) {
     const found = controlPlanesOf(spec).find(({ name }) => name === machine);
     const server = SERVERS[component];
-    if (!found) throw new UsageError(`"${machine}" is no control plane`);
+    if (!found) throw new UsageError(`"${machine}" is not a control plane node`);
     if (!server) throw new UsageError(`the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`);
     this.layout = layout;
     this.spec = spec;
@@ -71,7 +71,7 @@ export class ExpiredCertificate implements Injected {
     try {
       end = await this.servedUntil();
     } catch (error) {
-      return { struck: 0, text: `the component does not answer: ${errorMessage(error)}` };
+      return { struck: 0, text: `the component is not responding: ${errorMessage(error)}` };
     }
     const day = new Date(end).toISOString().slice(0, 10);
     return end < this.ports.clock.now()

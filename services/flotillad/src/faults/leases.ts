@@ -151,7 +151,7 @@ export class FaultLeases {
     return {
       faults: results.flatMap((result) => (result.status === "fulfilled" ? result.value : [])),
       problems: results.flatMap((result, i) =>
-        result.status === "rejected" ? [`could not heal ${ids[i]}, and will try again: ${(result.reason as Error).message}`] : [],
+        result.status === "rejected" ? [`could not heal ${ids[i]}, and will retry: ${(result.reason as Error).message}`] : [],
       ),
     };
   }
@@ -159,7 +159,7 @@ export class FaultLeases {
   /** Says for each fault that can't be healed why not. */
   problems(): string[] {
     return [...this.entries.values()].flatMap(({ id, owner, failure }) =>
-      failure ? [`the fault ${id} of ${owner} could not be healed, which is tried again: ${failure.why}`] : [],
+      failure ? [`the fault ${id} of ${owner} could not be healed, and will be retried: ${failure.why}`] : [],
     );
   }
 
@@ -202,7 +202,7 @@ export class FaultLeases {
     const entry = this.entries.get(id);
     if (entry) return entry;
     if (this.healed.has(id)) throw new HealedFaultError(`the fault "${id}" was healed already`);
-    throw new NoSuchFaultError(`there is no fault "${id}", or its lease ran out`);
+    throw new NoSuchFaultError(`there is no fault "${id}", or its lease expired`);
   }
 
   private keep(): void {

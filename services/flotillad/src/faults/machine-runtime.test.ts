@@ -9,6 +9,6 @@ test("an error about a machine that is silent names it", async () => {
     call: () => Promise.reject(new RpcError(code, "no answer within 5000 ms")),
   });
   const ask = (code: Code) => podContainers(machineRuntime("worker1", failing(code)), "uid", []);
-  await assert.rejects(ask(Code.DEADLINE_EXCEEDED), /^UsageError: the container runtime of worker1 doesn't answer$/);
+  await assert.rejects(ask(Code.DEADLINE_EXCEEDED), /^UsageError: the container runtime of worker1 is not responding$/);
   await assert.rejects(ask(Code.INTERNAL), /no answer within 5000 ms$/);
 });

@@ -44,23 +44,22 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
       return new AgentFault(id, () => planAgent(cluster, ports, kind), ports);
     case "staleReads": {
       const machine = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.machine);
-      if (!machine) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a machine of the control plane`);
+      if (!machine) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a control plane node`);
       const holding = new AgentFault(id, () => planAgent(cluster, ports, kind), ports);
       return exclusively(new StaleReads(holding, revisionsOf(machine, ports)), [`the watch of kube-apiserver@${machine.name}`]);
     }
     case "store": {
       const { machine, faults } = kind.value;
       const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
-      if (!members.includes(machine))
-        throw new UsageError(`no member of the store runs on "${machine}"; they run on ${members.join(", ")}`);
+      if (!members.includes(machine)) throw new UsageError(`no etcd member runs on "${machine}"; they run on ${members.join(", ")}`);
       const { etcd } = cluster.spec;
-      if (!faults) throw new UsageError("a fault of the store needs at least one of disk, network and clock");
+      if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
       const { disk, network, clock } = faults;
       if (etcd && clock && !disk && !network && clock.driftPpm === 0) {
         const value = { target: `etcd@${machine}`, pod: undefined, containers: [], offsetMs: clock.offsetMs };
         return new AgentFault(id, () => planAgent(cluster, ports, { $case: "clock", value }), ports);
       }
-      if (etcd) throw new UsageError(`the store is etcd ${etcd.version}, and only Flotilla's own store can make its disk fail`);
+      if (etcd) throw new UsageError(`this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`);
       const runs = async () => {
         const components = await cluster.components(({ name }) => name === machine);
         return components.some(({ component, pid }) => component === "etcd" && pid > 0 && readStat(pid) !== undefined);
@@ -78,7 +77,7 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
       return containerFault(cluster, ports, id, kind.value);
     case "restart": {
       const { machine } = kind.value;
-      if (!cluster.machine(machine)) throw new UsageError(`there is no machine "${machine}"`);
+      if (!cluster.machine(machine)) throw new UsageError(`there is no node "${machine}"`);
       return new RestartFault(machine, cluster.layout.machine(machine).kubelet, ports.clock);
     }
     default:
@@ -120,7 +119,7 @@ const CONTAINERS_MS = 1000;
 async function containerFault(cluster: Cluster, ports: FaultPorts, id: string, fault: ContainerFault): Promise<Injected> {
   const { machine, podUid, containers, state } = fault;
   const host = cluster.machine(machine);
-  if (!host) throw new UsageError(`there is no machine "${machine}"`);
+  if (!host) throw new UsageError(`there is no node "${machine}"`);
   const runtime = ports.runtime(machine);
   const look = async () => {
     const found = await podContainers(runtime, podUid, containers);
@@ -146,8 +145,8 @@ async function containerFault(cluster: Cluster, ports: FaultPorts, id: string, f
 function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {
   if (flows.length + podFlows.length === 0) throw new UsageError("a fault of the network needs at least one flow");
   for (const { from, to } of flows) {
-    if (from === to) throw new UsageError(`packets from "${from}" to itself don't pass the network between machines`);
+    if (from === to) throw new UsageError(`packets from "${from}" to itself don't pass the network between nodes`);
     const stranger = [from, to].find((name) => name !== "" && !cluster.machine(name));
-    if (stranger) throw new UsageError(`there is no machine "${stranger}"`);
+    if (stranger) throw new UsageError(`there is no node "${stranger}"`);
   }
 }

@@ -26,7 +26,7 @@ export class RestartFault implements Injected {
   }
 
   async effect(): Promise<Effect> {
-    return { struck: 1, text: `containers on ${this.machine} start again without a back-off` };
+    return { struck: 1, text: `containers on ${this.machine} restart without backoff` };
   }
 
   async heal(): Promise<void> {

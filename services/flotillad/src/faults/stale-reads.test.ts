@@ -11,7 +11,7 @@ test("only an answer that is older than the store proves the fault, and the proo
   served = 11; // another write came between the two requests
   assert.equal((await fault.effect()).struck, 0);
   stored = 15;
-  assert.deepEqual(await fault.effect(), { struck: 4, text: "answers from revision 11, and the store has 15" });
+  assert.deepEqual(await fault.effect(), { struck: 4, text: "serving revision 11, and etcd is at 15" });
   served = 15;
   assert.equal((await fault.effect()).struck, 4);
 });

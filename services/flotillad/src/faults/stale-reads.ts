@@ -13,7 +13,7 @@ export interface Revisions {
 export class StaleReads implements Injected {
   private readonly holding: Injected;
   private readonly revisions: Revisions;
-  private last: Effect = { struck: 0, text: "nothing has changed in the store yet" };
+  private last: Effect = { struck: 0, text: "nothing has changed in etcd yet" };
 
   constructor(holding: Injected, revisions: Revisions) {
     this.holding = holding;
@@ -33,7 +33,7 @@ export class StaleReads implements Injected {
       // In this order, a change between the two requests doesn't make a healthy server look old.
       const stored = await this.revisions.stored();
       const served = await this.revisions.served();
-      if (served < stored) this.last = { struck: stored - served, text: `answers from revision ${served}, and the store has ${stored}` };
+      if (served < stored) this.last = { struck: stored - served, text: `serving revision ${served}, and etcd is at ${stored}` };
     } catch (error) {
       // The server or etcd doesn't answer now. What was seen before still counts.
       if (this.last.struck === 0) return { struck: 0, text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}` };

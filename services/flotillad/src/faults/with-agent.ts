@@ -50,7 +50,7 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
   const { driver } = ports;
   const holder = once(
     (pod: PodPlace) => {
-      if (!cluster.machine(pod.machine)) throw new UsageError(`there is no machine "${pod.machine}"`);
+      if (!cluster.machine(pod.machine)) throw new UsageError(`there is no node "${pod.machine}"`);
       return holderOf(ports.runtime(pod.machine), pod);
     },
     ({ uid }) => uid,
@@ -142,7 +142,7 @@ async function resolve(texts: readonly string[], hostAddress: string): Promise<s
     if (isAddressOrRange(text)) return [text];
     if (text === HOST_NAME) return [hostAddress];
     const addresses = await lookup(text, { all: true }).catch((cause) => {
-      throw new UsageError(`"${text}" is no Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
+      throw new UsageError(`"${text}" is not a Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
     });
     return addresses.map(({ address }) => address);
   });
@@ -161,7 +161,7 @@ async function containersOf(cluster: Cluster, ports: FaultPorts, { target, pod, 
 async function componentsOf(cluster: Cluster, clock: Clock, text: string): Promise<PodContainer[]> {
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "machine") throw new UsageError(`${text} is a whole machine; name a component on it, such as kube-apiserver@${text}`);
+  if (target.kind === "machine") throw new UsageError(`${text} is a whole node; name a component on it, such as kube-apiserver@${text}`);
   return target.components.flatMap(({ name, pid }) => {
     const main = pid > 0 ? readStat(pid) : undefined;
     return main ? [{ name, main }] : [];

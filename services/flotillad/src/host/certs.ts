@@ -102,7 +102,7 @@ export function expiryAdvice(now_ms: number): string | undefined {
   if (existsSync(join(PKI, "ca.key"))) return `${what} Renew them, and restart what uses them: flotilla certs renew all --restart`;
   // The kubelet renews its certificate in time, unless it was off.
   if (!expired) return undefined;
-  return `${what} This host has to join again: flotilla reset, and then the command that \`flotilla token create --print-join-command\` prints on the control plane`;
+  return `${what} This host has to rejoin: flotilla reset, and then the command that \`flotilla token create --print-join-command\` prints on the control plane`;
 }
 
 const SOON_MS = 30 * 86_400_000;

@@ -87,7 +87,7 @@ function initCommand(program: Command, ports: HostPorts): void {
       stableEndpointOf,
     )
     .option("--node-name <name>", "specify the node name (default: the host name)", nodeNameOf)
-    .option("--pod-network-cidr <range>", "range of IP addresses for the pods; each node gets a /24 of it", rangeOf("pod"), "10.244.0.0/16")
+    .option("--pod-network-cidr <range>", "pod CIDR; each node gets a /24 of it", rangeOf("pod"), "10.244.0.0/16")
     .option("--service-cidr <range>", "range of IP addresses for services", rangeOf("service"), "10.96.0.0/12")
     .option("--token <token>", "the token to use for establishing bidirectional trust between nodes and control-plane nodes", tokenOf)
     .option(
@@ -163,7 +163,7 @@ function joinCommand(program: Command, ports: HostPorts): void {
     .option("--discovery-timeout <duration>", "how long to wait for the control plane and its signature (default: 5m0s)", durationOf)
     .option("--node-name <name>", "specify the node name (default: the host name)", nodeNameOf)
     .option("--control-plane", "create a new control plane instance on this node")
-    .option("--behind-nat", "a router with NAT hides this host: the others reach it by the pod network, which has to be encrypted")
+    .option("--behind-nat", "this host is behind NAT: the other hosts reach it over the pod network, which must be encrypted")
     .option("--certificate-key <key>", "use this key to decrypt the certificate secrets uploaded by init", certificateKeyOf)
     .option(
       "--apiserver-advertise-address <address>",
@@ -201,7 +201,7 @@ function joinCommand(program: Command, ports: HostPorts): void {
 }
 
 function configCommands(program: Command, ports: HostPorts): void {
-  const config = program.command("config").description("What hosts need that 'kubeadm join' adds to the cluster.");
+  const config = program.command("config").description("Manage images and manifests for use with kubeadm.");
   const images = config
     .command("images")
     .description("Manage the images of the cluster's own pods, for hosts with another container runtime.");
@@ -215,7 +215,7 @@ function configCommands(program: Command, ports: HostPorts): void {
     .action((file: string) => saveImages(ports, file));
   config
     .command("pod-network")
-    .description("Print the manifest of Flotilla's pod network, for 'kubectl apply -f -' in a cluster that kubeadm has made.")
+    .description("Print the manifest of Flotilla's pod network, for 'kubectl apply -f -' in a cluster that kubeadm created.")
     .option("--kubeconfig <file>", "the kubeconfig file to use when talking to the cluster", ADMIN)
     .action(({ kubeconfig }) => printPodNetwork(ports, kubeconfig));
 }
@@ -229,7 +229,7 @@ function certsCommands(program: Command, ports: HostPorts): void {
   certs
     .command("renew")
     .addArgument(new Argument("<certificate>", "which certificate to renew").choices(["all", ...CERTIFICATE_NAMES]))
-    .description("Renew certificates of a control plane, which its own authorities sign. Those that use them must be restarted.")
+    .description("Renew certificates of a control plane, which its own CAs sign. Components that use them must be restarted.")
     .option("--restart", "restart kube-apiserver, kube-controller-manager, kube-scheduler, etcd and the kubelet afterwards")
     .action((name: string, { restart = false }) => renewCertificates(ports, name, restart));
 }

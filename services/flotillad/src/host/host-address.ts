@@ -17,7 +17,7 @@ export async function addressToward(target = OUTSIDE): Promise<string> {
     await once(socket, "connect");
     return socket.address().address;
   } catch (error) {
-    throw new Error(`this host has no way to ${target}: ${(error as Error).message}`, { cause: error });
+    throw new Error(`this host has no route to ${target}: ${(error as Error).message}`, { cause: error });
   } finally {
     socket.close();
   }

@@ -19,7 +19,7 @@ export function clusterFacts(clusterConfiguration: string): ClusterFacts {
 export const isOwnCluster = (clusterConfiguration: string): boolean =>
   String(parse(clusterConfiguration)?.kubernetesVersion).includes("+flotilla.");
 
-const FOREIGN = `this cluster was made by kubeadm. Members of its store are etcd's, and Flotilla's can't be one of them.
+const FOREIGN = `this cluster was made by kubeadm. Flotilla's etcd can't join an upstream etcd cluster.
 This host can join as a worker: leave out --control-plane`;
 
 /** @throws Error with the words of kubeadm, if this cluster can't get another control plane */

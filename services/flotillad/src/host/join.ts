@@ -157,7 +157,7 @@ export const accessWith = ({ server, ca }: DiscoveredCluster, { id, secret }: Bo
 });
 
 const NOT_ENCRYPTED =
-  "--behind-nat: only encrypted packets can pass a router with NAT, and this cluster's pod network isn't encrypted. Make the cluster with 'flotilla init --encrypt-pod-network'";
+  "--behind-nat: only encrypted packets can traverse NAT, and this cluster's pod network isn't encrypted. Create the cluster with 'flotilla init --encrypt-pod-network'";
 
 /** Reads a ConfigMap of the cluster, which must have this key. */
 async function configMap(client: ApiClient, name: string, key: string): Promise<Record<string, string>> {

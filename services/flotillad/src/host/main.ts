@@ -55,7 +55,7 @@ async function runCommand(): Promise<void> {
 const [, , service] = process.argv;
 if (service === "run" || service === "pod") process.argv.splice(2, 1);
 if (service === "pod") {
-  await runMain("pod", "Runs a machine of the cluster in this pod of a Kubernetes.", POD_FLAGS, (flags, ports) =>
+  await runMain("pod", "Runs a node of the cluster in this pod of a Kubernetes.", POD_FLAGS, (flags, ports) =>
     startPodMachine(hostPorts(ports), flags),
   );
 } else if (service === "run") {

@@ -25,8 +25,8 @@ export const rangeOf =
   (kind: keyof typeof PREFIX_MAX) =>
   (text: string): string => {
     const range = parseCidr(text);
-    if (!range) throw new InvalidArgumentError("Use a range such as 10.244.0.0/16.");
-    if (familyOf(text) === "IPv6") throw new InvalidArgumentError("Clusters over several hosts only support IPv4 yet.");
+    if (!range) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
+    if (familyOf(text) === "IPv6") throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
     if (range.prefix > PREFIX_MAX[kind]) throw new InvalidArgumentError(`Use /${PREFIX_MAX[kind]} or a larger range.`);
     return text;
   };

@@ -21,7 +21,7 @@ export async function printPodNetwork(ports: HostPorts, kubeconfig: string): Pro
       throw because("failed to get config map", error);
     });
     const facts = clusterFacts(data?.["ClusterConfiguration"] ?? "");
-    if (!facts.podSubnet) throw new Error("this cluster has no range for its pods: 'kubeadm init' needs --pod-network-cidr");
+    if (!facts.podSubnet) throw new Error("this cluster has no pod CIDR: 'kubeadm init' needs --pod-network-cidr");
     const address = new URL(access.server).hostname;
     const spec = { ...specOf({ name: "", address }, facts), loadBalancer: address };
     const installFolders = foldersOf(hostInstall(hostLayout("")));

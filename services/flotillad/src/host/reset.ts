@@ -32,7 +32,7 @@ It does not remove kubeconfig files of users either, such as $HOME/.kube/config.
 export async function reset(ports: HostPorts, { force, ignored }: ResetOptions): Promise<void> {
   const { terminal } = ports;
   await phase("preflight", async () => {
-    if (isMember()) throw new Error("this machine is a pod of an existing Kubernetes, and is removed there, by the Helm chart");
+    if (isMember()) throw new Error("this node is a pod of an existing Kubernetes, and is removed there, by the Helm chart");
     if (!force) {
       terminal.warn(`[reset] WARNING: Changes made to this host by 'flotilla init' or 'flotilla join' will be reverted.`);
       const answer = await terminal.ask("[reset] Are you sure you want to proceed? [y/N]: ");
@@ -83,7 +83,7 @@ async function cleanUp(ports: HostPorts, ownership: Ownership): Promise<void> {
 }
 
 async function removeNetwork(terminal: Terminal, { foreignNetwork, wasForwarding }: Ownership): Promise<void> {
-  terminal.say("[reset] Removing network cards, routes and firewall rules of the pod network");
+  terminal.say("[reset] Removing network interfaces, routes and firewall rules of the pod network");
   const warn = (error: unknown) => terminal.warn(`[reset] Failed to clean up the network: ${errorMessage(error)}`);
   for (const object of await networkObjects()) {
     if (foreignNetwork.includes(object)) terminal.say(`[reset] Keeping ${object}, which existed before`);

@@ -82,7 +82,7 @@ export const promoteMember = (clock: Clock, others: readonly string[], address: 
     call(clock, others, async (channel) => {
       const { members } = await channel.call(ClusterService.memberList, { linearizable: true }, { timeout_ms: CALL_MS });
       const own = members.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));
-      if (!own) throw new Error(`the store has no member at ${address}`);
+      if (!own) throw new Error(`etcd has no member at ${address}`);
       if (own.isLearner) await channel.call(ClusterService.memberPromote, { ID: own.ID }, { timeout_ms: CALL_MS });
     }),
   );

@@ -28,7 +28,7 @@ export async function drain(client: ApiClient, clock: Clock, node: string, deadl
   const alone = (await pods()).filter((pod) => drainVerdict(pod) === "refuse");
   if (alone.length > 0) {
     throw new Error(
-      `${node} stays: nothing would make these pods again: ${alone.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
+      `${node} was not removed: no controller would recreate these pods: ${alone.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
     );
   }
   await cordon(client, node, true);
@@ -39,7 +39,7 @@ export async function drain(client: ApiClient, clock: Clock, node: string, deadl
     for (const pod of left) why = (await evict(client, pod)) ?? why;
     if (clock.monotonic() > deadline_ms) {
       await cordon(client, node, false);
-      throw new Error(`${node} stays: ${left.map(nameOf).join(", ")} did not leave in time${why ? ` (${why})` : ""}`);
+      throw new Error(`${node} was not removed: ${left.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`);
     }
     await sleep(clock, RETRY_MS);
   }

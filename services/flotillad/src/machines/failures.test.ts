@@ -32,10 +32,7 @@ test("a component that ends again and again is named with its reason, one that e
   now = status(0, "running"); // a new pod
   await look();
   now = status(2, "exited");
-  await assert.rejects(
-    look,
-    /kube-apiserver on cp1 ends again and again: Error: unknown flag: --x; see `flotilla logs kube-apiserver@cp1`/,
-  );
+  await assert.rejects(look, /kube-apiserver on cp1 keeps crashing: Error: unknown flag: --x; see `flotilla logs kube-apiserver@cp1`/);
 });
 
 test("a component that was too late to renew its lease is waited for, however often", async () => {

@@ -49,7 +49,7 @@ export class FailureWatch {
     if (!failing || this.clock.monotonic() - this.begun_ms < PATIENCE_MS) return;
     const { component, machine, why } = failing;
     throw new ComponentFailure(
-      `${component} on ${machine} ends again and again${why ? `: ${why}` : ""}; see \`flotilla logs ${component}@${machine}\``,
+      `${component} on ${machine} keeps crashing${why ? `: ${why}` : ""}; see \`flotilla logs ${component}@${machine}\``,
     );
   };
 

@@ -104,7 +104,7 @@ export class MachineMaker {
   find(name: string): MachineSpec {
     const all = machinesOf(this.spec());
     const found = all.find((machine) => machine.name === name);
-    if (!found) throw new Error(`there is no machine "${name}"; the cluster has ${all.map((machine) => machine.name).join(", ")}`);
+    if (!found) throw new Error(`there is no node "${name}"; the cluster has ${all.map((machine) => machine.name).join(", ")}`);
     return found;
   }
 

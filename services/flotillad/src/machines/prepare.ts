@@ -57,11 +57,11 @@ export function prepareMachine(preparation: Preparation): Prepared {
     switch (own.put(name, text, restore)) {
       case "edited":
         prepared.kept.push(
-          `${machine.name}: ${name} was edited and stays as it is (${join(layout.manifests, name)})${yamlFault(layout, name)}`,
+          `${machine.name}: ${name} was edited and is left unchanged (${join(layout.manifests, name)})${yamlFault(layout, name)}`,
         );
         break;
       case "removed":
-        prepared.kept.push(`${machine.name}: ${name} was removed and stays away; \`flotilla start ${machine.name}\` writes it again`);
+        prepared.kept.push(`${machine.name}: ${name} was removed and is not recreated; \`flotilla start ${machine.name}\` writes it again`);
         break;
       case "written":
         prepared.written.push(pod.component);

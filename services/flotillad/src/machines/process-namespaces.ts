@@ -49,7 +49,7 @@ export class ProcessNamespaces {
     const [program, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(machine)), ...start];
     const { stdout, stderr, error } = spawnSync(program!, args, { encoding: "utf8" });
     const record = Number(stdout) > 0 ? writeRecord(this.file(machine), Number(stdout), 0) : undefined;
-    if (!record) throw new Error(`could not make a process namespace for ${machine}: ${error?.message ?? stderr.trim()}`);
+    if (!record) throw new Error(`could not create a PID namespace for ${machine}: ${error?.message ?? stderr.trim()}`);
     return record;
   }
 

@@ -62,7 +62,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
     });
     const changes = [`network interface ${this.name}`, `routes to ${routes.join(", ")}`];
     const ipv6 = familiesOf(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
-    const messages = blocked.map((range) => `The host has other routes to ${range}, so it doesn't reach these addresses of the cluster`);
+    const messages = blocked.map((range) => `The host has other routes to ${range}, so it can't reach these addresses of the cluster`);
     try {
       await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, machineSubnet: network.machineSubnet }) });
       changes.push("firewall rules for this interface");
@@ -96,7 +96,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     try {
       await run(["sh", "-eu"], { stdin: script });
     } catch (error) {
-      return `This host doesn't reach the cluster's IPv6 addresses: ${reasonOf(error as Error)}`;
+      return `This host can't reach the cluster's IPv6 addresses: ${reasonOf(error as Error)}`;
     }
     const forwards = readFileSync(FORWARDING_IPV6, "utf8").trim() === "1";
     try {
@@ -159,4 +159,4 @@ const reasonOf = ({ message }: Error): string =>
   message
     .split("\n")
     .at(-1)!
-    .replace(/^.*ended with \S+ /, "");
+    .replace(/^.*exited with \S+ /, "");

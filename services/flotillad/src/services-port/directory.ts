@@ -57,7 +57,7 @@ export class Directory {
         connectInside(this.forwardSocket, address).catch(() => {
           throw problem("refuses connections");
         }),
-      silence: async () => problem("closed the connection without an answer"),
+      silence: async () => problem("closed the connection without a response"),
     };
   }
 
@@ -76,7 +76,11 @@ export class Directory {
     const look = [`kubectl describe ${kind} ${name} -n ${namespace}`];
     const isEncrypted = secure || !front.http || (isRenamed && front.isSecure);
     const port = isEncrypted ? front.https : front.http;
-    const missing = new Unreachable(503, `The proxy for ${front.by} doesn't answer yet. The first one takes a few seconds to start.`, look);
+    const missing = new Unreachable(
+      503,
+      `The proxy for ${front.by} isn't responding yet. The first one takes a few seconds to start.`,
+      look,
+    );
     return {
       ...(isEncrypted && { tls: isIP(host) ? "" : host }),
       ...(isRenamed && { host }),
@@ -131,7 +135,7 @@ export class Directory {
     });
     const { externalName } = service.spec ?? {};
     if (service.spec?.type !== "ExternalName") return service;
-    throw new Unreachable(502, `Service "${name}" only stands for the name ${externalName}. Nothing in this cluster answers for it.`);
+    throw new Unreachable(502, `Service "${name}" is an ExternalName for ${externalName}. It has no endpoints in this cluster.`);
   }
 
   /**
@@ -168,14 +172,14 @@ export class Directory {
         const target = port.targetPort ?? port.port;
         throw new Unreachable(
           502,
-          `The pods of Service "${metadata.name}" refuse connections to port ${target}. Does their program listen there, and do NetworkPolicies allow it?`,
+          `The pods of Service "${metadata.name}" refuse connections to port ${target}. Is the application listening on that port, and do NetworkPolicies allow it?`,
           [describe(service), `kubectl logs -n ${metadata.namespace}${selectorOf(service)}`],
         );
       },
       silence: async () => {
         if ((await this.endpoints(service, port, pod)).length === 0) return absent();
-        const why = isWeb(port) ? "Either its program has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
-        return new Unreachable(502, `Service "${metadata.name}" closed the connection without an answer. ${why}. For other protocols:`, [
+        const why = isWeb(port) ? "Either the application has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
+        return new Unreachable(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
           portForward(service, [port.port]),
         ]);
       },
@@ -192,7 +196,7 @@ export class Directory {
 }
 
 function noApi(): never {
-  throw new Unreachable(503, "No API server answers, so it isn't known where this leads.", ["kubectl get nodes"]);
+  throw new Unreachable(503, "No API server is reachable, so this request can't be routed.", ["kubectl get nodes"]);
 }
 
 const describe = ({ metadata }: { metadata: ObjectMeta }): string => `kubectl describe service ${metadata.name} -n ${metadata.namespace}`;

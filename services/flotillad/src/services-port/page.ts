@@ -22,8 +22,8 @@ small { opacity: .7 }`;
 export function problemAnswer({ code, message, next, isPassing }: Unreachable, request: Pick<IncomingMessage, "headers">): OwnAnswer {
   const retry: Record<string, string> = isPassing ? { "retry-after": String(RETRY_S) } : {};
   if (!wantsHtml(request)) return plain(code, [message, ...next.map((command) => `  ${command}`)].join("\n"), retry);
-  const commands = next.length > 0 ? `<p>What to type next:</p><pre>${next.map(escapeHtml).join("\n")}</pre>` : "";
-  const again = isPassing ? "<p><small>This page tries again every two seconds.</small></p>" : "";
+  const commands = next.length > 0 ? `<p>Next steps:</p><pre>${next.map(escapeHtml).join("\n")}</pre>` : "";
+  const again = isPassing ? "<p><small>This page reloads every two seconds.</small></p>" : "";
   return html(
     code,
     message,

@@ -77,4 +77,4 @@ export class Router {
 }
 
 const outside = (host: string): Unreachable =>
-  new Unreachable(403, `"${host}" isn't in this cluster, and this port leads to nothing else.`);
+  new Unreachable(403, `"${host}" isn't in this cluster, and this port doesn't proxy to other hosts.`);

@@ -226,7 +226,7 @@ test("what can't be opened says why, and what to type next", async () => {
   const table: [string, number, RegExp][] = [
     ["none.default.svc.localhost", 404, /There is no Service "none"[\s\S]*kubectl get services/],
     ["empty.default.svc.localhost", 503, /no pod that is ready[\s\S]*kubectl get pods -n default -l app=empty/],
-    ["far.default.svc.localhost", 502, /only stands for the name example\.com/],
+    ["far.default.svc.localhost", 502, /is an ExternalName for example\.com/],
     ["8080.web.default.svc.localhost", 404, /no port and no ready pod "8080"\. It has these ports: 80, 9100 \(metrics\)/],
     ["db.default.svc.localhost", 503, /no pod that is ready/],
     ["nobody.localhost", 404, /No Ingress or Gateway serves "nobody\.localhost"[\s\S]*kubectl create ingress/],

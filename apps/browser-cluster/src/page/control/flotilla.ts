@@ -51,10 +51,10 @@ export const flotillaProgram = (site: Site): Program => ({
       powerCommands(program, context, NOTHING);
       serviceCommand(program, context);
       whyCommand(program, context, { locale: undefined, withApi: (_, work) => work(lookPorts(site)) });
-      faultCommands(program.command("chaos").summary("break something for a while"), context);
-      const ssh = program.command("ssh <machine> [command...]").summary("run a command inside a machine").passThroughOptions();
+      faultCommands(program.command("chaos").summary("Inject a fault for a limited time"), context);
+      const ssh = program.command("ssh <node> [command...]").summary("Run a command on a node").passThroughOptions();
       ssh.action(async (machine: string, words: string[]) => {
-        if (words.length === 0) throw onlyAtHome("A terminal on a machine");
+        if (words.length === 0) throw onlyAtHome("A terminal on a node");
         const command = words.length === 1 ? ["sh", "-c", words[0]!] : words;
         code = await insideMachine(site, machine).start(command, { input, output, errors });
       });

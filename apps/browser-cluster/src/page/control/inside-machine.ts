@@ -26,7 +26,7 @@ const machineAt = ({ clock, simulator, cluster }: Site, hostname: string, place:
  */
 export function insideMachine(site: Site, name: string): Container {
   const machine = site.cluster.machine(name);
-  if (machine?.state !== "running") throw new UsageError(`there is no running machine "${name}"; see them with: flotilla status`);
+  if (machine?.state !== "running") throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
   const data = new FileTree();
   for (const [path, text] of Object.entries(site.cluster.members.get(name)?.disk.save() ?? {})) data.put(path, new File(text));
   return machineAt(

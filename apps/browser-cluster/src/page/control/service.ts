@@ -46,7 +46,7 @@ export function controlHandlers(site: Site): Handlers<typeof ControlService> {
       const { machine } = request;
       const work = async () => {
         if (!machine) throw onlyAtHome(`${does} a whole cluster`);
-        if (!cluster.machine(machine)) throw new UsageError(`there is no machine "${machine}"; see them with: flotilla status`);
+        if (!cluster.machine(machine)) throw new UsageError(`there is no node "${machine}"; see them with: flotilla status`);
         await steps.step("machine", `${does} ${machine}`, async () => change(machine));
       };
       work().then(
@@ -78,7 +78,7 @@ export function controlHandlers(site: Site): Handlers<typeof ControlService> {
     logs({ target: text, tailLines, previous }, replies) {
       if (previous) return replies.fail(toGrpc(new UsageError("here a component's log has all earlier runs; omit --previous")));
       const target = findTarget(cluster, live, text);
-      if (target.kind !== "components") return replies.fail(toGrpc(new UsageError(`say which part is meant, such as kubelet@${text}`)));
+      if (target.kind !== "components") return replies.fail(toGrpc(new UsageError(`specify a component, such as kubelet@${text}`)));
       const lines = target.components.flatMap(({ component, machine }) =>
         // The members of the store log under the names of their machines.
         simulator.linesOf(component === "etcd" ? machine : `${component}-${machine}`),
@@ -90,7 +90,7 @@ export function controlHandlers(site: Site): Handlers<typeof ControlService> {
     serviceUrl: answer(async ({ namespace, name }) => ({ urls: [await urlOfService(site, namespace || "default", name)] })),
     up: (_request, replies) => replies.fail(toGrpc(onlyAtHome("Another configuration of the cluster"))),
     storeAccess: refuse("etcdctl"),
-    enter: refuse("A shell on a machine"),
+    enter: refuse("A shell on a node"),
   };
 }
 

@@ -37,7 +37,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
     for (const name of touched) cluster.prepare(name, false);
     for (const machine of running)
       if (commands.get(machine) !== commandOf(machine)) await machine.find("kubelet")!.restart(KUBELET_GRACE_MS);
-    throw new Error(`${(error as Error).message}. What was asked for is taken back`, { cause: error });
+    throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }
 }
 
@@ -51,7 +51,7 @@ async function restartPods(cluster: Cluster, clock: Clock, machine: Machine, ste
   const attempt = async () => {
     const now = (await machine.components()).filter(({ component }) => written.includes(component));
     const late = now.find(({ component, pid, state }) => state !== "running" || pid === pids.get(component));
-    if (late) throw new Error(`${late.component} on ${machine.name} does not run yet`);
+    if (late) throw new Error(`${late.component} on ${machine.name} is not running yet`);
     return readyInside(cluster.layout.forwardSocket, address, cluster.ca);
   };
   await steps.step("roll-out", `Restarting ${written.join(", ")} on ${machine.name}`, () =>
@@ -67,5 +67,5 @@ async function restartKubelet(cluster: Cluster, clock: Clock, machine: Machine):
   if (kubelet.restartCount === restarts) return;
   const status = (await machine.components()).find(({ component }) => component === "kubelet");
   const why = cluster.lastWords(status!);
-  throw new ComponentFailure(`the kubelet of ${machine.name} can't run${why ? `: ${why}` : ""}`);
+  throw new ComponentFailure(`the kubelet of ${machine.name} can't start${why ? `: ${why}` : ""}`);
 }

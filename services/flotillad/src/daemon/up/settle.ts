@@ -64,19 +64,19 @@ export async function settle(
   if (controlPlanesOf(spec).every(({ name }) => isDown(name))) {
     const [first] = controlPlanesOf(spec);
     throw new Error(
-      `no control plane runs: ${state.down.join(", ")} stopped on purpose; bring it back with: flotilla start ${first!.name}`,
+      `no control plane node is running: ${state.down.join(", ")} stopped on purpose; start it with: flotilla start ${first!.name}`,
     );
   }
   await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
     until(clock, deadline_ms, 50, () => readyz("127.0.0.1", spec.apiPort, ca), hopeless),
   );
   const client = cluster.apiClient();
-  const what = spec.federation ? "Applying the kinds of the federation" : "Applying kube-proxy, DNS and runtime classes";
+  const what = spec.federation ? "Applying the federation's API types" : "Applying kube-proxy, DNS and runtime classes";
   const kept = await steps.step("addons", what, () =>
     answered(clock, deadline_ms, () => installAddons(client, clock, spec, layout, install), hopeless),
   );
   for (const message of kept) steps.info(message);
-  if (kept.length > 0) steps.info(`To have ours again: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`);
+  if (kept.length > 0) steps.info(`To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`);
   for (const name of leaving) {
     await steps.step("leave", `Draining and removing ${name}`, async () => {
       if (!isDown(name)) await drain(client, clock, name, deadline_ms);
@@ -88,7 +88,7 @@ export async function settle(
   const names = machinesOf(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
   await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (say) => nodesReady(client, clock, names, deadline_ms, say, hopeless));
   if (state.down.length > 0) {
-    steps.info(`Stopped or killed on purpose, and left so: ${state.down.join(", ")}; bring back with: flotilla start ${state.down[0]}`);
+    steps.info(`Stopped or killed on purpose, and left so: ${state.down.join(", ")}; start with: flotilla start ${state.down[0]}`);
   }
   if (!(await answered(clock, deadline_ms, () => hasDns(client), hopeless))) return;
   const ask = () => askDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);

@@ -20,7 +20,7 @@ test("a request that busy API servers don't answer in time is repeated", async (
 test("at the deadline, the last error is told", async () => {
   const clock = new FakeClock();
   const result = answered(clock, 60_000, () => Promise.reject(apiError("ServiceUnavailable", "no answer within 10000 ms")));
-  const refused = assert.rejects(result, /not in time; last: no answer within 10000 ms/);
+  const refused = assert.rejects(result, /timed out; last error: no answer within 10000 ms/);
   await clock.advanceAsync(61_000);
   await refused;
 });

@@ -13,7 +13,7 @@ const API_PORT = 6443;
 /** Somebody stops or removes the cluster while it is still being started. */
 export class Interrupted extends Error {
   constructor() {
-    super("the start was given up, because the cluster is being stopped or removed");
+    super("startup was aborted, because the cluster is being stopped or removed");
   }
 }
 
@@ -35,7 +35,7 @@ export async function until<T>(
     } catch (error) {
       why = (error as Error).message;
     }
-    if (clock.monotonic() >= deadline_ms) throw new Error(`not in time; last: ${why}`);
+    if (clock.monotonic() >= deadline_ms) throw new Error(`timed out; last error: ${why}`);
     await sleep(clock, pause_ms);
   }
 }
@@ -65,9 +65,9 @@ export function readyz(host: string, port: number, ca: string, socket?: Socket):
     const req = request({ host, port, path: "/readyz", ca, timeout: 2000, ...(through ?? { agent: false }) }, (response) => {
       response.resume();
       if (response.statusCode === 200) resolve(true);
-      else reject(new Error(`/readyz answers ${response.statusCode}`));
+      else reject(new Error(`/readyz returned ${response.statusCode}`));
     });
-    req.on("timeout", () => req.destroy(new Error("/readyz: no answer in 2 s")));
+    req.on("timeout", () => req.destroy(new Error("/readyz: no response in 2 s")));
     req.on("error", reject);
     req.end();
   });
@@ -113,7 +113,7 @@ export async function askDns(forwardSocket: string, server: string, name: string
     const size = Buffer.alloc(2);
     size.writeUInt16BE(question.length);
     socket.write(Buffer.concat([size, question]));
-    socket.setTimeout(1000, () => socket.destroy(new Error("DNS: no answer in 1 s")));
+    socket.setTimeout(1000, () => socket.destroy(new Error("DNS: no response in 1 s")));
     let seen = Buffer.alloc(0);
     for await (const chunk of socket) {
       seen = Buffer.concat([seen, chunk as Buffer]);

@@ -87,7 +87,7 @@ test("the status of hosts and components comes from the API", () => {
       ["pod-network-berlin", "running", false],
     ],
   );
-  assert.match(hostWarnings(nodes).join(), /^madrid has been silent/);
+  assert.match(hostWarnings(nodes).join(), /^madrid has stopped reporting/);
 });
 
 test("status says which kubelets can't be reached", async (t) => {

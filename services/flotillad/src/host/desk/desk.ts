@@ -57,7 +57,7 @@ export class Desk {
   /** Says how to keep up a fault. @throws UsageError if hosts can't have it */
   async hold(id: string, kind: Fault["kind"]): Promise<Holding[]> {
     if (kind?.$case === "network") return holdLink(this.hosts, id, kind.value);
-    if (kind?.$case !== "process") throw new UsageError("hosts can only have these faults yet: cut, loss, delay, pause, down");
+    if (kind?.$case !== "process") throw new UsageError("multi-host clusters only support these faults: cut, loss, delay, pause, down");
     const [component] = componentsIn(await this.find(kind.value.target));
     checkWay(component!, this.hosts.self);
     return [holdProcesses(component!, kind.value)];

@@ -10,7 +10,8 @@ import { linkTable } from "./link-rules.ts";
 export async function holdLink(hosts: Hosts, id: string, given: NetworkFault): Promise<Holding[]> {
   const fault = NetworkFault.create(given);
   const { podFlows, flows } = fault;
-  if (podFlows.length > 0) throw new UsageError("between hosts, whole links can be bad yet, and not those of single pods");
+  if (podFlows.length > 0)
+    throw new UsageError("on multi-host clusters, network faults only apply to links between hosts, not to individual pods");
   const nodes = await hosts.nodes();
   const addresses = new Map(nodes.map((node) => [node.metadata.name!, addressOf(node)]));
   const ends = [...new Set(flows.flatMap(({ from, to }) => [from, to]))];

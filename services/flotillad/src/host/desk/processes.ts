@@ -71,7 +71,7 @@ export const signalWay = (signal: Signal, component: Identity): string[] => comm
 /** @throws UsageError if a component is the only way to its host, so that nobody could let it go on */
 export function checkWay({ component, machine }: Component, self: string): void {
   if (component !== "kubelet" || machine === self) return;
-  throw new UsageError(`the kubelet of ${machine} is the way to this host, so it can only be killed or restarted from here`);
+  throw new UsageError(`the kubelet of ${machine} is the only connection to this host, so it can only be killed or restarted from here`);
 }
 
 /** Ends a component of this host, which then starts again by itself. Resolves to the numbers of its processes. */

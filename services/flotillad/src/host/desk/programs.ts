@@ -39,7 +39,7 @@ export function startHere([command, ...args]: readonly string[]): Program {
   child.stdin.on("error", () => {}); // the program has ended, which is reported below
   const ended = new Promise<string | undefined>((resolve) => {
     child.once("error", (error) => resolve(error.message));
-    child.once("close", (code) => resolve(code === 0 ? undefined : `${command} ended with ${code}: ${printed.errors().trim()}`));
+    child.once("close", (code) => resolve(code === 0 ? undefined : `${command} exited with ${code}: ${printed.errors().trim()}`));
   });
   return Object.assign(printed, { ended, write: (text: string) => void child.stdin.write(text), end: () => void child.stdin.end() });
 }

@@ -69,5 +69,5 @@ export const hostWarnings = (nodes: readonly Node[]): string[] =>
     .filter(({ state }) => state === "unreachable")
     .map(
       ({ name }) =>
-        `${name} has been silent for a while. If it runs, /var/log/flotilla/kubelet.log on it says why, and \`flotilla certs check-expiration\` whether its certificates have expired. If it is gone for good: kubectl delete node ${name}`,
+        `${name} has stopped reporting. If it runs, /var/log/flotilla/kubelet.log on it says why, and \`flotilla certs check-expiration\` whether its certificates have expired. If it is permanently gone: kubectl delete node ${name}`,
     );

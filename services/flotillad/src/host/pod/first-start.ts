@@ -51,7 +51,7 @@ export async function firstStart(ports: HostPorts, layout: HostLayout, machine: 
       ...{ tokenTtl_ms: 0, skipTokenPrint: true, uploadCerts: "for good", encryptPodNetwork: false },
       ignored: hasBegun ? ["all"] : [],
     });
-    ports.terminal.say("\nThis machine has made the cluster. The others join by themselves.");
+    ports.terminal.say("\nThis node has made the cluster. The others join by themselves.");
   } else {
     await removeLeftovers(layout);
     await join(ports, {

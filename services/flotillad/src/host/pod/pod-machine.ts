@@ -18,23 +18,23 @@ import { renewAccess } from "./renew-access.ts";
 const PORT_NAME = "kubelet";
 
 export const POD_FLAGS = {
-  "machines-service": { type: "string", default: "flotilla-machines", help: "the headless Service of all machines' pods" },
+  "machines-service": { type: "string", default: "flotilla-machines", help: "the headless Service of all nodes' pods" },
   endpoint: { type: "string", default: "", help: "host:port of the Service in front of all control planes" },
-  "machine-cidr": { type: "string", default: "10.200.0.0/16", help: "the range of the machines' addresses" },
-  "pod-cidr": { type: "string", default: "10.201.0.0/16", help: "the range of addresses for pods of the cluster" },
-  "service-cidr": { type: "string", default: "10.202.0.0/16", help: "the range of addresses for its Services" },
+  "machine-cidr": { type: "string", default: "10.200.0.0/16", help: "the node CIDR" },
+  "pod-cidr": { type: "string", default: "10.201.0.0/16", help: "the pod CIDR" },
+  "service-cidr": { type: "string", default: "10.202.0.0/16", help: "the Service CIDR" },
   "join-dir": {
     type: "string",
     default: "/etc/flotilla-join",
-    help: "a folder with the files `token` and `certificate-key`, by which machines join",
+    help: "a directory with the files `token` and `certificate-key`, with which nodes join",
   },
-  "page-port": { type: "int", default: 7069, help: "the port of the live page, which each control plane has" },
-  "page-url": { type: "string", default: "", help: "where browsers find the live page if a proxy leads there" },
+  "page-port": { type: "int", default: 7069, help: "the port of the dashboard, which each control plane has" },
+  "page-url": { type: "string", default: "", help: "where browsers find the dashboard if a proxy leads there" },
   "page-token-file": {
     type: "string",
     default: "",
     isFile: true,
-    help: "file with the token that opens the live page; default: a random one",
+    help: "file with the token that opens the dashboard; default: a random one",
   },
 } as const satisfies FlagSpecs;
 
@@ -45,7 +45,7 @@ export const POD_FLAGS = {
 export async function startPodMachine(ports: HostPorts, flags: Flags<typeof POD_FLAGS>): Promise<Component> {
   const name = hostname();
   const place = placeOf(name);
-  if (!place) throw new Error(`"${name}" is no name that a StatefulSet of Flotilla's Helm chart gives`);
+  if (!place) throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
   const layout = hostLayout(name);
   const range = flags["machine-cidr"];
   const address = addressOf(range, place);

@@ -17,7 +17,7 @@ export async function renewAccess(ports: HostPorts, layout: HostLayout, { place,
     for (const name of CERTIFICATE_NAMES) renew(ports, name);
     return;
   }
-  ports.terminal.say("[certs] The kubelet's certificate has expired. Asking for another one");
+  ports.terminal.say("[certs] The kubelet's certificate has expired. Requesting a new one");
   const cluster = await discover(ports, { endpoint, token, hashes: [], limit_ms: Number.POSITIVE_INFINITY });
   writeBootstrapAccess(layout, accessWith(cluster, token));
   rmSync(join(layout.host.kubernetes, "kubelet.conf"), { force: true });
