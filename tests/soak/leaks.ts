@@ -11,10 +11,10 @@ import { takeCensus } from "./leaks/census.ts";
 import { growingCollections, type Look } from "./leaks/collection-growth.ts";
 import { makeConnections } from "./leaks/connections.ts";
 import { runContainers } from "./leaks/containers.ts";
+import { StoreLeaders } from "./leaks/etcd-leaders.ts";
 import { growthOf, type Point } from "./leaks/growth.ts";
 import { reportOf } from "./leaks/report.ts";
 import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
-import { StoreLeaders } from "./leaks/etcd-leaders.ts";
 
 /** How many pods there are at a time. */
 const SIMULATED_AT_ONCE = 100;
