@@ -2,7 +2,7 @@ import type { ClusterEvent } from "@flotilla/recording";
 import type { Texts } from "./en.ts";
 import { componentName, innerNameOf, nameOf, partsOf } from "./names.ts";
 
-const upperFirst = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+const upperFirst = (text: string) => (text.startsWith("etcd") ? text : text.charAt(0).toUpperCase() + text.slice(1));
 
 /** Says in a few words what an event was. */
 export function eventSentence(event: ClusterEvent, texts: Texts): string {

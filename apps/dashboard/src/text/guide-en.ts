@@ -10,50 +10,50 @@ export interface Cast {
 
 /** The texts of the guide for newcomers, with simple Markdown. guide-es.ts has the same in Spanish. */
 export const guideEn = {
-  title: "Why must two of three agree?",
+  title: "Why does etcd need a quorum?",
   progress: (step: number, steps: number) => `${step} of ${steps}`,
-  watch: "Watch the machines …",
+  watch: "Watch the nodes …",
   next: "Next",
-  again: "Begin again",
-  goOn: "Go on with the labs",
+  again: "Start over",
+  goOn: "Continue with the labs",
   steps: {
     write: {
-      title: "Three machines remember",
+      title: "Three nodes, one Raft log",
       task: (_: Cast) =>
-        `This is a real Kubernetes cluster, and it runs in this tab. The machines cp1, cp2 and cp3 remember all that the cluster knows: each keeps the same list. One of them leads: the one with the flag. It sends every new entry to the others, and an entry counts as soon as **two of the three** have it.`,
+        "This is a real Kubernetes cluster, running in this tab. Its state is stored in etcd, which runs on the nodes cp1, cp2 and cp3. They replicate a log with the Raft protocol: the leader (marked with a flag) sends each new entry to the followers. An entry is committed once a **quorum**, two of the three, has stored it.",
       choices: (_: Cast) => ["Start three web servers"],
       result: (_before: Cast, _after: Cast, _choice: number) =>
-        "Three web servers run on the workers now. To start them, the cluster has written many entries. Each blue mark is an entry that at least two machines have.",
+        "Three web servers are now running on the worker nodes. Starting them took many writes to etcd. Each blue mark is a committed entry, stored on at least two nodes.",
     },
     one: {
-      title: "Lose one machine",
-      task: ({ leader }: Cast) => `What if the leader breaks? Switch ${leader} off, and see.`,
-      choices: ({ leader }: Cast) => [`Switch off ${leader}`],
+      title: "Lose one node",
+      task: ({ leader }: Cast) => `What happens if the leader fails? Stop ${leader} to find out.`,
+      choices: ({ leader }: Cast) => [`Stop ${leader}`],
       result: (before: Cast, { leader, other }: Cast, _choice: number) =>
-        `${leader} leads now. It got **two of three votes**: its own, and that of ${other}. These two still write down every entry. So the cluster goes on without ${before.leader}, and has forgotten nothing.`,
+        `${leader} is the new leader. It won the election with **two of three votes**: its own and ${other}'s. These two still form a quorum, so the cluster keeps working without ${before.leader}, and no committed data is lost.`,
     },
     two: {
-      title: "Lose another one",
+      title: "Lose a second node",
       task: ({ leader, other }: Cast) =>
-        `Now switch off ${other}, too. Then ${leader} is alone. It is healthy, and has the whole list. Will it still accept new entries? Both answers switch ${other} off.`,
-      choices: (_: Cast) => ["Yes, it goes on", "No, it stops"],
+        `Now stop ${other} too, leaving only ${leader}. It is healthy and has the complete log. Will it still accept writes? Either answer stops ${other}.`,
+      choices: (_: Cast) => ["Yes, it continues", "No, it stops"],
       result: ({ leader }: Cast, _after: Cast, choice: number) =>
-        `${choice === 1 ? "You were right: it" : "Many expect that, but it"} stops. ${leader} asks for votes, and gets only its own: **one of three**. So nobody leads, and nothing new can be written. The web servers still run, because they need no new entries. But why is ${leader} so careful?`,
+        `${choice === 1 ? "You were right: it" : "Many expect that, but it"} stops. ${leader} requests votes and gets only its own: **one of three** is not a quorum. With no leader, etcd accepts no writes. The web servers keep running, because they need none. But why can't ${leader} continue on its own?`,
     },
     cut: {
-      title: "Break only the network",
+      title: "Partition the network",
       task: ({ alone }: Cast) =>
-        `${alone} can't know whether the other machines are off. Perhaps they are fine, and only the cable to them is broken. Try that: all machines run again, but ${alone} can't reach the other two.`,
-      choices: ({ alone }: Cast) => [`Cut off ${alone}`],
+        `${alone} can't tell whether the other nodes are down or just unreachable. Try a network partition: all nodes run again, but ${alone} can't reach the other two.`,
+      choices: ({ alone }: Cast) => [`Isolate ${alone}`],
       result: ({ alone }: Cast, { leader, other }: Cast, _choice: number) =>
-        `Now there are two groups that don't see each other. ${leader} and ${other} are two of three, so they go on. ${alone} is one of three, so it accepts nothing. **If one were enough, both groups would write different things**, and the cluster would have two truths.`,
+        `The cluster is now partitioned. ${leader} and ${other} have a quorum, so they keep accepting writes. ${alone} is in the minority, so it accepts none. **If one member were enough, both sides would commit conflicting writes**. This is called split brain.`,
     },
     mend: {
-      title: "Repair the network",
-      task: ({ alone }: Cast) => `The other two have gone on without ${alone}. What happens when it can reach them again?`,
-      choices: ({ alone }: Cast) => [`Connect ${alone} again`],
+      title: "Heal the partition",
+      task: ({ alone }: Cast) => `The other two members have continued without ${alone}. What happens when it can reach them again?`,
+      choices: ({ alone }: Cast) => [`Reconnect ${alone}`],
       result: ({ alone }: Cast, _after: Cast, _choice: number) =>
-        `${alone} has copied what it had missed. And why must two of three agree? **Three machines can't be split into two groups of two**, so only one group can ever go on. And whichever two are left, one of them knows the newest entry. With five machines, three must agree, and two may break.`,
+        `${alone} has caught up with the leader's log. So why does etcd need a quorum? **Any two quorums share at least one member**, so only one side of a partition can make progress, and every quorum includes a member with the latest committed entry. With five members, the quorum is three, and two can fail.`,
     },
   },
 };

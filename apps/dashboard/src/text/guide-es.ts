@@ -1,50 +1,50 @@
 import type { guideEn } from "./guide-en.ts";
 
 export const guideEs: typeof guideEn = {
-  title: "¿Por qué deben estar de acuerdo dos de tres?",
+  title: "¿Por qué etcd necesita quórum?",
   progress: (step, steps) => `${step} de ${steps}`,
-  watch: "Mira las máquinas …",
+  watch: "Observa los nodos …",
   next: "Siguiente",
   again: "Empezar de nuevo",
   goOn: "Seguir con las prácticas",
   steps: {
     write: {
-      title: "Tres máquinas recuerdan",
+      title: "Tres nodos, un log de Raft",
       task: () =>
-        `Esto es un clúster de Kubernetes de verdad, y corre en esta pestaña. Las máquinas cp1, cp2 y cp3 recuerdan todo lo que el clúster sabe: cada una guarda la misma lista. Una de ellas lidera: la que lleva la bandera. Envía cada entrada nueva a las demás, y una entrada vale en cuanto la tienen **dos de las tres**.`,
+        "Este es un clúster de Kubernetes real que se ejecuta en esta pestaña. Su estado se guarda en etcd, en los nodos cp1, cp2 y cp3. Replican un log con el protocolo Raft: el líder (el de la bandera) envía cada entrada nueva a los seguidores. Una entrada se confirma cuando la ha guardado un **quórum**: dos de los tres.",
       choices: () => ["Iniciar tres servidores web"],
       result: () =>
-        "Ahora corren tres servidores web en los workers. Para iniciarlos, el clúster ha escrito muchas entradas. Cada marca azul es una entrada que tienen al menos dos máquinas.",
+        "Ahora se ejecutan tres servidores web en los nodos worker. Iniciarlos requirió muchas escrituras en etcd. Cada marca azul es una entrada confirmada, guardada en al menos dos nodos.",
     },
     one: {
-      title: "Pierde una máquina",
-      task: ({ leader }) => `¿Y si falla la que lidera? Apaga ${leader} y mira qué pasa.`,
+      title: "Pierde un nodo",
+      task: ({ leader }) => `¿Qué pasa si falla el líder? Apaga ${leader} para comprobarlo.`,
       choices: ({ leader }) => [`Apagar ${leader}`],
       result: (before, { leader, other }) =>
-        `Ahora lidera ${leader}. Obtuvo **dos de tres votos**: el suyo y el de ${other}. Estas dos siguen anotando cada entrada. Por eso el clúster sigue sin ${before.leader}, y no ha olvidado nada.`,
+        `${leader} es el nuevo líder. Ganó la elección con **dos de tres votos**: el suyo y el de ${other}. Los dos aún forman quórum, así que el clúster sigue funcionando sin ${before.leader} y no se pierde ningún dato confirmado.`,
     },
     two: {
-      title: "Pierde otra",
+      title: "Pierde un segundo nodo",
       task: ({ leader, other }) =>
-        `Apaga ahora también ${other}. Entonces ${leader} se queda sola. Está sana y tiene la lista completa. ¿Seguirá aceptando entradas nuevas? Las dos respuestas apagan ${other}.`,
+        `Apaga ahora también ${other}, de modo que solo quede ${leader}. Está sano y tiene el log completo. ¿Seguirá aceptando escrituras? Las dos respuestas apagan ${other}.`,
       choices: () => ["Sí, sigue", "No, se detiene"],
       result: ({ leader }, _after, choice) =>
-        `${choice === 1 ? "Tenías razón: se" : "Muchos esperan eso, pero se"} detiene. ${leader} pide votos y solo obtiene el suyo: **uno de tres**. Así nadie lidera, y no se puede escribir nada nuevo. Los servidores web siguen corriendo, porque no necesitan entradas nuevas. Pero ¿por qué ${leader} es tan prudente?`,
+        `${choice === 1 ? "Tenías razón: se" : "Muchos esperan eso, pero se"} detiene. ${leader} pide votos y solo obtiene el suyo: **uno de tres** no es quórum. Sin líder, etcd no acepta escrituras. Los servidores web siguen funcionando, porque no las necesitan. Pero ¿por qué ${leader} no puede continuar solo?`,
     },
     cut: {
-      title: "Rompe solo la red",
+      title: "Particiona la red",
       task: ({ alone }) =>
-        `${alone} no puede saber si las otras máquinas están apagadas. Quizá están bien, y solo se ha roto el cable. Pruébalo: todas las máquinas corren otra vez, pero ${alone} no puede hablar con las otras dos.`,
+        `${alone} no puede saber si los otros nodos están caídos o solo inaccesibles. Prueba una partición de red: todos los nodos vuelven a funcionar, pero ${alone} no puede comunicarse con los otros dos.`,
       choices: ({ alone }) => [`Aislar ${alone}`],
       result: ({ alone }, { leader, other }) =>
-        `Ahora hay dos grupos que no se ven. ${leader} y ${other} son dos de tres, así que siguen. ${alone} es una de tres, así que no acepta nada. **Si bastara una, los dos grupos escribirían cosas distintas**, y el clúster tendría dos verdades.`,
+        `El clúster está particionado. ${leader} y ${other} tienen quórum, así que siguen aceptando escrituras. ${alone} está en minoría y no acepta ninguna. **Si bastara un miembro, los dos lados confirmarían escrituras contradictorias**. Esto se llama split brain.`,
     },
     mend: {
       title: "Repara la red",
-      task: ({ alone }) => `Las otras dos han seguido sin ${alone}. ¿Qué pasa cuando puede hablar con ellas otra vez?`,
-      choices: ({ alone }) => [`Conectar ${alone} otra vez`],
+      task: ({ alone }) => `Los otros dos miembros han continuado sin ${alone}. ¿Qué pasa cuando recupera la conexión?`,
+      choices: ({ alone }) => [`Reconectar ${alone}`],
       result: ({ alone }) =>
-        `${alone} ha copiado lo que le faltaba. ¿Y por qué deben estar de acuerdo dos de tres? **Tres máquinas no se pueden dividir en dos grupos de dos**, así que solo un grupo puede seguir. Y sean cuales sean las dos que quedan, una de ellas conoce la entrada más nueva. Con cinco máquinas, deben estar de acuerdo tres, y pueden fallar dos.`,
+        `${alone} se ha puesto al día con el log del líder. ¿Por qué etcd necesita quórum? **Dos quórums siempre comparten al menos un miembro**, así que solo un lado de una partición puede avanzar, y todo quórum incluye un miembro con la última entrada confirmada. Con cinco miembros, el quórum es de tres y pueden fallar dos.`,
     },
   },
 };

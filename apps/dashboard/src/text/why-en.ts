@@ -2,9 +2,9 @@
 export const whyEn = {
   title: "Why?",
   cluster: "What is wrong?",
-  nothing: "No problem shows in it, its conditions and its events.",
-  healthy: "No problem shows in the objects of this cluster and their events.",
-  alike: (count: number) => `(The same is true of ${count} more.)`,
-  owners: "Who has written which fields",
-  evidence: { condition: "condition", event: "event", field: "field", manager: "written by" },
+  nothing: "No problems found in this object, its conditions or its events.",
+  healthy: "No problems found in the cluster's objects or their events.",
+  alike: (count: number) => `(Also applies to ${count} more.)`,
+  owners: "Field managers",
+  evidence: { condition: "condition", event: "event", field: "field", manager: "managed by" },
 };

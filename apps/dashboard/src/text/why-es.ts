@@ -3,9 +3,9 @@ import type { whyEn } from "./why-en.ts";
 export const whyEs: typeof whyEn = {
   title: "¿Por qué?",
   cluster: "¿Qué va mal?",
-  nothing: "No se ve ningún problema en él, ni en sus condiciones, ni en sus eventos.",
-  healthy: "No se ve ningún problema en los objetos de este clúster ni en sus eventos.",
+  nothing: "No se encontraron problemas en este objeto, sus condiciones ni sus eventos.",
+  healthy: "No se encontraron problemas en los objetos del clúster ni en sus eventos.",
   alike: (count) => `(Lo mismo vale para ${count} más.)`,
-  owners: "Quién ha escrito qué campos",
-  evidence: { condition: "condición", event: "evento", field: "campo", manager: "escritos por" },
+  owners: "Gestores de campos",
+  evidence: { condition: "condición", event: "evento", field: "campo", manager: "gestionado por" },
 };
