@@ -63,13 +63,13 @@ for (const browser of ["chromium", "firefox"] as const)
       const second = await tab.another();
       for (const one of [tab, second]) {
         await one.open(site.address);
-        await shows(one, ".headline", /3 of 3 members answer/);
+        await shows(one, ".headline", /3\/3 members healthy/);
         await click(one, "Labs");
         await click(one, "Start: Who leads");
         await shows(one, ".lab", /Step 1 of/);
       }
       const leaders = await Promise.all([tab, second].map(leaderIn));
-      await click(second, "Kill the leader");
+      await click(second, "Kill the etcd leader");
       await eventually("another member leads", async () => !["", leaders[1]].includes(await leaderIn(second)), LIMIT_MS);
       await second.evaluate(`document.querySelector("[data-machine=worker1] .machine-name").click()`);
       await shows(second, ".details", /Stop/);
@@ -106,10 +106,10 @@ for (const browser of ["chromium", "firefox"] as const)
       await tab.open(`${site.address}docs/site.html`);
       await shows(tab, "main", /Scenarios/);
       await tab.open(site.address);
-      await shows(tab, ".headline", /3 of 3 members answer/);
+      await shows(tab, ".headline", /3\/3 members healthy/);
     });
   });
 
 /** Returns which member of the store leads, or an empty text. */
 const leaderIn = async (tab: Tab) =>
-  /cp\d(?= leads)/.exec(await tab.evaluate(`document.querySelector(".headline").textContent`))?.[0] ?? "";
+  /(?<=etcd leader: )cp\d/.exec(await tab.evaluate(`document.querySelector(".headline").textContent`))?.[0] ?? "";

@@ -19,5 +19,5 @@ test("the playground's cluster starts in Firefox", { skip: noFirefox }, async (t
   t.after(() => tab.close());
   await tab.open(site.address);
   const headline = () => tab.evaluate("document.querySelector('.headline')?.textContent");
-  await eventually("etcd has elected a leader", async () => /3 of 3 members answer/.test(await headline()));
+  await eventually("etcd has elected a leader", async () => /3\/3 members healthy/.test(await headline()));
 });

@@ -69,7 +69,7 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
       const page = await browser.newPage({ locale: "en-US" });
       await page.goto((await flotilla("open", "--print")).trim());
       await page
-        .getByText(/cp\d leads the store/)
+        .getByText(/etcd leader: cp\d/)
         .first()
         .waitFor();
       const opened = page.waitForEvent("popup");

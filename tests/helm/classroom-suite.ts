@@ -42,7 +42,7 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
         const page = await browser.newPage({ locale: "en-US" });
         await page.goto(link);
         await page.getByText("Your cluster is starting").waitFor();
-        await page.getByText("cp1 leads the store").first().waitFor({ timeout: PATIENCE_MS });
+        await page.getByText("etcd leader: cp1").first().waitFor({ timeout: PATIENCE_MS });
       } finally {
         await browser.close();
       }

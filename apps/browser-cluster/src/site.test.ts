@@ -75,7 +75,7 @@ const shows = (page: Page, what: string, text: RegExp) =>
 async function leaderOn(page: Page): Promise<string> {
   const named = await eventually(
     "the headline names a leader",
-    async () => /^(cp\d) (leads|lidera)/.exec((await page.locator(".headline h1").textContent()) ?? ""),
+    async () => /^(?:etcd leader|Líder de etcd): (cp\d)/.exec((await page.locator(".headline h1").textContent()) ?? ""),
     LIMIT_MS,
   );
   return named[1]!;
@@ -89,13 +89,13 @@ test("all scripts of the site together have less than 1 MB", () => {
 
 test("a cluster starts in the tab, gets a new leader after a click, and runs pods", async () => {
   const { page, complaints } = await open();
-  await shows(page, ".headline", /3 of 3 members answer/);
+  await shows(page, ".headline", /3\/3 members healthy/);
   const leader = await leaderOn(page);
-  await page.getByRole("button", { name: "Kill the leader" }).click();
+  await page.getByRole("button", { name: "Kill the etcd leader" }).click();
   await eventually(
     "another member leads",
     async () => {
-      const [now] = /cp\d(?= leads)/.exec((await page.locator(".headline").textContent()) ?? "") ?? [];
+      const [now] = /(?<=etcd leader: )cp\d/.exec((await page.locator(".headline").textContent()) ?? "") ?? [];
       return now !== undefined && now !== leader;
     },
     LIMIT_MS,
@@ -118,21 +118,21 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
 
 test("a newcomer sees by a few clicks why two of three machines must agree", async () => {
   const { page, complaints } = await open();
-  const guide = page.getByRole("region", { name: "Why must two of three agree?" });
+  const guide = page.getByRole("region", { name: "Why does etcd need a quorum?" });
   const step = async (button: string | RegExp, shown: RegExp) => {
     await guide.getByRole("button", { name: button }).click();
     await guide.getByText(shown).waitFor();
   };
   const next = () => guide.getByRole("button", { name: "Next" }).click();
-  await step("Start three web servers", /Three web servers run/);
+  await step("Start three web servers", /Three web servers are now running/);
   await next();
-  await step(/^Switch off cp\d$/, /leads now. It got two of three votes/);
+  await step(/^Stop cp\d$/, /is the new leader. It won the election with two of three votes/);
   await next();
   await step("No, it stops", /You were right: it stops/);
   await next();
-  await step(/^Cut off cp\d$/, /two groups that don't see each other/);
+  await step(/^Isolate cp\d$/, /The cluster is now partitioned/);
   await next();
-  await step(/^Connect cp\d again$/, /can't be split into two groups of two/);
+  await step(/^Reconnect cp\d$/, /Any two quorums share at least one member/);
   await eventually("all machines run", async () => (await page.locator(".machine[data-state=running]").count()) === 6, LIMIT_MS);
   assert.deepEqual(complaints, []);
   await page.context().close();
@@ -140,7 +140,7 @@ test("a newcomer sees by a few clicks why two of three machines must agree", asy
 
 test("on a phone, everything fits, and a lab is visible together with its terminal", async () => {
   const { page } = await open("", { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true });
-  await shows(page, ".headline", /3 of 3 members answer/);
+  await shows(page, ".headline", /3\/3 members healthy/);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
   await page.getByRole("button", { name: "Labs" }).tap();
   await page.getByRole("button", { name: /^Start: Who leads/ }).tap();
@@ -154,13 +154,13 @@ test("on a phone, everything fits, and a lab is visible together with its termin
 
 test("a lab is played in Spanish with the keyboard, and the browser keeps what was reached", async () => {
   const { page, complaints } = await open("", { locale: "es-ES", acceptDownloads: true });
-  await shows(page, ".headline", /lidera/);
+  await shows(page, ".headline", /Líder de etcd: cp/);
   const press = async (name: string | RegExp) => {
     await page.getByRole("button", { name }).first().focus();
     await page.keyboard.press("Enter");
   };
   await press("Prácticas");
-  await shows(page, ".details", /31\. .*Algunas prácticas necesitan máquinas de verdad/s);
+  await shows(page, ".details", /31\. .*Algunas prácticas necesitan nodos reales/s);
   await press(/^Empezar: ¿Quién lidera\?/);
   await shows(page, ".lab", /Paso 1 de 4: Encuentra al líder/);
   const leader = await leaderOn(page);
@@ -174,7 +174,7 @@ test("a lab is played in Spanish with the keyboard, and the browser keeps what w
   const { kind, runs } = JSON.parse(readFileSync(await (await download).path(), "utf8"));
   assert.deepEqual([kind, runs.length], ["LabResults", 1]);
   await page.reload();
-  await shows(page, ".headline", /lidera/);
+  await shows(page, ".headline", /Líder de etcd: cp/);
   await press("Prácticas");
   await shows(page, ".details", /1 de 4 pasos hechos/);
   assert.deepEqual(complaints, []);
@@ -187,9 +187,9 @@ test("a link brings a question and faults, and a saved file goes on without a se
   await shows(page, ".asked", /What is missing\?/);
   const isBroken = () => page.locator(".machine[data-machine=worker2][data-state=dead]").waitFor();
   await isBroken();
-  await page.getByRole("button", { name: "Make a link" }).click();
-  await page.getByRole("button", { name: "Make the link" }).click();
-  const link = await page.getByRole("textbox", { name: "Make a link" }).inputValue();
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByRole("button", { name: "Create link" }).click();
+  const link = await page.getByRole("textbox", { name: "Share" }).inputValue();
   assert.match(link, new RegExp(`^${site.address}#scenario=[\\w-]{20,200}$`));
   const files = ["first", "second"].map((name) => join(folder, `${name}.html`));
   for (const file of files) {
@@ -197,7 +197,7 @@ test("a link brings a question and faults, and a saved file goes on without a se
     await page.getByRole("link", { name: "Save as a file" }).click();
     await (await saving).saveAs(file);
     await page.goto(pathToFileURL(file).href);
-    await shows(page, ".headline", /leads the store/);
+    await shows(page, ".headline", /etcd leader: cp\d/);
     await isBroken();
   }
   await page.getByRole("button", { name: "Labs" }).click();
@@ -216,7 +216,7 @@ test("two tabs don't disturb each other", async () => {
   second.setDefaultTimeout(LIMIT_MS);
   await second.goto(site.address);
   for (const page of [first, second]) {
-    await shows(page, ".headline", /3 of 3 members answer/);
+    await shows(page, ".headline", /3\/3 members healthy/);
     await page.getByRole("button", { name: "Labs" }).click();
     await page.getByRole("button", { name: /^Start: Who leads/ }).click();
     await shows(page, ".lab", /Step 1 of/);
@@ -234,7 +234,7 @@ test("after the first visit, the site opens without a server", async () => {
   await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await page.context().setOffline(true);
   await page.goto(`${site.address}example.html`);
-  await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Who leads next?").waitFor();
+  await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
   await page.getByRole("link", { name: "The documentation" }).click();
   await page.getByRole("heading", { name: "Scenarios" }).waitFor();
   await page.context().close();
@@ -242,10 +242,10 @@ test("after the first visit, the site opens without a server", async () => {
 
 test("nothing on the site's pages keeps anybody with a keyboard or a screen reader out", async () => {
   const { page } = await open("#scenario=question: Who leads?");
-  await shows(page, ".headline", /3 of 3 members answer/);
-  await page.getByRole("button", { name: "Make a link" }).click();
-  await page.getByRole("button", { name: "Make the link" }).click();
-  await page.getByRole("textbox", { name: "Make a link" }).waitFor();
+  await shows(page, ".headline", /3\/3 members healthy/);
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByRole("button", { name: "Create link" }).click();
+  await page.getByRole("textbox", { name: "Share" }).waitFor();
   assert.deepEqual(await barriersIn(page), []);
   for (const path of ["example.html", "docs/index.html", "docs/site.html"]) {
     await page.goto(site.address + path);

@@ -70,17 +70,17 @@ test("without the terminal, the page is smaller than 150 KB", () => {
 
 test("a click kills the store's leader, and the page says who led next and how long writes stood still", () =>
   visit("en-US", async (page) => {
-    await shows(page, "h1", /^cp\d leads the store/);
+    await shows(page, "h1", /^etcd leader: cp\d/);
     const before = await page.locator("h1").textContent();
-    await page.getByRole("button", { name: "Kill the leader" }).click();
-    await shows(page, ".told", /The store on cp\d was killed\. cp\d led after \d+ ms\. Writes stood still for \d+ ms\./);
+    await page.getByRole("button", { name: "Kill the etcd leader" }).click();
+    await shows(page, ".told", /etcd on cp\d was killed\. cp\d was elected after \d+ ms\. Writes were unavailable for \d+ ms\./);
     assert.notEqual(await page.locator("h1").textContent(), before);
     await shows(page, ".answer", /flotilla kill etcd-leader/);
   }));
 
 test("a part has its facts, its object, and buttons that break and restore it", () =>
   visit("es-ES", async (page) => {
-    await shows(page, "h1", /^cp\d lidera el almacén/);
+    await shows(page, "h1", /^Líder de etcd: cp\d/);
     await page.locator('.served a[href="http://web.default.svc.localhost:7080/"]').waitFor();
     await page.locator(".machine-name", { hasText: "worker1" }).click();
     await shows(page, ".details h2", /worker1/);
@@ -111,14 +111,14 @@ test("the YAML of an object can be edited, and the page says why the API server 
     await replace(5);
     server.objects.pause();
     await page.getByRole("button", { name: "Apply", exact: true }).click();
-    await shows(page, ".problem", /Somebody else has changed this object.*spec\.paused true/);
-    await page.getByRole("button", { name: "Take their changes and keep mine" }).click();
+    await shows(page, ".problem", /This object has been modified.*spec\.paused true/);
+    await page.getByRole("button", { name: "Merge with my changes" }).click();
     assert.match(await text.inputValue(), /replicas: 5\n {2}paused: true/);
     await page.getByRole("button", { name: "Apply", exact: true }).click();
     await shows(page, ".answer", /deployment\.apps\/web edited.*kubectl edit deployments\.apps web -n default/);
     await page.locator(".problem").waitFor({ state: "detached" });
     await page.locator("input[type=range]").fill(String(Date.now() - 2000));
-    await shows(page, ".details", /The page shows an old moment, which can only be read/);
+    await shows(page, ".details", /You are viewing a past state, which is read-only/);
     assert.equal(await text.count(), 0);
   }));
 
@@ -159,14 +159,14 @@ test("an experiment is started, followed and judged in the page", () =>
     await shows(page, ".run", /killed etcd-cp3.*etcd is led by cp2/s);
     assert.equal(await page.getByRole("button", { name: "Start: kubelet-killed" }).isDisabled(), true);
     server.experiments.finish();
-    await shows(page, ".run h3", /The last one: etcd-leader passed/);
+    await shows(page, ".run h3", /Last run: etcd-leader passed/);
     const report = page.getByRole("link", { name: "Open the report" });
     assert.equal(await report.getAttribute("href"), "report?page=etcd-leader-0.html");
     const text = "kind: Experiment\nmetadata:\n  name: mine\n";
-    await page.getByLabel("Run a file of yours").setInputFiles({ name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) });
+    await page.getByLabel("Run an experiment file").setInputFiles({ name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) });
     await shows(page, ".run h3", /^mine/);
     await page.getByRole("button", { name: "Stop" }).click();
-    await shows(page, ".run h3", /The last one: mine aborted/);
+    await shows(page, ".run h3", /Last run: mine aborted/);
     await eventually("both reports are listed", async () => (await page.locator(".experiments a").count()) === 2, LIMIT_MS);
   }));
 
@@ -220,7 +220,7 @@ test("a lab that was started by a command is shown in the chosen language", () =
 
 test("dragging the time axis shows the cluster as it was, and its differences", () =>
   visit("en-US", async (page) => {
-    await shows(page, "h1", /leads the store/);
+    await shows(page, "h1", /etcd leader: cp\d/);
     await page.getByRole("button", { name: "Compare from here" }).click();
     await page.locator(".process-name", { hasText: "scheduler" }).first().waitFor();
     server.cluster.act({ action: "stop", target: "worker3" });
@@ -240,7 +240,7 @@ test("dragging the time axis shows the cluster as it was, and its differences", 
 
 test("the logs of several parts stand beside each other, and follow the time axis", () =>
   visit("en-US", async (page) => {
-    await shows(page, "h1", /leads the store/);
+    await shows(page, "h1", /etcd leader: cp\d/);
     await page.getByRole("button", { name: "Logs", exact: true }).click();
     const logs = page.locator(".logs section");
     await eventually("the logs of the store are there", async () => (await logs.count()) === 3, LIMIT_MS);
@@ -263,7 +263,7 @@ test("a request shows its way through the cluster", () =>
     await page.getByRole("button", { name: "workload/default/Deployment/web" }).click();
     await eventually("it has events", async () => (await page.locator(".details .happened button").count()) > 0, LIMIT_MS);
     await page.locator(".details .happened button", { hasText: "kubectl: patch" }).first().click();
-    await shows(page, ".trace", /web received cp1\+4 msweb written in the store/);
+    await shows(page, ".trace", /web received cp1\+4 msweb written to etcd/);
   }));
 
 test("the terminal types and prints, under the strict Content-Security-Policy", () =>
@@ -281,8 +281,8 @@ test("the terminal types and prints, under the strict Content-Security-Policy", 
 
 test("when flotillad restarts, the page says so and connects again", () =>
   visit("en-US", async (page) => {
-    await shows(page, "h1", /leads the store/);
-    const said = page.getByText("flotillad doesn't answer").waitFor();
+    await shows(page, "h1", /etcd leader: cp\d/);
+    const said = page.getByText("flotillad is not responding").waitFor();
     server.disconnect();
     await said;
     await page.locator(".lost").waitFor({ state: "detached" });
@@ -304,16 +304,16 @@ test("a saved file shows the cluster at any moment, without a server", async () 
   const recording = gzipSync(JSON.stringify(excerpt)).toString("base64");
   writeFileSync(file, readFileSync(join(FOLDER, "recorded.html"), "utf8").replace("RECORDING", recording));
   const look = async (page: Page) => {
-    await shows(page, "h1", /^cp[13] leads the store/);
-    await shows(page, ".told", /The store on cp2 was killed/);
-    await page.getByRole("button", { name: "Event before" }).click();
+    await shows(page, "h1", /^etcd leader: cp[13]/);
+    await shows(page, ".told", /etcd on cp2 was killed/);
+    await page.getByRole("button", { name: "Previous event" }).click();
     await page.locator("input[type=range]").fill(String(start + 10_000));
-    await shows(page, "h1", /^cp2 leads the store/);
+    await shows(page, "h1", /^etcd leader: cp2/);
     assert.deepEqual(await page.getByRole("button", { name: /Kill|Terminal/ }).count(), 0);
     await page.getByRole("button", { name: "Labs" }).click();
-    await shows(page, ".details", /This is a saved file, and labs need a cluster that runs/);
-    await page.getByRole("button", { name: "To the end" }).click();
-    await shows(page, "h1", /^cp[13] leads the store/);
+    await shows(page, ".details", /This is a saved file, and labs need a running cluster/);
+    await page.getByRole("button", { name: "Jump to end" }).click();
+    await shows(page, "h1", /^etcd leader: cp[13]/);
   };
   try {
     await visit("en-US", look, undefined, pathToFileURL(file).href);
@@ -326,7 +326,7 @@ test("on a phone, nothing is wider than the screen", () =>
   visit(
     "en-US",
     async (page) => {
-      await shows(page, "h1", /leads the store/);
+      await shows(page, "h1", /etcd leader: cp\d/);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
       // What is opened is below the machines, so the page scrolls there.
       await page.locator(".machine-name", { hasText: "worker1" }).click();

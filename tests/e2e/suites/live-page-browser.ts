@@ -33,7 +33,7 @@ async function visit(cluster: Visited, run: (page: Page) => Promise<void>): Prom
 const reads = async (page: Page, what: string) => (await page.locator(what).first().textContent()) ?? "";
 const shows = (page: Page, what: string, text: RegExp, limit_ms?: number) =>
   eventually(`${what} shows ${text}`, async () => assert.match(await reads(page, what), text) ?? true, limit_ms);
-const LEADS = /^(cp\d) leads the store/;
+const LEADS = /^etcd leader: (cp\d)/;
 
 export function livePageBrowserSuite(cluster: Visited): void {
   killingByClick(cluster);
@@ -46,15 +46,15 @@ export function killingByClick(cluster: Visited): void {
     visit(cluster, async (page) => {
       await shows(page, "h1", LEADS);
       const answer = page.waitForResponse((response) => response.url().endsWith("/act"));
-      await page.getByRole("button", { name: "Kill the leader" }).click();
+      await page.getByRole("button", { name: "Kill the etcd leader" }).click();
       assert.match(await (await answer).text(), /killed etcd-cp\d/);
-      const told = /^The store on cp\d was killed\. cp\d led( again)? after /;
+      const told = /^etcd on cp\d was killed\. cp\d was (re)?elected after /;
       await shows(page, ".told", told);
       // On a busy machine, the store may elect further leaders meanwhile. The page and the command agree in the end.
       await eventually("the page names the leader that the command names", async () => {
         const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
         const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
-        return leader !== undefined && (await reads(page, "h1")).startsWith(`${leader.machine} leads`);
+        return leader !== undefined && (await reads(page, "h1")).startsWith(`etcd leader: ${leader.machine}.`);
       });
 
       const saved = page.waitForEvent("download");
@@ -98,7 +98,7 @@ export function labOnThePage(cluster: Visited): void {
       const state = JSON.parse((await cluster.tryFlotilla(["lab", "check", "-o", "json"])).stdout);
       assert.deepEqual([state.lab, state.step], ["who-leads", "return"]);
       assert.match(await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]), /noted/);
-      await shows(page, ".lab", /You have finished this lab/);
+      await shows(page, ".lab", /You completed this lab/);
       await cluster.flotilla(["lab", "stop"]);
       await page.getByRole("button", { name: "Start: Who leads?" }).waitFor();
     }));

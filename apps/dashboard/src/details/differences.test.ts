@@ -38,7 +38,7 @@ test("two moments differ in what came, went and changed, but not in what always 
     [
       ["member/cp1", "changed", "Role: leader → follower"],
       ["pod/default/a", "gone"],
-      ["pod/default/b", "changed", "Machine: w1 → w2"],
+      ["pod/default/b", "changed", "Node: w1 → w2"],
       ["pod/default/c", "new"],
     ],
   );

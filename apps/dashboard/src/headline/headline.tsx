@@ -21,7 +21,7 @@ export function Headline() {
   const members = fleet.controlPlanes.filter(({ member }) => member);
   // The cluster in a browser begins with its page. In its first seconds, there is no last state that could be shown.
   const isNew = page.ports.tempo && ![...fleet.controlPlanes, ...fleet.workers].some(({ entry }) => entry.ready !== undefined);
-  // What two incidents have in common, such as "Writes stand still.", is only said once.
+  // What two incidents have in common, such as "Writes are unavailable.", is only said once.
   const sentences = new Set(story.flatMap((incident) => incidentSentences(incident, texts)));
   return (
     <section class="headline" data-leader={fleet.leader !== undefined}>

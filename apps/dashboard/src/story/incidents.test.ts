@@ -18,17 +18,19 @@ const failover: ClusterEvent[] = [
 const told = (events: ClusterEvent[], texts = en) => findIncidents(events).map((incident) => incidentSentences(incident, texts).join(" "));
 
 test("a killed leader of the store: who led next, and how long writes stood still", () => {
-  assert.deepEqual(told(failover), ["The store on cp2 was killed. cp3 led after 183 ms. Writes stood still for 240 ms."]);
-  assert.deepEqual(told(failover, es), ["Se mató: Almacén de cp2. cp3 fue líder a los 183 ms. Las escrituras estuvieron paradas 240 ms."]);
+  assert.deepEqual(told(failover), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms."]);
+  assert.deepEqual(told(failover, es), [
+    "Se mató: etcd en cp2. cp3 fue elegido líder tras 183 ms. Las escrituras no estuvieron disponibles durante 240 ms.",
+  ]);
 });
 
 test("the first write in vain begins before the kill that stops it", () => {
   const events = failover.map((event) => (event.type === "probe" && !event.ok ? { ...event, at: 970 } : event)).sort((a, b) => a.at - b.at);
-  assert.deepEqual(told(events), ["The store on cp2 was killed. cp3 led after 183 ms. Writes stood still for 272 ms."]);
+  assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 272 ms."]);
 });
 
 test("before the election has ended, the story says so", () => {
-  assert.deepEqual(told(failover.slice(0, 4)), ["The store on cp2 was killed. Nobody leads yet. Writes stand still."]);
+  assert.deepEqual(told(failover.slice(0, 4)), ["etcd on cp2 was killed. No leader has been elected yet. Writes are unavailable."]);
 });
 
 test("an election belongs to the kill of the leader, also if controllers have ended while it lasted", () => {
@@ -37,7 +39,7 @@ test("an election belongs to the kill of the leader, also if controllers have en
     { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
     { at: 6000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["The store on cp2 was killed. cp3 led after 5.0 s.", "The controllers on cp1 ended."]);
+  assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 5.0 s.", "The controllers on cp1 exited."]);
 });
 
 test("a killed machine: its processes end because of that, and others take over", () => {
@@ -46,7 +48,7 @@ test("a killed machine: its processes end because of that, and others take over"
     { at: 5, type: "process-exited", process: "process/cp1/kube-scheduler", pid: 7 },
     { at: 9000, type: "leader-changed", component: "kube-scheduler", machine: "cp2" },
   ];
-  assert.deepEqual(told(events), ["cp1 was killed. cp2 took over the scheduler after 9.0 s."]);
+  assert.deepEqual(told(events), ["cp1 was killed. cp2 became the scheduler leader after 9.0 s."]);
 });
 
 test("another leader follows from what hit the last one, and not from what happened meanwhile", () => {
@@ -56,8 +58,8 @@ test("another leader follows from what hit the last one, and not from what happe
     { at: 1700, type: "leader-changed", component: "kube-scheduler", machine: "cp2" },
   ];
   assert.deepEqual(told(events), [
-    "The scheduler on cp1 was paused. cp2 took over the scheduler after 1.7 s.",
-    "cp2 was cut off from cp3.",
+    "The scheduler on cp1 was paused. cp2 became the scheduler leader after 1.7 s.",
+    "cp2 was partitioned from cp3.",
   ]);
 });
 
@@ -66,7 +68,7 @@ test("a process that ends without anybody's doing", () => {
     { at: 0, type: "process-exited", process: "process/cp1/kube-apiserver", pid: 7 },
     { at: 812, type: "process-started", process: "process/cp1/kube-apiserver", pid: 8 },
   ];
-  assert.deepEqual(told(events), ["The API server on cp1 ended. It was back after 812 ms."]);
+  assert.deepEqual(told(events), ["The API server on cp1 exited. It recovered after 812 ms."]);
 });
 
 test("a fault, and what is far later than it", () => {
@@ -74,7 +76,7 @@ test("a fault, and what is far later than it", () => {
     { at: 0, type: "fault-started", fault: "fault/1", action: "cut", targets: ["machine/cp1", "machine/cp2"] },
     { at: 90_000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["cp1 was cut off from cp2."]);
+  assert.deepEqual(told(events), ["cp1 was partitioned from cp2."]);
 });
 
 test("a machine that is cut off from two others is one incident, which ends with the last cut", () => {
@@ -88,9 +90,11 @@ test("a machine that is cut off from two others is one incident, which ends with
     { at: 137, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
     { at: 20_000, type: "fault-ended", fault: "fault/1" },
   ];
-  assert.deepEqual(told(events), ["cp1 was cut off from cp2 and cp3. cp3 led after 137 ms."], "writes stood still before");
+  assert.deepEqual(told(events), ["cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms."], "writes stood still before");
   const ended: ClusterEvent = { at: 21_000, type: "fault-ended", fault: "fault/2" };
-  assert.deepEqual(told([...events, ended]), ["cp1 was cut off from cp2 and cp3. cp3 led after 137 ms. The fault lasted 21.0 s."]);
+  assert.deepEqual(told([...events, ended]), [
+    "cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms. The fault lasted 21.0 s.",
+  ]);
 });
 
 test("a machine that was switched off is one incident, and not one for each of its processes", () => {
@@ -101,8 +105,8 @@ test("a machine that was switched off is one incident, and not one for each of i
     { at: 1000, type: "machine-changed", machine: "machine/cp2", state: "dead" },
     { at: 1900, type: "role-changed", member: "member/cp1", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["cp2 was switched off. cp1 led after 900 ms."]);
-  assert.deepEqual(told([...events.slice(0, 1), ...events.slice(4)]), ["cp2 was switched off. cp1 led after 900 ms."]);
+  assert.deepEqual(told(events), ["cp2 was stopped. cp1 was elected after 900 ms."]);
+  assert.deepEqual(told([...events.slice(0, 1), ...events.slice(4)]), ["cp2 was stopped. cp1 was elected after 900 ms."]);
 });
 
 test("an election follows from the kill of a member, also if nobody knew that it led and controllers ended meanwhile", () => {
@@ -111,7 +115,7 @@ test("an election follows from the kill of a member, also if nobody knew that it
     { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
     { at: 5000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["The store on cp2 was killed. cp3 led after 4.0 s.", "The controllers on cp1 ended."]);
+  assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 4.0 s.", "The controllers on cp1 exited."]);
 });
 
 test("the last story begins with what somebody did, although a process ended some seconds later", () => {

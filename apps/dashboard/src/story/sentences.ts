@@ -3,7 +3,7 @@ import type { Texts } from "../text/en.ts";
 import { componentName, innerNameOf, nameOf } from "../text/names.ts";
 import type { Incident } from "./incidents.ts";
 
-/** Says in sentences what somebody did and what followed: "cp2 was killed. cp3 led after 183 ms. Writes stood still for 240 ms." */
+/** Says in sentences what somebody did and what followed: "cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms." */
 export function incidentSentences(incident: Incident, texts: Texts): string[] {
   const { story, duration } = texts;
   const { cause, election, writes, targets, takeovers, back_ms, lasted_ms } = incident;

@@ -2,7 +2,7 @@ import type { ActionReply, ExperimentFile, ExperimentReport, ExperimentRequest, 
 
 const FILES: ExperimentFile[] = [
   { file: "kubelet-killed.yaml", name: "kubelet-killed", description: "The kubelet of a worker is killed." },
-  { file: "etcd-leader.yaml", name: "etcd-leader", description: "The leader of the store is killed." },
+  { file: "etcd-leader.yaml", name: "etcd-leader", description: "Kills the etcd leader." },
 ];
 const LINES = ["     4.367 s  killed etcd-cp3 (pid 23801), the leader", "     4.734 s  etcd is led by cp2"];
 const END = "PASSED\n                       LIMIT   MEDIAN   RUNS\n  a new leader         2s      231 ms   231 ms, 246 ms";

@@ -119,7 +119,7 @@ export const SCENES: Scene[] = [
     },
     async show(page, server) {
       server.close();
-      await page.getByText("flotillad doesn't answer").waitFor();
+      await page.getByText("flotillad is not responding").waitFor();
     },
   },
 ];
