@@ -1,10 +1,10 @@
-# Cuts an API server off from all members of the store. It must not answer with old data as if nothing had happened.
+# Partitions an API server from all etcd members. It must not silently serve stale data.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: api-server-cut-off
 spec:
-  description: An API server can't reach the store for 15 seconds.
+  description: An API server can't reach etcd for 15 seconds.
   load:
     - name: writes
       api: { verb: write }

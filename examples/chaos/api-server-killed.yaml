@@ -1,4 +1,4 @@
-# Kills an API server. Clients connect to another one, and watches must go on without a gap.
+# Kills an API server. Clients connect to another one, and watches must resume without a gap.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

@@ -1,12 +1,12 @@
-# An API server doesn't learn of changes for ten seconds. Clients that accept old data get it, as the "oldest answer" shows. Reads that
-# ask for the newest state fail there instead, and watches show every change later. With a single API server, the longest gap is as
+# An API server receives no watch events for ten seconds. Clients that accept stale data get it, as "oldest answer" shows. Reads that
+# require the latest state fail there instead, and watches deliver every change later. With a single API server, the longest gap is as
 # long as the fault.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: api-server-stale
 spec:
-  description: An API server answers with old data.
+  description: An API server serves stale data.
   load:
     - name: writes
       api: { verb: write }

@@ -1,4 +1,4 @@
-# Freezes one API server for ten seconds, then kills another. Clients must hardly notice, because the load balancer avoids both.
+# Pauses one API server for ten seconds, then kills another. Clients must hardly notice, because the load balancer avoids both.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

@@ -1,10 +1,10 @@
-# Switches off a whole machine of the control plane: a member of the store, an API server, a scheduler and a controller manager.
+# Powers off a control plane node, which runs an etcd member, an API server, a scheduler and a controller manager.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: control-plane-off
 spec:
-  description: A control-plane machine loses its power for 20 seconds.
+  description: A control plane node loses power for 20 seconds.
   load:
     - name: writes
       api: { verb: write }

@@ -1,4 +1,4 @@
-# Kills the active controller manager. A standby must get its lease.
+# Kills the active controller manager. A standby must acquire its Lease.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

@@ -1,10 +1,10 @@
-# Kills one of the two pods of the cluster's DNS. Names must be found again within seconds, and the pod must be replaced.
+# Kills one of the two cluster DNS pods. Name resolution must recover within seconds, and the pod must be replaced.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: dns-pod-killed
 spec:
-  description: A pod of the cluster's DNS is killed.
+  description: A cluster DNS pod is killed.
   steadyState:
     - name: dns
       dns: { name: kubernetes.default.svc.cluster.local }

@@ -1,10 +1,10 @@
-# Freezes the leader of the store. Unlike a killed process it closes no connections, so its clients only notice by their time-outs.
+# Pauses the etcd leader. Unlike a killed process, it closes no connections, so clients only notice when they time out.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: etcd-leader-hangs
 spec:
-  description: The leader of the store hangs for ten seconds.
+  description: The etcd leader hangs for ten seconds.
   load:
     - name: store
       store: {}

@@ -1,10 +1,10 @@
-# Kills the leader of the store. The other members must elect a new one, and no acknowledged write may be lost.
+# Kills the etcd leader. The other members must elect a new one, and no acknowledged write may be lost.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: etcd-leader
 spec:
-  description: The leader of the store is killed.
+  description: The etcd leader is killed.
   runs: 3
   restartBackOff: none
   load:

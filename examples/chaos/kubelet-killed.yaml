@@ -1,4 +1,4 @@
-# Kills the kubelet of worker1. Its containers must go on, and the node must stay ready.
+# Kills the kubelet of worker1. Its containers must keep running, and the node must stay Ready.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

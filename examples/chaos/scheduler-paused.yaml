@@ -1,10 +1,10 @@
-# Freezes the active scheduler. Another one must take over, and pods that were deleted must be replaced all the same.
+# Pauses the active scheduler. Another one must take over, and deleted pods must still be replaced.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: scheduler-paused
 spec:
-  description: The active scheduler hangs for 40 seconds, and a DNS pod has to be placed meanwhile.
+  description: The active scheduler hangs for 40 seconds, and a DNS pod has to be scheduled meanwhile.
   load:
     - name: writes
       api: { verb: write }

@@ -1,10 +1,10 @@
-# Every write to the disk of the store's leader takes 300 ms longer, for ten seconds.
+# Every write to the etcd leader's disk takes 300 ms longer, for ten seconds.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: slow-disk
 spec:
-  description: The disk of the store's leader is slow.
+  description: The etcd leader's disk is slow.
   load:
     - name: writes
       api: { verb: write }

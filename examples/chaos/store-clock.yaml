@@ -1,10 +1,10 @@
-# The clock of the store's leader jumps by ten minutes and back. Nothing in the store may depend on the time of day.
+# The etcd leader's clock jumps by ten minutes and back. Nothing in etcd may depend on wall-clock time.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-clock
 spec:
-  description: The clock of the store's leader is wrong by ten minutes.
+  description: The etcd leader's clock is skewed by ten minutes.
   load:
     - name: store
       store: {}

@@ -1,10 +1,10 @@
-# Every sync of a member's disk fails. The member must not acknowledge anything that it can't store.
+# Every fsync on an etcd member's disk fails. The member must not acknowledge anything that it can't persist.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-disk-fails
 spec:
-  description: The disk of a member of the store fails for ten seconds.
+  description: The disk of an etcd member fails for ten seconds.
   restartBackOff: none
   load:
     - name: store

@@ -1,10 +1,10 @@
-# The disk of the store's leader is full. The member must end rather than forget what it has acknowledged, and come back when there is room.
+# The etcd leader's disk is full. The member must exit rather than lose acknowledged writes, and rejoin once space is available.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-disk-full
 spec:
-  description: The disk of the store's leader is full for ten seconds.
+  description: The etcd leader's disk is full for ten seconds.
   restartBackOff: none
   load:
     - name: store

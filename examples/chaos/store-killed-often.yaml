@@ -1,10 +1,10 @@
-# Kills a member of the store every ten seconds. Kubelets would wait longer each time before they start it again, so that is switched off.
+# Kills an etcd member every ten seconds. The kubelet's restart backoff would grow each time, so it is disabled.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-killed-often
 spec:
-  description: A member of the store is killed every ten seconds, for 35 seconds.
+  description: An etcd member is killed every ten seconds, for 35 seconds.
   restartBackOff: none
   load:
     - name: store

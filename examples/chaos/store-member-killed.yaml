@@ -1,10 +1,10 @@
-# Kills a member of the store. The other two go on, whether it led them or not.
+# Kills an etcd member. The other two keep quorum, whether or not it was the leader.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-member-killed
 spec:
-  description: A member of the store is killed.
+  description: An etcd member is killed.
   load:
     - name: store
       store: {}

@@ -1,10 +1,10 @@
-# The leader of the store still hears the others, but they don't hear it. They must elect another one.
+# A one-way partition: the etcd leader receives messages from its peers but can't send any. They must elect a new leader.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-one-way
 spec:
-  description: The leader of the store can't send to the other members for ten seconds.
+  description: The etcd leader can't send to the other members for ten seconds.
   load:
     - name: store
       store: {}

@@ -1,10 +1,10 @@
-# Loses every tenth packet between the members of the store. Everything gets slower, and nothing may fail for long.
+# Drops 10% of the packets between etcd members. Everything gets slower, but nothing may fail for long.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-packet-loss
 spec:
-  description: Every tenth packet between the members of the store is lost for 15 seconds.
+  description: The network between etcd members has 10% packet loss for 15 seconds.
   load:
     - name: store
       store: {}

@@ -1,10 +1,10 @@
-# Cuts the leader of the store off from the other two members for ten seconds. It must step down, and the others must go on.
+# Partitions the etcd leader from the other two members for ten seconds. It must step down, and the others must keep serving.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-partition
 spec:
-  description: The leader of the store can't reach the other members for ten seconds.
+  description: The etcd leader can't reach the other members for ten seconds.
   load:
     - name: writes
       api: { verb: write }

@@ -1,10 +1,10 @@
-# Freezes two of the three members of the store. No write may succeed then, and none that was acknowledged may be lost.
+# Pauses two of the three etcd members. No write may succeed without quorum, and no acknowledged write may be lost.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: store-quorum-lost
 spec:
-  description: Two of the three members of the store are gone for ten seconds.
+  description: Two of the three etcd members are unavailable for ten seconds.
   load:
     - name: store
       store: {}

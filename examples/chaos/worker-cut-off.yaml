@@ -1,4 +1,4 @@
-# Cuts worker1 off from everything for ten seconds, which is too short for Kubernetes to give it up.
+# Isolates worker1 from the network for ten seconds, which is too short for Kubernetes to evict its pods.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

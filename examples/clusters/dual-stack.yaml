@@ -1,5 +1,5 @@
 # A cluster with IPv4 and IPv6: ./flotilla up --config examples/clusters/dual-stack.yaml
-# Each pod has an address of both kinds. A Service gets both with `ipFamilyPolicy: PreferDualStack`.
+# Each pod has an address from each IP family. A Service gets both with `ipFamilyPolicy: PreferDualStack`.
 kind: Cluster
 apiVersion: flotilla.dev/v1alpha1
 name: dual-stack

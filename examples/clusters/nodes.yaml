@@ -1,4 +1,4 @@
-# Nodes of different kinds, and a port of this machine that leads into the cluster.
+# Nodes with different configurations, and a host port that is forwarded into the cluster.
 #   flotilla up --config examples/clusters/nodes.yaml
 kind: Cluster
 apiVersion: flotilla.dev/v1alpha1

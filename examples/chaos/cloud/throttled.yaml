@@ -1,11 +1,11 @@
-# The cloud's API refuses all requests for a minute, as real clouds do when somebody asks too often. Everything that runs goes on. Until the
-# end, new Services get no address, and new nodes get no pods. The cluster must run in the pretended cloud: flotilla up --cloud.
+# The cloud API rejects all requests for a minute, as real clouds do when they rate limit a client. Running workloads are unaffected.
+# Meanwhile, new Services get no IP address and new nodes get no pods. Requires the simulated cloud: flotilla up --cloud.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: throttled
 spec:
-  description: The API of the cloud refuses all requests.
+  description: The cloud API rejects all requests.
   faults:
     entry: throttle
     templates:

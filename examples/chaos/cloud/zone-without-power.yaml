@@ -1,11 +1,11 @@
-# Switches off all machines of a zone for 90 seconds. The cluster must run in the pretended cloud: flotilla up --cloud --failover fast.
-# With three control planes, each is in another zone, so the API goes on answering.
+# Powers off all nodes in a zone for 90 seconds. The cluster must run in the simulated cloud: flotilla up --cloud --failover fast.
+# With three control plane nodes, each is in a different zone, so the API stays available.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: zone-without-power
 spec:
-  description: A zone of the cloud has no power for 90 seconds.
+  description: A cloud zone loses power for 90 seconds.
   faults:
     entry: no-power
     templates:
@@ -16,5 +16,5 @@ spec:
           action: zone-outage
           zone: eu-1b
   expect:
-    # It counts from the start of the outage.
+    # Measured from the start of the outage.
     recovery: 150s

@@ -1,10 +1,10 @@
-# Two programs use up the processor time of the page's container.
+# Two stress workers use up the CPU of the web UI's container.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: coins-busy-page
 spec:
-  description: The page has to share its processor time for ten seconds.
+  description: The web UI is under CPU stress for ten seconds.
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

@@ -1,4 +1,4 @@
-# Requests to the hasher are cut off. Only the worker needs it, so visitors must notice nothing.
+# Requests to the hasher are aborted. Only the worker needs it, so users must not be affected.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

@@ -1,10 +1,10 @@
-# The only pod of the page is killed. Visitors get no answer until it is replaced.
+# The only web UI pod is killed. Users get no response until it is replaced.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: coins-page-killed
 spec:
-  description: The pod of the page is killed.
+  description: The web UI pod is killed.
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

@@ -1,4 +1,4 @@
-# Nothing reaches Redis for ten seconds, also over connections that are open.
+# No traffic reaches Redis for ten seconds, even on established connections.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

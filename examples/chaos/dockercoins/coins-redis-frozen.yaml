@@ -1,10 +1,10 @@
-# Redis hangs for ten seconds. The page can't answer meanwhile, and must go on by itself afterwards.
+# Redis hangs for ten seconds. The web UI can't respond meanwhile, and must recover on its own afterward.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: coins-redis-frozen
 spec:
-  description: Redis is frozen for ten seconds.
+  description: Redis is paused for ten seconds.
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

@@ -1,10 +1,10 @@
-# Packets to and from Redis take a tenth of a second longer. Visitors wait, but all of them get an answer.
+# Adds 100 ms of latency to packets to and from Redis. Requests are slower, but all of them succeed.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: coins-slow-network
 spec:
-  description: The network of Redis is slow for ten seconds.
+  description: Redis has high network latency for ten seconds.
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

@@ -1,10 +1,10 @@
-# The page believes that it is two days later. Nothing in it may depend on the time of day.
+# The web UI's clock is two days ahead. Nothing in it may depend on wall-clock time.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: coins-wrong-time
 spec:
-  description: The clock of the page is two days fast for ten seconds.
+  description: The web UI's clock is two days ahead for ten seconds.
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

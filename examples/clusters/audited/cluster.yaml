@@ -1,4 +1,4 @@
-# Secrets encrypted in the store, and a record of who asked for what.
+# Encrypts Secrets at rest in etcd and enables audit logging.
 #   flotilla up --config examples/clusters/audited/cluster.yaml
 kind: Cluster
 apiVersion: flotilla.dev/v1alpha1

@@ -1,4 +1,4 @@
-# The key is an example: make your own with `head -c 32 /dev/urandom | base64`.
+# The key is an example: generate your own with `head -c 32 /dev/urandom | base64`.
 apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
 resources:

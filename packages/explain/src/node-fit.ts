@@ -40,12 +40,12 @@ export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obs
   }
   if (taint) {
     const text = `${taint.key}${taint.value ? `=${taint.value}` : ""}:${taint.effect}`;
-    const reason = { en: `With the taint ${text}, which it doesn't tolerate`, es: `Con el taint ${text}, que no tolera` };
+    const reason = { en: `Untolerated taint ${text}`, es: `Con el taint ${text}, que no tolera` };
     return { node, reason, evidence: fieldOf(node, "spec.taints", text) };
   }
   if (!matchesNodeAffinity(pod.spec!, node)) {
     const wanted = pod.spec!.nodeSelector ?? pod.spec!.affinity?.nodeAffinity;
-    const reason = { en: "Without the labels that it asks for", es: "Sin las etiquetas que pide" };
+    const reason = { en: "Missing the required labels", es: "Sin las etiquetas requeridas" };
     return { node, reason, evidence: fieldOf(pod, pod.spec!.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", wanted) };
   }
   return shortageOf(pod, node, snapshot);
@@ -65,7 +65,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
     const left = formatQuantity(free.nanos < 0n ? ZERO : free);
     return {
       node,
-      reason: { en: `With too little ${name} (it asks for ${wanted})`, es: `Sin ${name} suficiente (pide ${wanted})` },
+      reason: { en: `Insufficient ${name} (it requests ${wanted})`, es: `Sin ${name} suficiente (solicita ${wanted})` },
       detail: { en: ` (${left} left)`, es: ` (quedan ${left})` },
       evidence: fieldOf(pod, `spec.containers[*].resources.requests.${name}`, wanted),
     };

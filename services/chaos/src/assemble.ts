@@ -140,10 +140,10 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
     tellsStop: true,
     async stop() {
       // The terminal shows ^C at the place where the line break belongs.
-      print("\nInterrupted: the experiment heals what it has broken, and ends.\n");
+      print("\nInterrupted: healing the injected faults before exiting.\n");
       stopped.abort();
       const late = sleep(clock, STOP_LIMIT_MS).then(() => {
-        print("There is no report, because the cluster didn't answer. What is still broken is healed within ten seconds.\n");
+        print("No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n");
         ports.exit(EXIT_CODES.aborted);
       });
       // An error of `running` is printed above.

@@ -31,7 +31,7 @@ async function showReports(folder: string, experiment: string, open: boolean, js
   const reports = readReports(folder).filter((report) => experiment === "" || report.experiment === experiment);
   const newest = reports.sort((a, b) => (a.date < b.date ? -1 : 1)).at(-1);
   if (json) print(`${JSON.stringify(reports.map(summaryOf), null, 2)}\n`);
-  else if (experiment && newest) print(`${trend(reports)}Newest page: ${newest.page}\n`);
+  else if (experiment && newest) print(`${trend(reports)}Latest report: ${newest.page}\n`);
   else print(experiment ? `No report of ${experiment}.\n` : listReports(reports));
   if (!open || !newest) return;
   const browser = spawn("xdg-open", [newest.page], { stdio: "ignore", detached: true });
@@ -48,17 +48,17 @@ async function createExperiment(file: string, given: Given, kubeconfig: string, 
   const apps = (namespace: string) => {
     if (!existsSync(kubeconfig)) {
       const up = `${environment["FLOTILLA_COMMAND"] ?? "flotilla"} up`;
-      throw new AnswerError(`your application is looked up in the cluster, but there is none; make it with: ${up}`);
+      throw new AnswerError(`a cluster is required to look up your application; create one with: ${up}`);
     }
     const api = connectApi(clock, kubeconfig);
-    const fail = (error: Error) => Promise.reject(new AnswerError(`the cluster doesn't tell which applications it has: ${error.message}`));
+    const fail = (error: Error) => Promise.reject(new AnswerError(`failed to list the cluster's applications: ${error.message}`));
     return findApps(api, namespace)
       .catch(fail)
       .finally(() => api.close());
   };
   const { name, text, note } = await create(given, ask, apps).finally(() => terminal?.close());
   const path = file || `${name}.yaml`;
-  if (existsSync(path)) throw new AnswerError(`${path} exists already`);
+  if (existsSync(path)) throw new AnswerError(`${path} already exists`);
   writeFileSync(path, text, { flag: "wx" });
   print(`${note}Wrote ${path}. Run it with: ${command} ${path}\n`);
 }
@@ -77,33 +77,33 @@ async function finish(work: () => void | Promise<void>): Promise<never> {
 
 await runMain(
   "flotilla-chaos",
-  "Runs experiments: injects faults into a Flotilla cluster, measures how it recovers, and judges the result.",
+  "Runs experiments: injects faults into a Flotilla cluster, measures how it recovers, and reports a verdict.",
   {
     file: { type: "list", default: [], help: "experiment files" },
-    controller: { type: "bool", default: false, help: "make the objects of Chaos Mesh's kinds work, until the end" },
-    compare: { type: "list", default: [], help: "two JSON reports to compare, in place of running anything" },
-    "list-reports": { type: "bool", default: false, help: "show former reports, in place of running anything" },
-    open: { type: "bool", default: false, help: "with --list-reports: open the newest page in the browser" },
+    controller: { type: "bool", default: false, help: "run the controller for Chaos Mesh objects until stopped" },
+    compare: { type: "list", default: [], help: "two JSON reports to compare instead of running experiments" },
+    "list-reports": { type: "bool", default: false, help: "list previous reports instead of running experiments" },
+    open: { type: "bool", default: false, help: "with --list-reports: open the latest HTML report in the browser" },
     json: { type: "bool", default: false, help: "with --list-reports: print them as JSON" },
-    new: { type: "bool", default: false, help: "write a new experiment, in place of running one" },
+    new: { type: "bool", default: false, help: "create an experiment file instead of running one" },
     experiment: { type: "string", default: "", help: "with --list-reports and --new: the name of the experiment" },
     output: { type: "string", default: "", help: "with --new: the file to write" },
-    break: { type: "string", default: "", help: "with --new: what to break" },
-    how: { type: "string", default: "", help: "with --new: what to do to it" },
-    for: { type: "string", default: "", help: "with --new: how long the fault lasts" },
-    load: { type: "string", default: "", help: "with --new: who uses the cluster meanwhile" },
-    recovery: { type: "string", default: "", help: "with --new: how long the cluster may take to recover" },
+    break: { type: "string", default: "", help: "with --new: fault target" },
+    how: { type: "string", default: "", help: "with --new: fault to inject" },
+    for: { type: "string", default: "", help: "with --new: duration of the fault" },
+    load: { type: "string", default: "", help: "with --new: load to generate during the experiment" },
+    recovery: { type: "string", default: "", help: "with --new: maximum recovery time" },
     namespace: { type: "string", default: "", help: "with --new: the namespace of the application to break" },
     app: { type: "string", default: "", help: "with --new: the name of its Service or workload" },
-    path: { type: "string", default: "", help: "with --new: what its customers ask for" },
-    gap: { type: "string", default: "", help: "with --new: for how long its customers may get no answer" },
+    path: { type: "string", default: "", help: "with --new: HTTP path to request" },
+    gap: { type: "string", default: "", help: "with --new: longest acceptable outage for its clients" },
     "control-socket": { type: "string", default: "", help: "the socket of the cluster's flotillad" },
     kubeconfig: { type: "string", default: "", help: "a kubeconfig for the cluster" },
-    "report-dir": { type: "string", default: "", help: "the folder for reports" },
-    "running-dir": { type: "string", default: "", help: "the folder in which running experiments are listed" },
-    runs: { type: "int", help: "how often to run each experiment, in place of what its file says" },
-    seed: { type: "int", help: "the first run's seed, in place of what the file says" },
-    command: { type: "string", default: "flotilla chaos run", help: "the command with which the report says how to run it again" },
+    "report-dir": { type: "string", default: "", help: "directory for reports" },
+    "running-dir": { type: "string", default: "", help: "directory in which running experiments are listed" },
+    runs: { type: "int", help: "number of runs per experiment (overrides the file)" },
+    seed: { type: "int", help: "random seed of the first run (overrides the file)" },
+    command: { type: "string", default: "flotilla chaos run", help: "command that the report shows for rerunning the experiment" },
   },
   async (flags, ports) => {
     if (flags.compare.length > 0) return finish(() => compareReports(flags.compare, flags["report-dir"], ports));

@@ -34,7 +34,7 @@ export function createAgent(ports: AgentPorts & { print: (report: AgentReport) =
   };
   const end = async (id: string) => {
     const { running } = faults.get(id) ?? {};
-    await running?.stop().catch((error) => log.error("could not end a fault in order", { id, error }));
+    await running?.stop().catch((error) => log.error("failed to stop a fault gracefully", { id, error }));
     faults.delete(id);
     print({ id, ...(running?.effect() ?? { struck: 0, text: "" }), problem: "", ended: true });
   };

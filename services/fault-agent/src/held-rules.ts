@@ -35,7 +35,7 @@ export function holdRules(name: string, table: string, network: string, workDir:
     });
     child.stdin.on("error", () => {}); // nft has ended, which is reported below
     child.once("error", (error) => reject(new Error(`nft is needed (package nftables): ${error.message}`)));
-    child.once("close", () => reject(new Error(`nft refused the rules: ${problem.trim()}`)));
+    child.once("close", () => reject(new Error(`nft rejected the rules: ${problem.trim()}`)));
     child.stdin.write(`table ${name} ${table}\nlist table ${name}\n`);
   });
 }

@@ -5,9 +5,9 @@ import { createAgent } from "./assemble.ts";
 
 await runMain(
   "flotilla-fault-agent",
-  "Carries out the faults in the lines of its standard input (flotilla.control.v1.AgentTask as JSON) until that is closed.",
+  "Injects the faults read from standard input (one flotilla.control.v1.AgentTask as JSON per line) until it is closed.",
   {
-    "work-dir": { type: "string", default: ".", help: "folder for small programs that this process runs" },
+    "work-dir": { type: "string", default: ".", help: "directory for helper binaries" },
   },
   async (flags, ports) => {
     const print = (report: AgentReport) => process.stdout.write(`${JSON.stringify(report)}\n`);

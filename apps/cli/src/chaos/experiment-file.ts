@@ -16,5 +16,5 @@ export function experimentFile(given: string, examples: string): string {
   const found = isPath ? undefined : known.get(basename(given, ".yaml"));
   if (found) return found;
   const names = [...known.keys()].sort().join(", ");
-  throw new UsageError(isPath ? `${path}: there is no such file` : `${given} is no file, and none of Flotilla's experiments: ${names}`);
+  throw new UsageError(isPath ? `${path}: no such file` : `${given} is neither a file nor a built-in experiment: ${names}`);
 }

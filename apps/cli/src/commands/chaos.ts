@@ -30,7 +30,7 @@ const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experi
 
 /** Adds `flotilla chaos` with its subcommands. */
 export function chaosCommands(program: Command, context: Context): void {
-  const chaos = program.command("chaos").summary("run experiments that break the cluster and measure how it recovers");
+  const chaos = program.command("chaos").summary("Run chaos experiments and measure how the cluster recovers");
   experimentCommands(chaos, context);
   reportCommands(chaos, context);
   objectCommands(chaos, context);
@@ -40,9 +40,9 @@ export function chaosCommands(program: Command, context: Context): void {
 function experimentCommands(chaos: Command, context: Context): void {
   const conducted = (command: Command) =>
     common(command)
-      .option("--runs <n>", "how often to run each experiment", count(1, 1_000))
-      .option("--seed <n>", "make the same random choices as an earlier run", wholeNumber)
-      .option("--report <folder>", "where to write the reports (default: .reports beside the clusters)");
+      .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
+      .option("--seed <n>", "random seed, to repeat the choices of an earlier run", wholeNumber)
+      .option("--report <folder>", "directory for reports (default: .reports next to the cluster directories)");
   const conduct = async (settings: Settings, files: readonly string[], options: { report?: string; runs?: number; seed?: number }) => {
     const reports = reportsOf(settings, options.report);
     const code = await runChaos(context.around.dist, [
@@ -61,9 +61,9 @@ function experimentCommands(chaos: Command, context: Context): void {
   };
 
   conducted(chaos.command("run <files...>"))
-    .summary("run experiments and judge them")
+    .summary("Run experiments and report a verdict")
     .description(
-      "Runs experiments and judges them. Each is a file, or the name of one that comes with Flotilla, such as etcd-leader. A folder stands for all files in it. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
+      "Runs experiments and reports a verdict for each. An argument is a file, a directory of files, or the name of a built-in experiment such as etcd-leader. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
     )
     .action((files: string[], options) =>
       withControl(context, options, async ({ settings }) => {
@@ -72,9 +72,9 @@ function experimentCommands(chaos: Command, context: Context): void {
     );
 
   conducted(chaos.command("suite"))
-    .summary("run all experiments that come with Flotilla")
+    .summary("Run all built-in experiments")
     .description(
-      "Runs all experiments that come with Flotilla: those on the control plane, and those on DockerCoins if it runs in the namespace default.",
+      "Runs all built-in experiments: the control plane experiments, and the DockerCoins experiments if it is running in the default namespace.",
     )
     .action((options) =>
       withControl(context, options, async ({ settings }) => {
@@ -83,23 +83,23 @@ function experimentCommands(chaos: Command, context: Context): void {
         const hasApplication = await withApi(settings, context, async (api) =>
           (await api.list(Deployments, { namespace: "default" })).items.some(({ metadata }) => metadata.name === "webui"),
         );
-        if (!hasApplication) context.tell("DockerCoins doesn't run, so its experiments are left out. See examples/dockercoins/README.md\n");
+        if (!hasApplication) context.tell("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
         process.exitCode = await conduct(settings, hasApplication ? [onCluster, onApplication] : [onCluster], options);
       }),
     );
 
   common(chaos.command("new [file]"))
-    .summary("write an experiment")
-    .description("Asks what to break and what to expect, and writes an experiment into a file. Scripts give the answers as options.")
-    .option("--break <what>", "what to break, such as etcd-leader, or app for an application of your own")
+    .summary("Create an experiment file")
+    .description("Prompts for a target, a fault and expectations, then writes an experiment file. In scripts, pass the values as flags.")
+    .option("--break <what>", "fault target, such as etcd-leader, or app for your own application")
     .option("--namespace <namespace>", "the namespace of your application")
     .option("--app <name>", "the name of its Service or workload")
-    .option("--path <path>", "what its customers ask for, such as /")
-    .option("--gap <duration>", "for how long its customers may get no answer")
-    .option("--how <action>", "what to do to it, such as kill")
-    .option("--for <duration>", "how long the fault lasts")
-    .option("--load <load>", "who uses the cluster meanwhile: writes or store")
-    .option("--recovery <duration>", "how long the cluster may take to recover")
+    .option("--path <path>", "HTTP path to request, such as /")
+    .option("--gap <duration>", "longest acceptable outage for its clients")
+    .option("--how <action>", "fault to inject, such as kill")
+    .option("--for <duration>", "duration of the fault")
+    .option("--load <load>", "load to generate during the experiment: writes or store")
+    .option("--recovery <duration>", "maximum recovery time")
     .option("--experiment <name>", "the name of the experiment")
     .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
       const settings = settingsOf(options, context.around);
@@ -116,10 +116,10 @@ function experimentCommands(chaos: Command, context: Context): void {
 
 function reportCommands(chaos: Command, context: Context): void {
   common(chaos.command("report [experiment]"))
-    .summary("show former reports")
+    .summary("List previous reports")
     .description("Lists the reports of all experiments, or shows how the results of one have changed over time.")
-    .option("--report <folder>", "where the reports are (default: .reports beside the clusters)")
-    .option("--open", "open the newest page in the browser")
+    .option("--report <folder>", "directory of the reports (default: .reports next to the cluster directories)")
+    .option("--open", "open the latest HTML report in the browser")
     .action(async (experiment: string | undefined, options: CommonOptions & { report?: string; open?: boolean }) => {
       const settings = settingsOf(options, context.around);
       const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
@@ -132,12 +132,12 @@ function reportCommands(chaos: Command, context: Context): void {
     });
 
   common(chaos.command("compare <a> <b>"))
-    .summary("compare two reports")
+    .summary("Compare two reports")
     .description("Compares two JSON reports, such as those of two versions, and shows the differences that are larger than the noise.")
-    .option("--report <folder>", "where to write the page about it (default: .reports beside the clusters)")
+    .option("--report <folder>", "directory for the HTML comparison (default: .reports next to the cluster directories)")
     .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
       const missing = [a, b].find((report) => !existsSync(report));
-      if (missing) throw new UsageError(`${missing}: there is no such file`);
+      if (missing) throw new UsageError(`${missing}: no such file`);
       const folder = reportsOf(settingsOf(options, context.around), options.report);
       process.exitCode = await runChaos(context.around.dist, [
         `--compare=${resolve(a)}`,
@@ -149,7 +149,7 @@ function reportCommands(chaos: Command, context: Context): void {
 
 function objectCommands(chaos: Command, context: Context): void {
   common(chaos.command("install"))
-    .summary("let the cluster take the files of Chaos Mesh, with kubectl apply")
+    .summary("Install the Chaos Mesh CRDs and controller")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         await control.call(ControlService.installChaos, {});
@@ -159,7 +159,7 @@ function objectCommands(chaos: Command, context: Context): void {
     );
 
   common(chaos.command("ls"))
-    .summary("list running experiments, faults that last, and objects of Chaos Mesh's kinds")
+    .summary("List running experiments, active faults and Chaos Mesh objects")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const { faults } = await control.call(ControlService.listFaults, {});

@@ -46,7 +46,7 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
     );
 
   common(chaos.command("show <id>"))
-    .summary("show the details of an active fault")
+    .summary("Show the details of an active fault")
     .action((id: string, options) =>
       context.withCluster(options, async ({ control }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
@@ -57,8 +57,8 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
     );
 
   common(chaos.command("stop [ids...]"))
-    .summary("heal faults")
-    .description("Heals faults. With --all, it also ends running experiments, pauses Schedules and aborts Workflows.")
+    .summary("Heal faults")
+    .description("Heals faults. With --all, it also stops running experiments, pauses Schedules and aborts Workflows.")
     .option("--all", "heal all faults, and stop anything that would inject new ones")
     .action((ids: string[], options) =>
       context.withCluster(options, async ({ control }) => {

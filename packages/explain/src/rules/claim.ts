@@ -25,12 +25,12 @@ export const claim: Rule<PersistentVolumeClaim> = {
     const state = fieldOf(object, "status.phase", phase);
     if (phase === "Bound") {
       return [
-        { weight: "fact", text: { en: `It has the volume ${volumeName}.`, es: `Tiene el volumen ${volumeName}.` }, evidence: [state] },
+        { weight: "fact", text: { en: `It is bound to the volume ${volumeName}.`, es: `Está vinculado al volumen ${volumeName}.` }, evidence: [state] },
       ];
     }
     if (phase === "Lost") {
       const text = {
-        en: `Its volume ${volumeName} doesn't exist any more, and neither do its data.`,
+        en: `Its volume ${volumeName} no longer exists, and its data is lost.`,
         es: `Su volumen ${volumeName} ya no existe, ni tampoco sus datos.`,
       };
       return [{ weight: "problem", text, evidence: [state] }];

@@ -10,16 +10,16 @@ const REASONS: Record<string, (container: string, image: string) => Text> = {
   RegistryUnavailable: noImage,
   SignatureValidationFailed: noImage,
   ErrImageNeverPull: (name, image) => ({
-    en: `Container "${name}" can't start: the node doesn't have the image ${image}, and imagePullPolicy forbids to pull it.`,
+    en: `Container "${name}" can't start: the node doesn't have the image ${image}, and imagePullPolicy forbids pulling it.`,
     es: `El contenedor "${name}" no puede arrancar: el nodo no tiene la imagen ${image}, e imagePullPolicy prohíbe descargarla.`,
   }),
   InvalidImageName: (name, image) => ({
-    en: `Container "${name}" can't start: "${image}" can't be the name of an image.`,
-    es: `El contenedor "${name}" no puede arrancar: "${image}" no puede ser el nombre de una imagen.`,
+    en: `Container "${name}" can't start: "${image}" is not a valid image name.`,
+    es: `El contenedor "${name}" no puede arrancar: "${image}" no es un nombre de imagen válido.`,
   }),
   CreateContainerConfigError: (name) => ({
-    en: `Container "${name}" can't start, because something that its configuration names is missing.`,
-    es: `El contenedor "${name}" no puede arrancar, porque falta algo que nombra su configuración.`,
+    en: `Container "${name}" can't start, because something that its configuration references is missing.`,
+    es: `El contenedor "${name}" no puede arrancar, porque falta algo a lo que hace referencia su configuración.`,
   }),
   CreateContainerError: notCreated,
   RunContainerError: notCreated,
@@ -34,8 +34,8 @@ function noImage(name: string, image: string): Text {
 
 function notCreated(name: string): Text {
   return {
-    en: `Container "${name}" can't start: the container runtime refuses it.`,
-    es: `El contenedor "${name}" no puede arrancar: el entorno de ejecución (runtime) lo rechaza.`,
+    en: `Container "${name}" can't start: the container runtime rejected it.`,
+    es: `El contenedor "${name}" no puede arrancar: el runtime de contenedores lo rechaza.`,
   };
 }
 

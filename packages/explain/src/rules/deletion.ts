@@ -27,7 +27,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
     return {
       weight: "waiting",
       text: {
-        en: "It is being deleted, and stays until the objects that belong to it are gone.",
+        en: "It is being deleted, and stays until its dependents are gone.",
         es: "Se está eliminando, y permanece hasta que desaparezcan los objetos que le pertenecen.",
       },
       evidence,
@@ -37,7 +37,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   return {
     weight: "problem",
     text: {
-      en: `It is being deleted, and stays until the finalizer "${finalizer}" is removed. ${setter ? `"${setter}" has set it, and whoever set it has to remove it.` : "Whoever set it has to remove it."}`,
+      en: `It is being deleted, and stays until the finalizer "${finalizer}" is removed. ${setter ? `"${setter}" added it and is responsible for removing it.` : "The controller that added it is responsible for removing it."}`,
       es: `Se está eliminando, y permanece hasta que se retire el finalizador "${finalizer}". ${setter ? `Lo puso "${setter}", y debe retirarlo quien lo puso.` : "Debe retirarlo quien lo puso."}`,
     },
     evidence,

@@ -12,7 +12,7 @@ export const endpoints: Rule<Service> = {
     const { selector, type, externalName } = service.spec ?? {};
     if (type === "ExternalName") {
       const text = {
-        en: `It has no pods: DNS answers its name with ${externalName}.`,
+        en: `It has no pods: its DNS name resolves to ${externalName}.`,
         es: `No tiene pods: el DNS responde a su nombre con ${externalName}.`,
       };
       return [{ weight: "fact", text, evidence: [fieldOf(service, "spec.externalName", externalName)] }];
@@ -28,8 +28,8 @@ export const endpoints: Rule<Service> = {
         ? {
             weight: "problem",
             text: {
-              en: `Nobody answers its requests: none of the ${chosen.length} pods that it selects is ready.`,
-              es: `Nadie responde a sus peticiones: ninguno de los ${chosen.length} pods que selecciona está listo.`,
+              en: `It has no ready endpoints: none of the ${chosen.length} pods that it selects is ready.`,
+              es: `No tiene endpoints listos: ninguno de los ${chosen.length} pods que selecciona está listo.`,
             },
             evidence,
             because: chosen,
@@ -64,8 +64,8 @@ function nobody(service: Service, selector: Record<string, string>, pods: readon
   return {
     weight: "problem",
     text: {
-      en: `Nobody answers its requests: no pod has the labels that it selects.${known.length > 0 ? ` Pods here have ${names(known)}.` : ""}`,
-      es: `Nadie responde a sus peticiones: ningún pod tiene las etiquetas que selecciona.${known.length > 0 ? ` Los pods de aquí tienen ${names(known)}.` : ""}`,
+      en: `It has no endpoints: no pod matches its selector.${known.length > 0 ? ` Pods here have ${names(known)}.` : ""}`,
+      es: `No tiene endpoints: ningún pod coincide con su selector.${known.length > 0 ? ` Los pods de aquí tienen ${names(known)}.` : ""}`,
     },
     evidence,
   };
@@ -73,6 +73,6 @@ function nobody(service: Service, selector: Record<string, string>, pods: readon
 
 function address(service: Service): Finding[] {
   if (service.spec?.type !== "LoadBalancer" || (service.status?.loadBalancer?.ingress?.length ?? 0) > 0) return [];
-  const text = { en: "It waits for an address from a load balancer.", es: "Espera a que un balanceador de carga le dé una dirección." };
+  const text = { en: "It is waiting for an address from a load balancer.", es: "Espera a que un balanceador de carga le dé una dirección." };
   return [{ weight: "waiting", text, evidence: [fieldOf(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
 }

@@ -5,11 +5,11 @@ import type { Rule, Text } from "../rule.ts";
 /** What the conditions of a namespace mean that is being deleted. */
 const CAUSES: Record<string, Text> = {
   NamespaceDeletionDiscoveryFailure: {
-    en: "It can't be deleted, because the server of an API group doesn't answer. So nobody knows whether it still contains objects of that group.",
-    es: "No se puede eliminar, porque el servidor de un grupo de la API no responde. Por eso nadie sabe si aún contiene objetos de ese grupo.",
+    en: "It can't be deleted, because the server of an API group is not responding, so it is unknown whether objects of that group remain.",
+    es: "No se puede eliminar, porque el servidor de un grupo de la API no responde. Por eso no se sabe si aún contiene objetos de ese grupo.",
   },
   NamespaceDeletionGroupVersionParsingFailure: {
-    en: "It can't be deleted, because the name of an API group can't be read.",
+    en: "It can't be deleted, because the name of an API group can't be parsed.",
     es: "No se puede eliminar, porque no se puede leer el nombre de un grupo de la API.",
   },
   NamespaceDeletionContentFailure: {
@@ -17,11 +17,11 @@ const CAUSES: Record<string, Text> = {
     es: "No se puede eliminar, porque algunos de sus objetos no se pueden eliminar.",
   },
   NamespaceContentRemaining: {
-    en: "It is being deleted, and waits until the objects in it are gone.",
+    en: "It is being deleted, and is waiting for the objects in it to be removed.",
     es: "Se está eliminando, y espera a que desaparezcan los objetos que contiene.",
   },
   NamespaceFinalizersRemaining: {
-    en: "It is being deleted, and waits for the finalizers of objects in it.",
+    en: "It is being deleted, and is waiting for the finalizers of objects in it.",
     es: "Se está eliminando, y espera a los finalizadores de objetos que contiene.",
   },
 };

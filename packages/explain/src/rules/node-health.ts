@@ -4,9 +4,9 @@ import { Parts } from "../parts.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
 const PRESSURES: Record<string, Text> = {
-  MemoryPressure: { en: "It runs out of memory, and evicts pods.", es: "Se está quedando sin memoria y expulsa pods." },
-  DiskPressure: { en: "It runs out of disk space, and evicts pods.", es: "Se está quedando sin espacio en disco y expulsa pods." },
-  PIDPressure: { en: "It runs out of process IDs.", es: "Se está quedando sin identificadores de proceso." },
+  MemoryPressure: { en: "It is low on memory and is evicting pods.", es: "Se está quedando sin memoria y desaloja pods." },
+  DiskPressure: { en: "It is low on disk space and is evicting pods.", es: "Se está quedando sin espacio en disco y desaloja pods." },
+  PIDPressure: { en: "It is low on process IDs.", es: "Se está quedando sin identificadores de proceso." },
   NetworkUnavailable: { en: "Its network is not set up.", es: "Su red no está configurada." },
 };
 
@@ -29,8 +29,8 @@ export const nodeHealth: Rule<Node> = {
       findings.push({
         weight: "problem",
         text: {
-          en: "Its kubelet has stopped reporting. The machine may be down, paused or cut off, or only the kubelet may have ended.",
-          es: "Su kubelet ha dejado de informar. Puede que la máquina esté apagada, en pausa o aislada, o que solo haya terminado el kubelet.",
+          en: "Its kubelet has stopped reporting. The node may be down, paused or partitioned, or only the kubelet may have exited.",
+          es: "Su kubelet ha dejado de informar. Puede que el nodo esté apagado, en pausa o aislado, o que solo haya terminado el kubelet.",
         },
         evidence: conditionOf(node, "Ready"),
         next: "flotilla status",
@@ -49,7 +49,7 @@ export const nodeHealth: Rule<Node> = {
     if (node.spec?.unschedulable) {
       findings.push({
         weight: "waiting",
-        text: { en: "It is cordoned: it gets no new pods.", es: "Está acordonado (cordon): no recibe pods nuevos." },
+        text: { en: "It is cordoned: no new pods are scheduled on it.", es: "Está acordonado (cordon): no recibe pods nuevos." },
         evidence: [fieldOf(node, "spec.unschedulable", true)],
         next: `kubectl uncordon ${node.metadata.name}`,
       });

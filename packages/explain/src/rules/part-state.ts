@@ -12,7 +12,7 @@ export const partState: Rule<Part> = {
     const target = component ? `${component}@${machine}` : machine;
     const evidence = [fieldOf(part, "state", state)];
     if (!component && state !== "paused") {
-      const text = { en: "This machine is off, and so is everything on it.", es: "Esta máquina está apagada, con todo lo que contiene." };
+      const text = { en: "This node is powered off, so nothing on it is running.", es: "Este nodo está apagado, así que no se ejecuta nada en él." };
       return [{ weight: "problem", text, evidence, next: `flotilla start ${target}` }];
     }
     switch (state) {
@@ -20,7 +20,7 @@ export const partState: Rule<Part> = {
         return [
           {
             weight: "problem",
-            text: { en: "It is paused, so it does nothing and answers nobody.", es: "Está en pausa: no hace nada ni responde a nadie." },
+            text: { en: "It is paused, so it does no work and does not respond.", es: "Está en pausa: no hace nada ni responde." },
             evidence,
             next: `flotilla resume ${target}`,
           },
@@ -30,7 +30,7 @@ export const partState: Rule<Part> = {
           {
             weight: "waiting",
             text: {
-              en: "Its process runs, but fails its health checks.",
+              en: "Its process is running but failing its health checks.",
               es: "Su proceso funciona, pero no supera sus comprobaciones de salud.",
             },
             evidence,
@@ -41,7 +41,7 @@ export const partState: Rule<Part> = {
         return [
           {
             weight: "problem",
-            text: { en: "Its process does not run.", es: "Su proceso no está en marcha." },
+            text: { en: "Its process is not running.", es: "Su proceso no está en marcha." },
             evidence,
             next: `flotilla logs ${target} --tail 20`,
           },

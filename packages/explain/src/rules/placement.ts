@@ -13,8 +13,8 @@ export const placement: Rule<Pod> = {
     const place = fieldOf(pod, "spec.nodeName", nodeName);
     if (isMirrorPod(pod)) {
       const text = {
-        en: `It is a static pod: the kubelet of ${nodeName} runs it because of a file on that machine, without any scheduler.`,
-        es: `Es un pod estático: el kubelet de ${nodeName} lo ejecuta por un archivo que hay en esa máquina, sin ningún planificador (scheduler).`,
+        en: `It is a static pod: the kubelet of ${nodeName} runs it from a manifest file on that node, without the scheduler.`,
+        es: `Es un pod estático: el kubelet de ${nodeName} lo ejecuta a partir de un manifiesto de ese nodo, sin pasar por el planificador (scheduler).`,
       };
       return [{ weight: "fact", text, evidence: [place] }];
     }
@@ -22,7 +22,7 @@ export const placement: Rule<Pod> = {
     const chosen: Finding = {
       weight: "fact",
       text: scheduled
-        ? { en: `The scheduler has placed it on ${nodeName}.`, es: `El planificador (scheduler) lo ha colocado en ${nodeName}.` }
+        ? { en: `The scheduler assigned it to ${nodeName}.`, es: `El planificador (scheduler) lo ha asignado a ${nodeName}.` }
         : { en: `It is on ${nodeName}.`, es: `Está en ${nodeName}.` },
       evidence: [scheduled ? eventOf(scheduled) : place],
     };
@@ -32,8 +32,8 @@ export const placement: Rule<Pod> = {
     const rest: Finding = {
       weight: "fact",
       text: {
-        en: `Nothing seen here keeps it from ${names(open)}. Among the nodes that fit, the scheduler takes the one with the most points. It doesn't record them.`,
-        es: `Nada de lo que se ve aquí le impide estar en ${names(open)}. Entre los nodos que sirven, el planificador elige el que obtiene más puntos. No los guarda.`,
+        en: `Nothing seen here keeps it from ${names(open)}. Among the feasible nodes, the scheduler picks the one with the highest score. Scores are not recorded.`,
+        es: `Nada de lo que se ve aquí le impide estar en ${names(open)}. Entre los nodos viables, el planificador elige el de mayor puntuación. Las puntuaciones no se guardan.`,
       },
       evidence: [],
     };

@@ -18,8 +18,8 @@ export const podDeletion: Rule<Pod> = {
         {
           weight: "problem",
           text: {
-            en: `It stays Terminating because only the kubelet of ${nodeName} can confirm that its containers have ended, and that kubelet doesn't report. If the machine is really off, the pod can be deleted by force. Otherwise it may run twice.`,
-            es: `Sigue en Terminating porque solo el kubelet de ${nodeName} puede confirmar que sus contenedores han terminado, y ese kubelet no informa. Si la máquina está apagada de verdad, el pod se puede eliminar a la fuerza. Si no, podría ejecutarse dos veces.`,
+            en: `It stays Terminating because only the kubelet of ${nodeName} can confirm that its containers have terminated, and that kubelet is not reporting. If the node is really down, the pod can be force deleted. Otherwise it may run twice.`,
+            es: `Sigue en Terminating porque solo el kubelet de ${nodeName} puede confirmar que sus contenedores han terminado, y ese kubelet no informa. Si el nodo está apagado de verdad, el pod se puede eliminar a la fuerza. Si no, podría ejecutarse dos veces.`,
           },
           evidence: [...evidence, ...conditionOf(node, "Ready")],
           because: [node],
@@ -34,7 +34,7 @@ export const podDeletion: Rule<Pod> = {
         {
           weight: "waiting",
           text: {
-            en: `It is being deleted. Its containers were asked to end, and are killed in ${left} if they haven't.`,
+            en: `It is being deleted. Its containers are terminating, and will be killed in ${left} if they have not exited.`,
             es: `Se está eliminando. Se ha pedido a sus contenedores que terminen; si no lo hacen, se les obligará dentro de ${left}.`,
           },
           evidence,
@@ -46,8 +46,8 @@ export const podDeletion: Rule<Pod> = {
       {
         weight: "waiting",
         text: {
-          en: `Its time to end was over ${late} ago, and the kubelet of ${nodeName} hasn't confirmed yet that its containers have ended.`,
-          es: `Su plazo para terminar venció hace ${late}, y el kubelet de ${nodeName} aún no ha confirmado que sus contenedores hayan terminado.`,
+          en: `Its grace period expired ${late} ago, and the kubelet of ${nodeName} hasn't confirmed yet that its containers have terminated.`,
+          es: `Su periodo de gracia venció hace ${late}, y el kubelet de ${nodeName} aún no ha confirmado que sus contenedores hayan terminado.`,
         },
         evidence,
       },

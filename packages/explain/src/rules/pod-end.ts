@@ -10,20 +10,20 @@ export const podEnd: Rule<Pod> = {
   explain(pod) {
     const { phase, reason, message } = pod.status ?? {};
     if (phase === "Succeeded") {
-      const text = { en: "Its containers have done their work and ended.", es: "Sus contenedores han hecho su trabajo y han terminado." };
+      const text = { en: "Its containers have completed successfully.", es: "Sus contenedores han terminado correctamente." };
       return [{ weight: "fact", text, evidence: [fieldOf(pod, "status.phase", phase)] }];
     }
     if (phase !== "Failed") return [];
     if (reason) {
-      const text = { en: `It has failed (${reason}), and is not started again.`, es: `Ha fallado (${reason}), y no se vuelve a arrancar.` };
+      const text = { en: `It has failed (${reason}), and will not be restarted.`, es: `Ha fallado (${reason}), y no se reiniciará.` };
       return [{ weight: "problem", text, evidence: [fieldOf(pod, "status.message", message ?? reason)] }];
     }
     const codes = containerStatuses(pod).flatMap(({ name, state }) =>
       state?.terminated?.exitCode ? [`${name}: ${state.terminated.exitCode}`] : [],
     );
     const text = {
-      en: `It has failed, and is not started again. Exit codes: ${codes.join(", ") || "unknown"}.`,
-      es: `Ha fallado, y no se vuelve a arrancar. Códigos de salida: ${codes.join(", ") || "desconocidos"}.`,
+      en: `It has failed, and will not be restarted. Exit codes: ${codes.join(", ") || "unknown"}.`,
+      es: `Ha fallado, y no se reiniciará. Códigos de salida: ${codes.join(", ") || "desconocidos"}.`,
     };
     const next = `kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`;
     return [{ weight: "problem", text, evidence: [fieldOf(pod, "status.phase", phase)], next }];

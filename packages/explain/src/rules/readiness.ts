@@ -26,7 +26,7 @@ function initializing(pod: Pod): Finding[] {
   const init = pod.status?.initContainerStatuses?.find(({ state, started }) => state?.running && !started);
   if (!init || findCondition(pod.status?.conditions, "Initialized")?.status !== "False") return [];
   const text = {
-    en: `Its other containers start when the init container "${init.name}" has ended.`,
+    en: `Its other containers start when the init container "${init.name}" has completed.`,
     es: `Sus demás contenedores arrancan cuando termine el contenedor de inicio (init) "${init.name}".`,
   };
   return [{ weight: "waiting", text, evidence: conditionOf(pod, "Initialized") }];
@@ -49,10 +49,10 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
       );
     const text = failed
       ? {
-          en: `Container "${name}" runs, but its probe fails. Until it succeeds, Services send the pod no requests.`,
+          en: `Container "${name}" is running, but its probe is failing. Until it succeeds, Services send the pod no requests.`,
           es: `El contenedor "${name}" está en marcha, pero su sonda falla. Hasta que tenga éxito, los Services no envían peticiones al pod.`,
         }
-      : { en: `Container "${name}" runs, but isn't ready yet.`, es: `El contenedor "${name}" está en marcha, pero aún no está listo.` };
+      : { en: `Container "${name}" is running, but isn't ready yet.`, es: `El contenedor "${name}" está en marcha, pero aún no está listo.` };
     return [{ weight: failed ? "problem" : "waiting", text, evidence: [failed ? eventOf(failed) : fieldOf(pod, `${path}.ready`, false)] }];
   });
 }
@@ -63,8 +63,8 @@ function closedGates(pod: Pod): Finding[] {
     .map(({ conditionType }) => ({
       weight: "waiting",
       text: {
-        en: `It is only ready when somebody sets its condition "${conditionType}" to True.`,
-        es: `Solo estará listo cuando alguien ponga su condición "${conditionType}" en True.`,
+        en: `It is not ready until its readiness gate "${conditionType}" is True.`,
+        es: `Solo estará listo cuando su readiness gate "${conditionType}" sea True.`,
       },
       evidence: [fieldOf(pod, "spec.readinessGates", conditionType), ...conditionOf(pod, conditionType)],
     }));

@@ -32,8 +32,8 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   const cause = causeOf(pod, name, ended, killed !== undefined);
   const again = waits
     ? {
-        en: " The kubelet waits longer after each failure before it starts it again.",
-        es: " El kubelet espera cada vez más antes de volver a arrancarlo.",
+        en: " The kubelet restarts it with an exponential backoff.",
+        es: " El kubelet lo reinicia con una espera exponencial (backoff).",
       }
     : { en: "", es: "" };
   const when = Number.isNaN(ago_ms)
@@ -63,24 +63,24 @@ function causeOf(pod: Pod, name: string, { reason, exitCode, signal }: Terminate
   if (reason === "OOMKilled") {
     const limit = pod.spec?.containers.find((container) => container.name === name)?.resources?.limits?.["memory"];
     return {
-      en: `It needed more memory than it may have${limit ? ` (${limit})` : ""}, and was killed.`,
+      en: `It needed more memory than allowed${limit ? ` (${limit})` : ""}, and was OOM-killed.`,
       es: `Necesitaba más memoria de la permitida${limit ? ` (${limit})` : ""}, y el sistema lo detuvo.`,
     };
   }
   if (probeFailed) {
     return {
-      en: "The kubelet ended it, because its liveness or startup probe failed.",
+      en: "The kubelet killed it, because its liveness or startup probe failed.",
       es: "El kubelet lo detuvo, porque falló su sonda de vida (liveness) o de arranque (startup).",
     };
   }
   if (exitCode === 0) {
     return {
-      en: "Its program ended by itself without an error, and the restart policy starts it again.",
-      es: "Su programa terminó por sí mismo sin errores, y la política de reinicio lo vuelve a arrancar.",
+      en: "Its process exited successfully, and the restart policy restarts it.",
+      es: "Su proceso terminó sin errores, y la política de reinicio lo reinicia.",
     };
   }
   const by = signal || (exitCode > 128 ? exitCode - 128 : 0);
   return by
-    ? { en: `Its program was ended by signal ${by}.`, es: `Su programa terminó por la señal ${by}.` }
-    : { en: `Its program ended with exit code ${exitCode}.`, es: `Su programa terminó con el código de salida ${exitCode}.` };
+    ? { en: `Its process was terminated by signal ${by}.`, es: `Su proceso terminó por la señal ${by}.` }
+    : { en: `Its process exited with code ${exitCode}.`, es: `Su proceso terminó con el código de salida ${exitCode}.` };
 }

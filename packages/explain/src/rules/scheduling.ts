@@ -19,7 +19,7 @@ export const scheduling: Rule<Pod> = {
         {
           weight: "waiting",
           text: {
-            en: `It waits until its scheduling gates are removed: ${gates}.`,
+            en: `It is waiting for its scheduling gates to be removed: ${gates}.`,
             es: `Espera a que se retiren sus puertas de planificación (scheduling gates): ${gates}.`,
           },
           evidence: conditionOf(pod, "PodScheduled"),
@@ -47,7 +47,7 @@ function unseen(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   const schedulers = (snapshot.all(Parts) ?? []).filter(({ status }) => status.component === "kube-scheduler");
   const idle = schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");
   const text = {
-    en: `No scheduler has dealt with it yet.${idle ? " None of the cluster's schedulers works." : ""}`,
+    en: `No scheduler has processed it yet.${idle ? " None of the cluster's schedulers is working." : ""}`,
     es: `Ningún planificador (scheduler) se ha ocupado de él todavía.${idle ? " No funciona ninguno de los del clúster." : ""}`,
   };
   return [

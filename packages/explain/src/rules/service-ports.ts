@@ -13,8 +13,8 @@ export function portFindings(service: Service, pods: readonly Pod[], snapshot: C
     const named = typeof target === "string" && !/^\d+$/.test(target);
     if (named && !pods.some((pod) => numberOf(pod, target) !== undefined)) {
       const text = {
-        en: `Port ${port.port} leads nowhere: no container of its pods has a port named "${target}".`,
-        es: `El puerto ${port.port} no lleva a ninguna parte: ningún contenedor de sus pods tiene un puerto llamado "${target}".`,
+        en: `Port ${port.port} has no target: no container of its pods has a port named "${target}".`,
+        es: `El puerto ${port.port} no tiene destino: ningún contenedor de sus pods tiene un puerto llamado "${target}".`,
       };
       return [{ weight: "problem", text, evidence: [fieldOf(service, `spec.ports[${port.port}].targetPort`, target)] }];
     }
@@ -63,8 +63,8 @@ function silence(service: Service, { port }: ServicePort, at: number, known: rea
   const inside = first.state === "only inside";
   const where = inside ? ONLY_INSIDE : open.length > 0 ? listens(open) : SILENT;
   const text = {
-    en: `Port ${port} leads to port ${first.port} of ${all ? "its pods" : pods}, where nobody answers. ${where.en}`,
-    es: `El puerto ${port} lleva al puerto ${first.port} de ${all ? "sus pods" : pods}, donde nadie responde. ${where.es}`,
+    en: `Port ${port} targets port ${first.port} of ${all ? "its pods" : pods}, which does not accept connections. ${where.en}`,
+    es: `El puerto ${port} apunta al puerto ${first.port} de ${all ? "sus pods" : pods}, que no acepta conexiones. ${where.es}`,
   };
   const { name, namespace } = service.metadata;
   const patch = JSON.stringify([{ op: "replace", path: `/spec/ports/${at}/targetPort`, value: open[0] }]);
@@ -79,11 +79,11 @@ function silence(service: Service, { port }: ServicePort, at: number, known: rea
 }
 
 const ONLY_INSIDE: Text = {
-  en: "The program listens only at 127.0.0.1, which nobody outside of the pod can reach. Let it listen on all addresses (0.0.0.0).",
-  es: "El programa solo escucha en 127.0.0.1, adonde nadie llega desde fuera del pod. Haz que escuche en todas las direcciones (0.0.0.0).",
+  en: "The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
+  es: "El proceso solo escucha en 127.0.0.1, que no es accesible desde fuera del pod. Haz que escuche en todas las direcciones (0.0.0.0).",
 };
-const SILENT: Text = { en: "No program there listens on any port.", es: "Ningún programa escucha allí en ningún puerto." };
+const SILENT: Text = { en: "No process there listens on any port.", es: "Ningún proceso escucha allí en ningún puerto." };
 const listens = (ports: readonly number[]): Text => ({
-  en: `The program there listens on ${names(ports.map(String))}.`,
-  es: `El programa escucha allí en ${names(ports.map(String))}.`,
+  en: `The process there listens on ${names(ports.map(String))}.`,
+  es: `El proceso escucha allí en ${names(ports.map(String))}.`,
 });

@@ -15,8 +15,8 @@ export const silentNode: Rule<Pod> = {
       {
         weight: "problem",
         text: {
-          en: `Its node ${name} doesn't report. So nobody knows whether its containers still run, and Services send it no requests.`,
-          es: `Su nodo ${name} no informa. Por eso nadie sabe si sus contenedores siguen en marcha, y los Services no le envían peticiones.`,
+          en: `Its node ${name} is not reporting, so the state of its containers is unknown and Services send it no requests.`,
+          es: `Su nodo ${name} no informa. Por eso no se sabe si sus contenedores siguen en marcha, y los Services no le envían peticiones.`,
         },
         evidence: conditionOf(node, "Ready"),
         because: [node],

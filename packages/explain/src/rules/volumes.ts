@@ -28,7 +28,7 @@ export const volumes: Rule<Pod> = {
       } else if (claim.status?.phase !== "Bound") {
         const why = missingClass(claim, snapshot);
         const text = {
-          en: `Its volume "${volume}" waits for the claim ${name}, which ${why ? `can't get a volume, ${why.en}` : "has no volume yet."}`,
+          en: `Its volume "${volume}" is waiting for the claim ${name}, which ${why ? `can't get a volume, ${why.en}` : "has no volume yet."}`,
           es: `Su volumen "${volume}" espera a la solicitud (PersistentVolumeClaim) ${name}, que ${why ? `no puede recibir un volumen, ${why.es}` : "aún no tiene volumen."}`,
         };
         findings.push({

@@ -38,8 +38,8 @@ export const workload: Rule<Workload> = {
     const findings: Finding[] = [];
     if (spec?.paused) {
       const text = {
-        en: "Its rollout is paused: changes of its pods have no effect.",
-        es: "Su despliegue está en pausa: los cambios en sus pods no tienen efecto.",
+        en: "Its rollout is paused: changes to its pod template have no effect.",
+        es: "Su despliegue está en pausa: los cambios en su plantilla de pod no tienen efecto.",
       };
       const next = `kubectl rollout resume deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
       findings.push({ weight: "waiting", text, evidence: [fieldOf(object, "spec.paused", true)], next });
@@ -51,7 +51,7 @@ export const workload: Rule<Workload> = {
     } else if (object.kind === "Deployment" && (status?.updatedReplicas ?? wanted) < wanted) {
       const updated = status!.updatedReplicas!;
       const text = {
-        en: `Its rollout isn't finished: ${updated} of ${wanted} pods have been replaced. The pods from before go on working.`,
+        en: `Its rollout isn't finished: ${updated} of ${wanted} pods have been replaced. The old pods keep running.`,
         es: `Su despliegue no ha terminado: se han sustituido ${updated} de ${wanted} pods. Los pods anteriores siguen funcionando.`,
       };
       findings.push({
@@ -82,7 +82,7 @@ function refusals(object: Workload, incomplete: boolean, snapshot: ClusterSnapsh
   }
   if (stuck(object)) {
     const text = {
-      en: "Its rollout makes no progress. The pods from before go on working.",
+      en: "Its rollout is not progressing. The old pods keep running.",
       es: "Su despliegue no avanza. Los pods anteriores siguen funcionando.",
     };
     const next = `kubectl rollout undo deployment ${object.metadata.name} -n ${object.metadata.namespace}`;

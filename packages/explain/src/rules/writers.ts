@@ -27,7 +27,7 @@ export const writers: Rule<KubeObject> = {
       {
         weight: "fact",
         text: {
-          en: `"${last.name}" has written ${part.en} last, ${age} ago.`,
+          en: `"${last.name}" last updated ${part.en} ${age} ago.`,
           es: `"${last.name}" fue el último en escribir ${part.es}, hace ${age}.`,
         },
         evidence: all.map(({ name, fields, at_ms }) => ({

@@ -26,7 +26,7 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
   for (const { type, key, value, mod } of history) {
     if (type !== "put") continue;
     const name = `${key}=${value}`;
-    if (!asked.has(name)) return `${name} at ${mod}: nobody wrote it`;
+    if (!asked.has(name)) return `${name} at ${mod}: never written by any client`;
     const before = seen.get(name);
     if (before !== undefined) return `${name} took effect twice, at ${before} and ${mod}`;
     seen.set(name, mod);
@@ -37,7 +37,7 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
       if (step.kind !== "put") continue;
       const event = byPlace.get(`${output.revision} ${step.key}`);
       const lost = event?.type !== "put" || event.value !== step.value;
-      if (lost) return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
+      if (lost) return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is missing`;
     }
   }
   return undefined;
@@ -56,7 +56,7 @@ function checkRealTime(operations: readonly KvOperation[]): string | undefined {
     }
     const [before, now] = [newest?.output?.revision ?? 0, op.output!.revision!];
     if (now < before) {
-      return `client ${op.client} called at ${Math.round(op.call)} and was answered at revision ${now}, after client ${newest!.client} had been answered at ${before}`;
+      return `client ${op.client} called at ${Math.round(op.call)} and got revision ${now}, after client ${newest!.client} had already got revision ${before}`;
     }
   }
   return undefined;

@@ -23,14 +23,14 @@ export function checkLinearizable<S, I, O>(
   let undecided: Verdict<I, O> | undefined;
   for (const [part, group] of partition(model, operations)) {
     const result = search(model, group, steps_max);
-    if (result.verdict === "undecided") undecided = { verdict: "undecided", message: `${part}: given up after ${steps_max} steps` };
+    if (result.verdict === "undecided") undecided = { verdict: "undecided", message: `${part}: gave up after ${steps_max} steps` };
     if (result.verdict !== "violation") continue;
     const line = (o: Operation<I, O>) => `  client ${o.client} [${o.call}, ${o.return}] ${model.describe(o.input, o.output)}`;
     const message = [
-      `${part}: no order of the ${group.length} operations explains the answers`,
-      "The longest order that does ends with",
+      `${part}: no order of the ${group.length} operations explains the responses`,
+      "The longest valid order ends with",
       ...result.longest.map(line),
-      "and leaves no place for",
+      "and cannot be extended with",
       line(result.stuck),
     ].join("\n");
     return { verdict: "violation", message, part: group };

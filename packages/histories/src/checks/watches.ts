@@ -46,23 +46,23 @@ export function checkWatch(stream: WatchStream, history: readonly WatchedEvent[]
     const { events } = response;
     const first = events[0]?.mod;
     const again = expected[at]?.mod !== split && split !== undefined;
-    if (first !== undefined && first === split && !again) return fail(`revision ${split} came in two answers`);
+    if (first !== undefined && first === split && !again) return fail(`revision ${split} was split across two responses`);
     const last = events.at(-1)?.mod;
     for (const event of inOrder(events)) {
       const want = expected[at];
       if (!want || !same(want, event)) return fail(difference(want, event, expected.slice(0, at)));
       at++;
     }
-    if (!ascending(events)) return fail(`an answer is out of order: ${events.map((e) => e.mod).join(", ")}`);
+    if (!ascending(events)) return fail(`a response is out of order: ${events.map((e) => e.mod).join(", ")}`);
     if (last !== undefined && last > response.revision) return fail(`an event of ${last} came with header revision ${response.revision}`);
     split = response.fragment ? undefined : last;
     const missing = expected[at];
     if (events.length === 0 && missing && missing.mod <= response.revision) {
-      return fail(`progress of ${response.revision} was told before ${show(missing)} was sent`);
+      return fail(`progress of ${response.revision} was reported before ${show(missing)} was sent`);
     }
   }
   const missing = expected[at];
-  if (missing && stream.until !== undefined && missing.mod <= stream.until) return fail(`${show(missing)} never came`);
+  if (missing && stream.until !== undefined && missing.mod <= stream.until) return fail(`${show(missing)} was never delivered`);
   return undefined;
 }
 
@@ -104,10 +104,10 @@ function same(a: WatchedEvent, b: WatchedEvent): boolean {
 }
 
 function difference(want: WatchedEvent | undefined, got: WatchedEvent, before: readonly WatchedEvent[]): string {
-  if (before.some((e) => e.mod === got.mod && e.key === got.key)) return `${show(got)} came twice`;
-  if (!want) return `${show(got)} came, which nobody wrote`;
-  if (want.mod === got.mod && want.key === got.key) return `${show(got)} came instead of ${show(want)}`;
-  return `${show(want)} is missing: ${show(got)} came in its place`;
+  if (before.some((e) => e.mod === got.mod && e.key === got.key)) return `${show(got)} was delivered twice`;
+  if (!want) return `${show(got)} was delivered but never written`;
+  if (want.mod === got.mod && want.key === got.key) return `${show(got)} was delivered instead of ${show(want)}`;
+  return `${show(want)} is missing: ${show(got)} was delivered instead`;
 }
 
 const show = (e: WatchedEvent) =>

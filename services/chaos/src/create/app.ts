@@ -112,13 +112,13 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
 /** Never guesses which of several Services the user means. */
 function onlyHttpPort(services: readonly App[]): App["http"] {
   if (services.length === 1) return services[0]!.http;
-  if (services.length === 0) return { whyNot: "no Service leads to it" };
-  return { whyNot: `several Services lead to it (${services.map(({ name }) => name).join(", ")}; choose one with --app)` };
+  if (services.length === 0) return { whyNot: "no Service selects its pods" };
+  return { whyNot: `several Services select its pods (${services.map(({ name }) => name).join(", ")}; choose one with --app)` };
 }
 
 /** Says what the experiment will hit and check, so that no choice is made silently. */
 export function describeApp({ text, http }: App, path: string): string {
-  const hit = `The experiment hits a pod of the ${text}`;
+  const hit = `The experiment targets a pod of the ${text}`;
   if (!("whyNot" in http)) return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\n`;
   return `${hit}. It sends no requests, because ${http.whyNot}.\nIt only checks that the pods become ready again. To check more, add a \`command\` probe to its steadyState.\n`;
 }

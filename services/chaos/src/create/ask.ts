@@ -33,10 +33,10 @@ export type Given = Partial<Record<keyof typeof FLAGS, string>>;
  * @throws AnswerError if an answer is wrong, or missing and nobody can be asked
  */
 export async function create(given: Given, ask: Ask, findApps: (namespace: string) => Promise<Record<string, App>>) {
-  const targets = { ...TARGETS, app: { text: "an application of your own" } };
+  const targets = { ...TARGETS, app: { text: "your own application" } };
   const target = await choose("What do you want to break?", FLAGS.target, given.target, targets, ask);
   const useless = target === "app" ? (["load"] as const) : (["namespace", "app", "path", "gap"] as const);
-  for (const name of useless) if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} has no meaning with --break ${target}`);
+  for (const name of useless) if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
   if (target !== "app") {
     const answers = await complete({ ...given, target }, ask);
     return { name: answers.name, text: compose(answers), note: "" };
@@ -46,19 +46,19 @@ export async function create(given: Given, ask: Ask, findApps: (namespace: strin
 }
 
 async function completeApp(given: Given, ask: Ask, findApps: Parameters<typeof create>[2]): Promise<AppAnswers> {
-  const namespace = await text("In which namespace is it?", FLAGS.namespace, given.namespace, "default", NAME, ask);
+  const namespace = await text("Which namespace is it in?", FLAGS.namespace, given.namespace, "default", NAME, ask);
   const apps = await findApps(namespace);
   if (Object.keys(apps).length === 0) {
-    throw new AnswerError(`the namespace ${namespace} has no workload, and no Service that leads to pods`);
+    throw new AnswerError(`the namespace ${namespace} has no workload, and no Service that selects pods`);
   }
   const app = apps[await choose("Which one?", FLAGS.app, given.app, apps, ask)]!;
   const whyNoHttp = "whyNot" in app.http ? app.http.whyNot : undefined;
   for (const name of ["path", "gap"] as const) {
     if (whyNoHttp && given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
   }
-  const path = whyNoHttp ? "" : await text("What do its customers ask for?", FLAGS.path, given.path, "/", /^\/\S*$/, ask);
-  const { action, lasting } = await completeFault(given, APP_ACTIONS, "What happens to one of its pods?", ask);
-  const gap = whyNoHttp ? "" : await text("For how long may customers get no answer?", FLAGS.gap, given.gap, "5s", DURATION, ask);
+  const path = whyNoHttp ? "" : await text("Which HTTP path do its clients request?", FLAGS.path, given.path, "/", /^\/\S*$/, ask);
+  const { action, lasting } = await completeFault(given, APP_ACTIONS, "Which fault should be injected into one of its pods?", ask);
+  const gap = whyNoHttp ? "" : await text("What is the longest acceptable outage for clients?", FLAGS.gap, given.gap, "5s", DURATION, ask);
   const end = await completeEnd(given, `${app.name.replaceAll(".", "-")}-${action}`, ask);
   return { app, path, action, lasting, gap, ...end };
 }
@@ -67,7 +67,7 @@ async function completeApp(given: Given, ask: Ask, findApps: Parameters<typeof c
 export async function complete(given: Partial<Answers>, ask: Ask): Promise<Answers> {
   const target = await choose("What do you want to break?", FLAGS.target, given.target, TARGETS, ask);
   const fault = await completeFault(given, TARGETS[target]!.actions, "How?", ask);
-  const load = await choose("Who uses the cluster meanwhile?", FLAGS.load, given.load ?? (ask ? undefined : "writes"), LOADS, ask);
+  const load = await choose("Which load should run during the experiment?", FLAGS.load, given.load ?? (ask ? undefined : "writes"), LOADS, ask);
   return { target, ...fault, load, ...(await completeEnd(given, `${target}-${fault.action}`, ask)) };
 }
 
@@ -76,12 +76,12 @@ async function completeFault(given: Given, actions: readonly string[], question:
   const action = await choose(question, FLAGS.action, given.action, possible, ask);
   const { lasts } = ACTIONS[action]!;
   if (!lasts && given.lasting !== undefined)
-    throw new AnswerError(`${FLAGS.lasting} has no meaning with --how ${action}, which is over at once`);
+    throw new AnswerError(`${FLAGS.lasting} cannot be used with --how ${action}, which is instantaneous`);
   return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, given.lasting, "10s", DURATION, ask) : "" };
 }
 
 async function completeEnd(given: Given, usualName: string, ask: Ask) {
-  const recovery = await text("How long may it take until everything works again?", FLAGS.recovery, given.recovery, "1m", DURATION, ask);
+  const recovery = await text("What is the maximum recovery time?", FLAGS.recovery, given.recovery, "1m", DURATION, ask);
   return { recovery, name: await text("What is the experiment called?", FLAGS.name, given.name, usualName, NAME, ask) };
 }
 
@@ -99,7 +99,7 @@ async function choose(
     if (names.includes(given)) return given;
     throw new AnswerError(`${flag} can't be "${given}" here; use ${names.join(", ")}`);
   }
-  if (!ask) throw new AnswerError(`say ${flag} with one of ${names.join(", ")}`);
+  if (!ask) throw new AnswerError(`specify ${flag} with one of ${names.join(", ")}`);
   for (;;) {
     const chosen = pick((await ask(`${question}\n${all}[1]: `)).trim() || "1");
     if (chosen) return chosen;

@@ -28,8 +28,8 @@ const LEADER = { "flotilla.dev/leader": "true" };
 const PROCESS = ["kill", "pause", "cut-off"];
 
 export const TARGETS: Readonly<Record<string, Target>> = {
-  "etcd-leader": { text: "the leader of the store", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd", ...LEADER } },
-  "store-member": { text: "any member of the store", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd" } },
+  "etcd-leader": { text: "the etcd leader", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd", ...LEADER } },
+  "store-member": { text: "any etcd member", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd" } },
   "api-server": { text: "an API server", actions: PROCESS, labels: { component: "kube-apiserver" } },
   "scheduler-leader": { text: "the active scheduler", actions: PROCESS, labels: { component: "kube-scheduler", ...LEADER } },
   "controller-manager-leader": {
@@ -37,7 +37,7 @@ export const TARGETS: Readonly<Record<string, Target>> = {
     actions: PROCESS,
     labels: { component: "kube-controller-manager", ...LEADER },
   },
-  worker1: { text: "the machine worker1", actions: ["power-off", "pause", "cut-off"] },
+  worker1: { text: "the node worker1", actions: ["power-off", "pause", "cut-off"] },
 };
 
 interface Action extends Choice {
@@ -48,17 +48,17 @@ interface Action extends Choice {
 
 export const ACTIONS: Readonly<Record<string, Action>> = {
   kill: { text: "kill it", happens: "is killed", lasts: false },
-  pause: { text: "freeze it", happens: "is frozen", lasts: true },
+  pause: { text: "pause it", happens: "is paused", lasts: true },
   "cut-off": { text: "cut it off from the network", happens: "has no network", lasts: true },
   "slow-network": { text: "slow down its network", happens: "has a slow network", lasts: true },
   "slow-disk": { text: "make its disk slow", happens: "has a slow disk", lasts: true },
-  "power-off": { text: "switch it off", happens: "has no power", lasts: true },
+  "power-off": { text: "power it off", happens: "is powered off", lasts: true },
 };
 
 export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: object }>> = {
   writes: { text: "writes to the API", load: { name: "writes", api: { verb: "write" } } },
   store: {
-    text: "clients of the store, whose history is judged",
+    text: "etcd clients, with a linearizability check",
     load: { name: "store", store: {}, clients: 4, perSecond: 50 },
     expect: { linearizable: true, watches: "complete" },
   },

@@ -3,10 +3,10 @@ import { join } from "node:path";
 
 /** Returns the experiment files that a path stands for: itself, or all that are in it. @throws Error if there is none */
 export function filesIn(path: string): string[] {
-  if (!existsSync(path)) throw new Error(`${path}: there is no such file`);
+  if (!existsSync(path)) throw new Error(`${path}: no such file`);
   if (!statSync(path).isDirectory()) return [path];
   const names = readdirSync(path).filter((name) => /\.ya?ml$/.test(name));
   // Otherwise a wrong path would count as passed.
-  if (names.length === 0) throw new Error(`${path} has no experiments, whose names end with .yaml`);
+  if (names.length === 0) throw new Error(`${path} contains no experiment files (*.yaml)`);
   return names.sort().map((name) => join(path, name));
 }

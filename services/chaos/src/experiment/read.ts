@@ -16,16 +16,16 @@ export function readExperiment(text: string, name: string): Experiment {
   validateRequests(load, LOADS, "spec.load", errors);
   validateWorkflow(faults, "spec.faults", errors, { faultsNeedEnd: true });
   if (expect.linearizable && !load.some(({ store }) => store)) {
-    errors.required("spec.load", "a load with `store`, whose answers can be judged, because of spec.expect.linearizable");
+    errors.required("spec.load", "spec.expect.linearizable needs a load with `store`");
   }
   if (expect.watches && !load.some(({ store, api }) => store || api?.verb === "write")) {
-    errors.required("spec.load", "a load that writes to the store or the API, because of spec.expect.watches");
+    errors.required("spec.load", "spec.expect.watches needs a load that writes to etcd or the API");
   }
   load.forEach(({ api }, i) => {
-    if (api?.verb === "write" && api.resourceVersion) errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only reads accept old data");
+    if (api?.verb === "write" && api.resourceVersion) errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
   });
   if (expect.oldestAnswer && !load.some(({ api }) => api?.resourceVersion)) {
-    errors.required("spec.load", 'a load that reads with the resourceVersion "0", because of spec.expect.oldestAnswer');
+    errors.required("spec.load", 'spec.expect.oldestAnswer needs a load that reads with resourceVersion "0"');
   }
   (abortWhen?.probes ?? []).forEach((probe, i) => {
     if (!steadyState.some((each) => each.name === probe)) errors.notFound(`spec.abortWhen.probes[${i}]`, probe);

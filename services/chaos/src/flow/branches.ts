@@ -16,7 +16,7 @@ export function expressionError(expression: string | undefined): string | undefi
   if (!expression) return undefined;
   try {
     const { type } = compileExpression(expression);
-    return type.kind === "simple" && type.name === "bool" ? undefined : "must be true or false, such as exitCode == 0";
+    return type.kind === "simple" && type.name === "bool" ? undefined : "must be a boolean expression, such as exitCode == 0";
   } catch (error) {
     if (error instanceof CompileError) return error.message;
     throw error;

@@ -45,7 +45,7 @@ const faults = (more: Record<string, JsonSchema> = {}): Record<string, JsonSchem
 /** `validateSchedule` reads the fields themselves, which says more exactly what is wrong with them. */
 const CRON: Rule = {
   rule: "self.schedule.matches('^ *(@[a-z]+.*|([^ ]+ +){4,6}[^ ]+) *$')",
-  message: "must have the five fields of cron, six with seconds, or be such as @hourly or @every 5m",
+  message: "must be a cron expression with five fields (six with seconds), or a descriptor such as @hourly or @every 5m",
   fieldPath: ".schedule",
 };
 
@@ -65,7 +65,7 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
       CRON,
       ...types.flatMap((type) => {
         const field = FAULT_KINDS.find(({ name }) => name === type)?.field ?? "workflow";
-        return [needs(field, `self.type == '${type}'`, `for ${type}`), refuses(field, `self.type != '${type}'`, "the type is another one")];
+        return [needs(field, `self.type == '${type}'`, `for ${type}`), refuses(field, `self.type != '${type}'`, "does not apply to this type")];
       }),
     ],
   );

@@ -40,10 +40,10 @@ function validateTemplate(template: Template, path: string, errors: FieldErrors,
   if (errors.list.length > known) return;
   if (schedule) {
     validateStarted(schedule, `${path}.schedule`, errors);
-    if (!deadline && faultsNeedEnd) errors.required(`${path}.deadline`, "how long the schedule is followed");
+    if (!deadline && faultsNeedEnd) errors.required(`${path}.deadline`, "how long the schedule runs");
   }
   const isEndless = statusCheck?.mode === "Continuous" && !statusCheck.duration && !deadline;
-  if (isEndless && faultsNeedEnd) errors.required(`${path}.deadline`, "a continuous check without a duration has no other end");
+  if (isEndless && faultsNeedEnd) errors.required(`${path}.deadline`, "a continuous check without a duration would never finish");
   const kind = kindOf(templateType);
   if (!kind) return;
   const spec = template[kind.field];

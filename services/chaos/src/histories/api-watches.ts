@@ -45,7 +45,7 @@ export class ApiWatches {
     const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
     this.store = new StoreWatcher(this.clock, this.truth, {
-      name: "the store",
+      name: "etcd",
       ...range,
       connect: this.members.connect,
       first: 0,
@@ -71,7 +71,7 @@ export class ApiWatches {
       ...this.streams.flatMap((streams, i) => (streams.length === 0 ? [`API watch ${i + 1} could never be started`] : [])),
       ...all.flatMap((stream) => checkWatch(stream, history) ?? []),
     ];
-    return { name: "watches of the API servers", operations: 0, events: history.length, violations: [], watches };
+    return { name: "API server watches", operations: 0, events: history.length, violations: [], watches };
   }
 
   /** Watches without a gap, and begins with a list only if the API server has forgotten the events since then. */

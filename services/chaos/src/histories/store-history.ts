@@ -91,7 +91,7 @@ export class StoreHistory {
       await Promise.all(this.watchers.map((watcher) => watcher.reach(last, WATCH_LIMIT_MS)));
       return this.withoutPrefix({ name, ...judgeHistory(this.recording.operations, this.recording.streams) });
     } catch (error) {
-      const undecided = `the history has no end: ${(error as Error).message}`;
+      const undecided = `the history is incomplete: ${(error as Error).message}`;
       return { name, operations: this.recording.operations.length, events: 0, violations: [], watches: [], undecided };
     } finally {
       for (const watcher of this.watchers) watcher.stop();
@@ -111,7 +111,7 @@ export class StoreHistory {
   private async lastWrite(): Promise<number> {
     const last = await this.untilAnswered((n) => {
       const input = { kind: "put", key: `${this.prefix}end`, value: `end.${n}` } as const;
-      return this.recording.operate("the end", input, () => this.once(input, n));
+      return this.recording.operate("final read", input, () => this.once(input, n));
     });
     return last.revision!;
   }
@@ -145,7 +145,7 @@ export class StoreHistory {
   private call(client: MemberClient, input: KvInput, signal: AbortSignal): Promise<KvOutput> {
     const stale = this.load.store!.reads === "serializable";
     return new Promise((resolve, reject) => {
-      signal.addEventListener("abort", () => reject(new Error("no answer")), { once: true });
+      signal.addEventListener("abort", () => reject(new Error("no response")), { once: true });
       execute(client, input, stale).then(resolve, reject);
     });
   }

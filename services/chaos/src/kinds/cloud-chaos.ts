@@ -33,7 +33,7 @@ export const cloudChaos: FaultKind<CloudChaos> = {
     [
       needs("zone", "self.action == 'zone-outage'", "for the action zone-outage"),
       needs("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
-      ...Object.entries(FIELDS).map(([field, action]) => refuses(field, `self.action != '${action}'`, "doesn't belong to this action")),
+      ...Object.entries(FIELDS).map(([field, action]) => refuses(field, `self.action != '${action}'`, "does not apply to this action")),
     ],
   ),
   isInstant: () => false,
@@ -46,7 +46,7 @@ export const cloudChaos: FaultKind<CloudChaos> = {
       volume: spec.volume ?? "",
     };
     const fault: Fault = { kind: { $case: "cloud", value } };
-    return [{ id: "cloud", what: isThrottled ? "API of the cloud" : "volumes of the cloud", hits: NOTHING_HIT, kind: "lasting", fault }];
+    return [{ id: "cloud", what: isThrottled ? "cloud API" : "cloud volumes", hits: NOTHING_HIT, kind: "lasting", fault }];
   },
 };
 
@@ -57,7 +57,7 @@ function withoutPower(zone: string, context: FaultContext): Strike[] {
   if (found.length === 0) {
     const zones = [...new Set(zoneOf.values())].filter((each) => each !== undefined).sort();
     throw new NoTargetError(
-      `no machine runs in the zone "${zone}"; ${zones.length > 0 ? `there are ${zones.join(", ")}` : "no node has a zone"}`,
+      `no node is running in zone "${zone}"; ${zones.length > 0 ? `available zones: ${zones.join(", ")}` : "no node has a zone"}`,
     );
   }
   return found.map(

@@ -38,7 +38,7 @@ export function podTargets(
     ? selected.filter((pod) => componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp))
     : selected;
   const found = context.chosen ? usable : choose(usable, targets, context.random);
-  if (found.length === 0) throw new NoTargetError(`the selector finds no pod${selected.length > 0 ? " that runs" : ""}`);
+  if (found.length === 0) throw new NoTargetError(`the selector matches no pod${selected.length > 0 ? " that is running" : ""}`);
   return found.map((pod) => ({ pod, component: componentOf(pod) }));
 }
 
@@ -71,7 +71,7 @@ export function ordinaryPods(
   return runningTargets(targets, context).map(({ pod, component }) => {
     const id = idOf(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
-    if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the network of its machine, which others use, too`);
+    if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
     return { id, place: placeOf(pod) };
   });
 }

@@ -20,7 +20,7 @@ export const dnsChaos: FaultKind<DnsChaos> = {
   ),
   isInstant: () => false,
   strikes: ({ action, patterns = [], ...targets }, context) =>
-    ordinaryPods(targets, context, "components of the control plane don't ask the cluster's DNS").map(({ id, place }) => ({
+    ordinaryPods(targets, context, "control plane components do not use cluster DNS").map(({ id, place }) => ({
       id,
       what: `DNS of ${id}`,
       hits: NOTHING_HIT,

@@ -71,11 +71,11 @@ export const httpChaos: FaultKind<HttpChaos> = {
       ...CHOICE_RULES,
       {
         rule: "(has(self.abort) && self.abort) || has(self.delay) || has(self.replace) || has(self.patch)",
-        message: "abort, delay, replace or patch: what happens to the messages",
+        message: "abort, delay, replace or patch must be set",
         reason: "FieldValueRequired",
       },
       // For example, requests have no status code, so a fault of requests that names one would never match.
-      ...["code", "response_headers"].map((field) => refuses(field, "self.target == 'Request'", "only responses have it")),
+      ...["code", "response_headers"].map((field) => refuses(field, "self.target == 'Request'", "only applies to responses")),
       ...[inner("replace", "code", "Request"), inner("replace", "path", "Response"), inner("replace", "method", "Response")],
       ...[inner("replace", "queries", "Response"), inner("patch", "queries", "Response")],
     ],
@@ -88,7 +88,7 @@ export const httpChaos: FaultKind<HttpChaos> = {
     ordinaryPods(
       spec,
       context,
-      "HTTP of the control plane's components can't be changed, since their clients use HTTP/2 and certificates of their own",
+      "HTTP faults cannot target control plane components, because their clients use HTTP/2 and their own certificates",
     ).map(({ id, place }) => ({
       id,
       what: `HTTP ${spec.target === "Request" ? "requests to" : "responses of"} ${id}`,
@@ -102,7 +102,7 @@ function checkJson(value: string, path: string, errors: FieldErrors): void {
   try {
     JSON.parse(value);
   } catch (error) {
-    errors.invalid(path, value, `is no JSON: ${(error as Error).message}`);
+    errors.invalid(path, value, `is not valid JSON: ${(error as Error).message}`);
   }
 }
 

@@ -13,7 +13,7 @@ const METHODS_MAX = 50;
 
 /** Members of the store make their disk fail themselves. */
 const WHY_NOT =
-  "only disks of the store's members can fail, since a process keeps the files that it has open, whatever is mounted over them";
+  "I/O faults can only target etcd members, because a process keeps its open files regardless of what is mounted over them";
 
 interface IoChaos extends PodTargets {
   action: "latency" | "fault" | "attrOverride" | "mistake";
@@ -49,18 +49,18 @@ export const ioChaos: FaultKind<IoChaos> = {
       ...CHOICE_RULES,
       {
         rule: "self.action in ['latency', 'fault']",
-        message: "only members of the store can be hit, which can have slow, failing and full disks",
+        message: "only slow, failing and full disks of etcd members are supported",
         fieldPath: ".action",
       },
       needs("delay", "self.action == 'latency'", "for the action latency"),
       {
         rule: `self.action != 'fault' || (has(self.errno) && self.errno in [${EIO}, ${ENOSPC}])`,
-        message: `the store can have ${EIO} (EIO, for syncs) and ${ENOSPC} (ENOSPC, for writes)`,
+        message: `etcd supports only ${EIO} (EIO, for syncs) and ${ENOSPC} (ENOSPC, for writes)`,
         fieldPath: ".errno",
       },
       {
         rule: `!has(self.methods) || self.methods.all(m, m == (has(self.errno) && self.errno == ${ENOSPC} ? 'write' : 'fsync'))`,
-        message: `the store can only have this fault in "write" if errno is ${ENOSPC}, and otherwise in "fsync"`,
+        message: `etcd supports this fault only in "write" if errno is ${ENOSPC}, and otherwise in "fsync"`,
         fieldPath: ".methods",
       },
     ],

@@ -41,7 +41,7 @@ export const machineChaos: FaultKind<PhysicalMachineChaos> = {
       ...CHOICE_RULES,
       ...["process", "certificate-expired", ...NETWORK_ACTIONS].flatMap((action) => [
         needs(action, `self.action == '${action}'`, `for the action ${action}`),
-        refuses(action, `self.action != '${action}'`, "doesn't belong to this action"),
+        refuses(action, `self.action != '${action}'`, "does not apply to this action"),
       ]),
     ],
   ),
@@ -72,7 +72,7 @@ function find(names: readonly string[], { machines }: FaultContext): Machine[] {
     const machine = machines.find((each) => each.name === name);
     if (machine?.state === "running") return machine;
     throw new NoTargetError(
-      machine ? `${name} does not run` : `there is no machine "${name}"; there are ${machines.map((m) => m.name).join(", ")}`,
+      machine ? `${name} is not running` : `there is no node "${name}"; there are ${machines.map((m) => m.name).join(", ")}`,
     );
   });
 }

@@ -43,7 +43,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     const packets = packetsOf(spec);
     const component = ends.find(({ kind }) => kind === "component");
     if (component && spec.externalTargets) {
-      throw new NoTargetError(`${component.name}: externalTargets only work for pods with a network of their own`);
+      throw new NoTargetError(`${component.name}: externalTargets only work for pods with their own network namespace`);
     }
     const strikes = sources.flatMap(({ component }, i): Strike[] => {
       const source = ends[i]!;
@@ -55,7 +55,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       return [{ id: idOfEnd(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "lasting", fault }];
     });
     if (strikes.length > 0) return strikes;
-    throw new NoTargetError("no network lies between the selected pods, because they run on the same machine or are the same");
+    throw new NoTargetError("there is no network link between the selected pods, because they are the same pod or run on the same node");
   },
 };
 

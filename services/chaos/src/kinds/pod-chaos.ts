@@ -41,7 +41,7 @@ export const podChaos: FaultKind<PodChaos> = {
       needs("containerNames", "self.action == 'container-kill'", "for the action container-kill"),
       {
         rule: "self.action == 'pod-kill' || !has(self.gracePeriod) || self.gracePeriod == 0",
-        message: "only pod-kill has one",
+        message: "only applies to pod-kill",
         fieldPath: ".gracePeriod",
         reason: "FieldValueForbidden",
       },
@@ -73,7 +73,7 @@ function onComponent({ action, containerNames = [] }: PodChaos, { pod, component
 function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: PodTarget, context: FaultContext): Strike {
   const id = idOf(pod);
   requireContainers(pod, containerNames);
-  if (isMirrorPod(pod) && !isStaticPod(pod)) throw new NoTargetError(`${id} is a static pod; these can only be hit in kube-system`);
+  if (isMirrorPod(pod) && !isStaticPod(pod)) throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
   const strike = { id, what: `pod ${id}`, hits: NOTHING_HIT };
   const killContainers = () => context.injectOnce(containerFault(pod, containerNames, "kill"));
   switch (action) {

@@ -37,7 +37,7 @@ const CHOICE = {
 
 /** Rules for objects with the fields `mode` and `value`. */
 export const CHOICE_RULES: Rule[] = [
-  needs("value", "!(self.mode in ['one', 'all'])", "how many of the targets that are found, for this mode"),
+  needs("value", "!(self.mode in ['one', 'all'])", "the number or percentage of targets, for this mode"),
   {
     rule: "self.mode in ['one', 'all'] || !has(self.value) || (self.value != '' && int(self.value) > 0)",
     message: "must be at least 1, for this mode",

@@ -48,13 +48,13 @@ export interface Metrics {
 export type MetricName = keyof Metrics;
 
 export const METRICS: Record<MetricName, string> = {
-  detection: "loss noticed",
-  election: "a new leader",
+  detection: "failure detected",
+  election: "leader elected",
   endpoints: "endpoints updated",
   firstWrite: "first write",
-  firstGoodRequest: "first good request",
+  firstGoodRequest: "first successful request",
   rescheduling: "pods replaced",
-  recovery: "steady state again",
+  recovery: "steady state restored",
   longestGap: "longest gap",
   oldestAnswer: "oldest answer",
   failedRequests: "failed requests",

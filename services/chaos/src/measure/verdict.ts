@@ -71,13 +71,13 @@ export function judge(run: RunResult, expect: Expectations): Judgement {
   // A machine that lacks processor time is no excuse for wrong data.
   const wrong = [
     ...run.lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
-    ...run.histories.flatMap(({ violations }) => violations.map((violation) => `the store is not linearizable: ${firstLine(violation)}`)),
+    ...run.histories.flatMap(({ violations }) => violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`)),
     ...run.histories.flatMap(({ watches }) => watches.map(firstLine)),
     ...found("wrong"),
   ];
   const slow = aborted === undefined ? [...found("unavailable"), ...exceeded(run, expect)] : [aborted, ...found("unavailable")];
   if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED && wrong.length === 0) {
-    return { verdict: "inconclusive", reasons: [`this machine was busy: ${loadText(load)}`, ...slow] };
+    return { verdict: "inconclusive", reasons: [`the host was busy: ${loadText(load)}`, ...slow] };
   }
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (wrong.length + slow.length > 0) return { verdict: "failed", reasons: [...wrong, ...slow] };
@@ -85,9 +85,9 @@ export function judge(run: RunResult, expect: Expectations): Judgement {
     ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
     ...found("unproven"),
     ...run.histories.flatMap(({ undecided }) =>
-      undecided ? [`it could not be judged whether the store is linearizable: ${undecided}`] : [],
+      undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [],
     ),
-    ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0) ? ["no operation of etcd was recorded"] : []),
+    ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0) ? ["no etcd operation was recorded"] : []),
     ...(expect.watches && (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
       ? ["nothing was written that a watch could show"]
       : []),

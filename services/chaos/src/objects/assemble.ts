@@ -37,7 +37,7 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
         await define(api, applied);
         break;
       } catch (error) {
-        log.warn("could not create the kinds of faults, and will try again", { error });
+        log.warn("failed to create the Chaos Mesh CRDs, will retry", { error });
         await sleep(clock, PAUSE_MS, over.signal);
       }
     }

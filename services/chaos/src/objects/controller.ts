@@ -108,7 +108,7 @@ export class FaultController {
       return undefined; // the change comes back as an event
     }
     if (wish.phase === "Run" && [...injections.held.values()].some(({ stopped }) => stopped.aborted)) {
-      events.event(object, "Normal", "Paused", `Somebody has healed the fault. It goes on without the annotation ${PAUSE}`);
+      events.event(object, "Normal", "Paused", `The fault was healed manually. To resume it, remove the annotation ${PAUSE}`);
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
     }
@@ -197,7 +197,7 @@ export class FaultController {
     if (wish.phase === "Stop" || (deleted.has(id) && !isInstant)) {
       try {
         // An earlier process may have injected it. flotillad has healed it then, because nobody renewed the lease.
-        const { effect } = fault ? await fault.release() : { effect: "it had ended by itself" };
+        const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
         held.delete(id);
         const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;
         return isInjected ? recorded(record, "Recover", message, false, clock.now()) : record;

@@ -33,6 +33,6 @@ export function comparePage(results: readonly [Result, Result], names: readonly 
     `<header><span class="soft">Comparison</span><h1>${e(title)}</h1>
 <p class="lead"><b style="color:var(--a)">● ${e(names[0])}</b> (${a.runs.length} runs) &nbsp; <b style="color:var(--b)">● ${e(names[1])}</b> (${b.runs.length} runs)</p>
 <ul class="lead">${summary}</ul></header>
-<section><h2>How long it took</h2><p class="soft">Each dot is a run, and a line is the median. A difference counts only if every run of one is above every run of the other.</p>${chart}</section>`,
+<section><h2>Recovery times</h2><p class="soft">Each dot is a run, and a line is the median. A difference counts only if every run of one is above every run of the other.</p>${chart}</section>`,
   );
 }

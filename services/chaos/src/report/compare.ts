@@ -22,7 +22,7 @@ export function compare(results: readonly [Result, Result], names: readonly [str
     if (a.length === 0 || b.length === 0) return [];
     return [[METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text]];
   });
-  return rows.length === 0 ? "The two reports have no figure in common.\n" : table([["", ...names, ""], ...rows]);
+  return rows.length === 0 ? "The two reports have no metrics in common.\n" : table([["", ...names, ""], ...rows]);
 }
 
 /** JSON has no Infinity, so "never" is written as null. */

@@ -7,8 +7,8 @@ import { list } from "./page.ts";
 export function historyLine({ name, operations, events, violations, watches, undecided }: HistoryResult): string {
   const seen = [operations > 0 ? `${operations} operations` : [], `${events} changes seen by watches`].flat().join(", ");
   const problems = [
-    violations.length > 0 ? "not linearizable" : undecided ? "not judged" : operations > 0 ? "linearizable" : [],
-    watches.length > 0 ? "watches wrong" : events > 0 ? "watches complete and in order" : [],
+    violations.length > 0 ? "not linearizable" : undecided ? "not checked" : operations > 0 ? "linearizable" : [],
+    watches.length > 0 ? "watch guarantees violated" : events > 0 ? "watches complete and in order" : [],
   ].flat();
   return `${name}: ${problems.join(", ")} (${seen})`;
 }
@@ -24,7 +24,7 @@ export function historySection(histories: readonly HistoryResult[]): string {
     ].flat();
     return `<p>${e(historyLine(history))}</p>${list(problems)}${history.shortest ? drawing(history.shortest) : ""}`;
   });
-  return `<h3>What the clients of the store saw</h3>${parts.join("")}`;
+  return `<h3>Client history</h3>${parts.join("")}`;
 }
 
 /** Draws each operation from its call to its answer. Only the order of these moments matters, so they have equal distances. */
@@ -34,10 +34,10 @@ function drawing({ operations }: ShortHistory): string {
   const rows = operations.map(({ client, call_ms, return_ms, text, stuck }) => {
     const from = place(call_ms);
     const width = Math.max(1, (return_ms === undefined ? 100 : place(return_ms)) - from);
-    const title = return_ms === undefined ? "no answer" : `${(return_ms - call_ms).toFixed(1)} ms`;
+    const title = return_ms === undefined ? "no response" : `${(return_ms - call_ms).toFixed(1)} ms`;
     const style = stuck ? " stuck" : return_ms === undefined ? " open" : "";
     return `<div class="row${style}"><span>${e(client)}</span><div class="track"><i style="left:${from.toFixed(1)}%;width:${width.toFixed(1)}%" title="${title}"></i></div><span>${e(text)}</span></div>`;
   });
   return `<div class="ops">${rows.join("")}</div>
-<p class="soft">These few operations contradict each other. Each bar reaches from the call to the answer. A correct store carries out each operation at one moment within its bar, and no choice of moments explains the answer in red.</p>`;
+<p class="soft">These operations contradict each other. Each bar spans from request to response. In a linearizable history, each operation takes effect at one instant within its bar, and no choice of instants explains the response in red.</p>`;
 }

@@ -11,10 +11,10 @@ import { list, page } from "./page.ts";
 import { timeline } from "./timeline.ts";
 
 const VERDICTS = {
-  passed: "The cluster recovered, and kept every limit.",
-  failed: "The cluster did not do what was expected.",
-  inconclusive: "The experiment proves nothing, for these reasons:",
-  aborted: "The experiment was given up.",
+  passed: "The cluster recovered within all limits.",
+  failed: "The cluster did not meet the expectations.",
+  inconclusive: "The experiment is inconclusive for these reasons:",
+  aborted: "The experiment was aborted.",
 };
 
 /** The first screen is for those who only want the result. The rest shows how it came about. */
@@ -30,16 +30,16 @@ export function toHtml(outcome: Outcome, replay: string, date: string): string {
 <p class="lead">${e(experiment.spec.description ?? "")} ${VERDICTS[verdict]}</p>
 ${list(reasons)}
 <div class="cards">${measured.map(card).join("")}</div>
-<p class="soft">${runs.length === 1 ? "One run" : `${runs.length} runs; the figures are medians`}, ${durationOf(runs)} in all, on ${e(date.replace("T", " at ").replace("Z", " UTC"))}.</p>
+<p class="soft">${runs.length === 1 ? "One run" : `${runs.length} runs; values are medians`}, ${durationOf(runs)} in total, on ${e(date.replace("T", " at ").replace("Z", " UTC"))}.</p>
 </header>
 ${outputSection(runs)}
-<section><h2>What was broken</h2>${brokenParts(runs)}</section>
+<section><h2>Injected faults</h2>${brokenParts(runs)}</section>
 ${recovery(measured)}
 ${latencySection(runs)}
 ${runs.map((run, i) => runSection(run, i, runs.length)).join("\n")}
-<section><h2>Do it again</h2>
+<section><h2>Reproduce</h2>
 <pre>${e(replay)}</pre>
-<p class="soft">The seed makes the same choices of targets. What the cluster does then still depends on its timing.</p></section>`,
+<p class="soft">The seed selects the same targets. The cluster's behavior still depends on timing.</p></section>`,
   );
 }
 
@@ -63,7 +63,7 @@ function recovery(measured: readonly Figure[]): string {
     }),
   );
   if (!chart) return "";
-  return `<section><h2>How long it took</h2><p class="soft">Since the fault took effect. Each dot is a run, the line is the median, and a dashed red line is a limit. What never happened has no dot.</p>${chart}</section>`;
+  return `<section><h2>Recovery times</h2><p class="soft">Measured from when the fault took effect. Each dot is a run, the line is the median, and a dashed red line is a limit. Events that never occurred have no dot.</p>${chart}</section>`;
 }
 
 function durationOf(runs: readonly Run[]): string {
@@ -77,7 +77,7 @@ function durationOf(runs: readonly Run[]): string {
 /** Each fault with the proof that it took effect, and in how many runs it did the same. */
 function brokenParts(runs: readonly Run[]): string {
   const proofs = runs.flatMap((run) => run.proofs.map((proof) => ({ ...proof, run })));
-  if (proofs.length === 0) return "<p>Nothing: there was no fault.</p>";
+  if (proofs.length === 0) return "<p>No fault was injected.</p>";
   return list(
     proofs.map(({ what, effect, struck }) => `${struck ? "✓" : "✗ no effect:"} ${effect.includes(what) ? effect : `${what}: ${effect}`}`),
   );
@@ -89,10 +89,10 @@ function runSection(run: Run, index: number, count: number): string {
     ({ at_ms, text }) => `<span></span><span>${((at_ms - observations.struck_ms) / 1000).toFixed(3)} s</span><span>${e(text)}</span>`,
   );
   return `<section>
-<h2>${count > 1 ? `Run ${index + 1} of ${count}` : "What happened"}</h2>
-${aborted ? `<p>Given up: ${e(aborted)}</p>` : ""}
+<h2>${count > 1 ? `Run ${index + 1} of ${count}` : "Timeline"}</h2>
+${aborted ? `<p>Aborted: ${e(aborted)}</p>` : ""}
 ${timeline(run)}
-<p class="soft">This machine${load.isBusy ? " was busy" : ""}: ${loadText(load)}.</p>
+<p class="soft">Host${load.isBusy ? " was busy" : ""}: ${loadText(load)}.</p>
 ${historySection(histories)}
 <details><summary>Everything that was seen (seed ${seed})</summary><div class="events">${log.join("")}</div></details>
 </section>`;

@@ -26,6 +26,6 @@ export function latencySection(runs: readonly Run[]): string {
   const found = rows(latencies(runs.map(({ observations }) => observations)));
   if (found.length === 0) return "";
   const line = (cells: readonly string[], tag: string) => `<tr>${cells.map((cell) => `<${tag}>${e(cell)}</${tag}>`).join("")}</tr>`;
-  return `<section><h2>How fast requests were</h2><p class="soft">Those that succeeded.</p>
+  return `<section><h2>Request latency</h2><p class="soft">Successful requests only.</p>
 <div class="wide"><table>${line(HEADER, "th")}${found.map((cells) => line(cells, "td")).join("")}</table></div></section>`;
 }

@@ -9,7 +9,7 @@ import { outputsText } from "./outputs.ts";
 export function summary(outcome: Outcome): string {
   const { verdict, reasons, runs } = outcome;
   const rows = figures(outcome).map(({ label, limit, median, runs, kept }) => {
-    return [label, limit || "-", median, `${runs.join(", ")}${kept ? "" : "  <- too much"}`];
+    return [label, limit || "-", median, `${runs.join(", ")}${kept ? "" : "  <- over the limit"}`];
   });
   const histories = new Set(runs.flatMap((run) => run.histories.map(historyLine)));
   return [

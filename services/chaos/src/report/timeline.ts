@@ -50,7 +50,7 @@ export function timeline({ observations, events }: Run): string {
   return `<div class="lanes"><div class="marks">${lines.join("")}</div>
 ${series.map((each) => lane(each, from_ms, end_ms, width_ms)).join("\n")}
 <div class="lane"><span></span><div class="track">${axis.join("")}</div></div></div>
-<p class="soft">Requests that succeeded (green) or failed (red) in each ${width_ms} ms. Where there is nothing, nobody got an answer. Probes show their latest result.</p>
+<p class="soft">Requests that succeeded (green) or failed (red) in each ${width_ms} ms. A gap means that no responses were received. Probes show their latest result.</p>
 <div class="events">${names.join("")}</div>`;
 }
 

@@ -51,7 +51,7 @@ export function connectControl(socket: string, clock: Clock): Control {
     prepareFaults: async () => void (await channel.call(ControlService.prepareFaults, {}, options)),
     inject: (fault, owner, leaseMs) => channel.call(ControlService.inject, { fault, owner, leaseMs }, options),
     async injectOnce(fault) {
-      const { id, sinceMs } = await channel.call(ControlService.inject, { fault, owner: "a single strike", leaseMs: TIMEOUT_MS }, options);
+      const { id, sinceMs } = await channel.call(ControlService.inject, { fault, owner: "one-shot fault", leaseMs: TIMEOUT_MS }, options);
       const { struck, effect } = (await channel.call(ControlService.heal, { ids: [id] }, options)).faults[0]!;
       if (struck === 0) throw new Error(`the fault had no effect: ${effect}`);
       return { message: effect, atMs: sinceMs };

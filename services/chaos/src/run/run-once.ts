@@ -76,7 +76,7 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
     await untilAllRun(control, clock, say, signal);
     await Promise.all([probeRunner.start(experiment), view.start(over.signal)]);
     findings.push(...(await untilSteady(series, clock, signal)));
-    if (findings.length > 0) throw new Error("the steady state wasn't there before the fault");
+    if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
     const flowOver = new AbortController();
@@ -120,7 +120,7 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
   findings.push(...brokenContinuous(series, observations.struck_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
     // Nobody knows then whether a write was lost.
-    report({ kind: "unavailable", reason: `what was written can't be read at the end: ${errorMessage(error)}` });
+    report({ kind: "unavailable", reason: `failed to read back the written data: ${errorMessage(error)}` });
     return [];
   });
   await Promise.all(dials.map((dial) => dial.release()));
@@ -165,8 +165,8 @@ async function untilAllRun(control: Control, clock: Clock, say: (text: string) =
     const up = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
     const missing = components.filter(({ machine, state }) => up.has(machine) && state === "exited").map(({ name }) => name);
     if (missing.length === 0) return;
-    if (clock.monotonic() > end_ms) throw new Error(`${missing.join(", ")} did not start again`);
-    if (!told) say(`waiting until ${missing.join(", ")} runs again`);
+    if (clock.monotonic() > end_ms) throw new Error(`${missing.join(", ")} did not restart`);
+    if (!told) say(`waiting until ${missing.join(", ")} is running again`);
     told = true;
   }
 }

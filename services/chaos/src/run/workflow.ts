@@ -72,7 +72,7 @@ class WorkflowRun {
       if (hasWork(step) && !this.jobs.has(step.name)) skipped.push(step.template);
       for (const name of skipped) {
         if (this.template(name).templateType === "Suspend") continue;
-        this.ports.report({ kind: "unproven", reason: `step ${name} never ran, because the deadline of ${step.template} was over` });
+        this.ports.report({ kind: "unproven", reason: `step ${name} never ran, because the deadline of ${step.template} had passed` });
       }
     }
   }

@@ -59,7 +59,7 @@ export class Aftermath {
       this.replacements.expect(pods(), hits);
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
       if (!areUnlisted())
-        this.unlistings.push(this.moment("endpoints", "the endpoints are without them", view.when(view.slices, areUnlisted, ended)));
+        this.unlistings.push(this.moment("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
       if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areThere(pods()), over));
     }
     if (hits.machines.length > 0) {

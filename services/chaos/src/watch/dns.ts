@@ -7,7 +7,7 @@ import type { Attempt, RequestPorts } from "./attempt.ts";
 const PORT = 53;
 const RECURSION_DESIRED = 0x100;
 const CODE_MASK = 0xf;
-const CODES = ["no error", "malformed question", "server failure", "no such name", "not implemented", "refused"];
+const CODES = ["no error", "malformed query", "server failure", "no such name", "not implemented", "refused"];
 
 /** Asks for a name over TCP, because the sockets that lead into the cluster's network carry nothing else. */
 export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"]>, { api, reach }: RequestPorts): Promise<Attempt> {
@@ -20,7 +20,7 @@ export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"
       const socket = connect({ ...target, signal });
       let seen = Buffer.alloc(0);
       socket.once("error", reject);
-      socket.once("close", () => reject(new Error("the connection was closed without an answer")));
+      socket.once("close", () => reject(new Error("the connection was closed without a response")));
       socket.on("data", (chunk) => {
         seen = Buffer.concat([seen, chunk]);
         if (seen.length < 2 || seen.length < seen.readUInt16BE(0) + 2) return;
@@ -41,5 +41,5 @@ function checkResponse(response: Buffer, name: string, type: string): void {
   const { answers = [], flags = 0 } = streamDecode(response);
   const code = flags & CODE_MASK;
   if (code !== 0) throw new Error(`${name}: ${CODES[code] ?? `error ${code}`}`);
-  if (!answers.some((answer) => answer.type === type)) throw new Error(`${name} has no record of the type ${type}`);
+  if (!answers.some((answer) => answer.type === type)) throw new Error(`${name} has no record of type ${type}`);
 }

@@ -38,7 +38,7 @@ export async function nextLeader(component: string, old: string, ports: LeaderPo
   const found = Promise.withResolvers<NextLeader>();
   const ask = async () => {
     const identity = await ports.storeLeader().catch((error) => {
-      ports.log.debug("can't ask for the etcd leader", { error: errorMessage(error) });
+      ports.log.debug("failed to get the etcd leader", { error: errorMessage(error) });
       return "";
     });
     if (identity !== "" && identity !== old) found.resolve({ at_ms: clock.monotonic(), identity });

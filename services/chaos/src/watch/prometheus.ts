@@ -30,7 +30,7 @@ export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestPo
   const call = httpCaller({ place: { ...base, url }, method: "GET", headers: {} }, ports);
   return async (signal) => {
     const { status, text } = await call(signal);
-    if (!text.startsWith("{")) throw new Error(`HTTP ${status} without an answer of Prometheus`);
+    if (!text.startsWith("{")) throw new Error(`HTTP ${status} without a Prometheus response`);
     const { error, data } = JSON.parse(text) as Answer;
     if (!data) throw new Error(error ?? `HTTP ${status}`);
     const samples = data.resultType === "scalar" ? [data.result] : data.result.map((each) => each.value);

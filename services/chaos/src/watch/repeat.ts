@@ -46,7 +46,7 @@ export async function tryOnce(
   const abort = () => limit.abort();
   const timer = clock.setTimeout(abort, timeout_ms);
   cancel?.addEventListener("abort", abort);
-  const timedOut = `no answer within ${timeout_ms} ms`;
+  const timedOut = `no response within ${timeout_ms} ms`;
   try {
     await attempt(limit.signal);
     return { error: limit.signal.aborted ? timedOut : undefined };

@@ -61,7 +61,7 @@ export class Replacements {
       const owner = ownerOf(own[0] ?? ({ metadata: {} } as Pod));
       return starting.length > 0
         ? starting.map(unreadyPod)
-        : [owner ? `${owner.kind} ${owner.name} has no new one` : "nobody makes a new one"];
+        : [owner ? `${owner.kind} ${owner.name} has not created a replacement` : "no controller replaces it"];
     });
   }
 

@@ -10,7 +10,7 @@ const LEASE_S = 5;
 
 /** Makes the time of day wrong for some processes and their children. Monotonic clocks, and with them timers, don't change. */
 export async function startClockFault({ clock, random, log }: AgentPorts, { processes, offsetMs }: ClockTask): Promise<RunningFault> {
-  if (process.arch !== "x64") throw new Error("only processors of the type x86-64 can give single processes a wrong clock");
+  if (process.arch !== "x64") throw new Error("per-process clock skew is only supported on x86-64 CPUs");
   const owner = Buffer.from(random.bytes(8)).readBigInt64LE();
   const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, start_ticks: startTicks }));
   const shifted = new Map<string, { id: ProcessId; name: string }>();
@@ -44,7 +44,7 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { proc
           restoreClock(id, owner);
         } catch (error) {
           if (isAlive(id))
-            log.error("could not give a process back its clock, which is right again in some seconds", { pid: id.pid, error });
+            log.error("failed to restore the clock of a process; the skew expires in a few seconds", { pid: id.pid, error });
         }
       }
     },

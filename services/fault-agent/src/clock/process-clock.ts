@@ -17,7 +17,7 @@ import { readVdso } from "./vdso.ts";
 
 const JUMP_BYTES = 5;
 const ALIGNMENT = 16;
-const NO_ROOM = "this kernel's vDSO has no room for a change of the clock";
+const NO_ROOM = "this kernel's vDSO has no space for the clock patch";
 
 interface Place {
   memory: number;

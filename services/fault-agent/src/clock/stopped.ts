@@ -25,7 +25,7 @@ export function whileStopped(id: ProcessId, isSafe: (address: number) => boolean
       if (goesOn) signal(id, "SIGCONT");
     }
   }
-  throw new Error(`process ${id.pid} could not be stopped for a moment`);
+  throw new Error(`process ${id.pid} could not be paused`);
 }
 
 const threadsOf = (pid: number): string[] => readdirSync(`/proc/${pid}/task`);

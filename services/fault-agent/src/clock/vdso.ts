@@ -30,7 +30,7 @@ export function readVdso(pid: number, memory: number): Vdso {
   const [address, end] = [Number.parseInt(range[1]!, 16), Number.parseInt(range[2]!, 16)];
   const image = Buffer.alloc(end - address);
   readSync(memory, image, 0, image.length, address);
-  if (image[4] !== ELF_64) throw new Error(`process ${pid} runs a program with 32 bits, whose clock can't be changed`);
+  if (image[4] !== ELF_64) throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);
   return { address, functions: functionsOf(image), room: { start: lengthOf(image), end: image.length } };
 }
 

@@ -29,7 +29,7 @@ export async function startDnsFault(ports: FaultPorts, task: DnsTask): Promise<R
   };
   const detours = await openDetours(ports.id, [questions, answers], ports.workDir);
   return {
-    effect: () => ({ struck, text: `questions answered with ${random ? "a random address" : "an error"}: ${struck}` }),
+    effect: () => ({ struck, text: `queries answered with ${random ? "a random address" : "an error"}: ${struck}` }),
     stop: async () => void (await Promise.all(detours.map((detour) => detour.release()))),
   };
 }

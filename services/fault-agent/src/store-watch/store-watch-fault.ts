@@ -40,7 +40,7 @@ export async function startStoreWatchFault(
   return {
     effect() {
       const held = proxies.reduce((sum, { proxy }) => sum + proxy.held, 0);
-      return { struck: held, text: `watches of the store without answers: ${held}` };
+      return { struck: held, text: `etcd watches stalled: ${held}` };
     },
     async stop() {
       await rules.release();

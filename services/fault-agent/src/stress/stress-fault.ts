@@ -51,7 +51,7 @@ function effectOf(workers: readonly Worker[]) {
   const parts = [
     `used ${cpu_s.toFixed(1)} s of CPU time`,
     ...(memory_mb > 0 ? [`holds ${memory_mb} MB of memory`] : []),
-    ...(kills > 0 ? [`killed ${kills} times for lack of memory`] : []),
+    ...(kills > 0 ? [`OOM-killed ${kills} times`] : []),
   ];
   const busy = usages.filter(({ cpu_ticks, memory_pages }) => cpu_ticks > 0 || memory_pages > 0).length;
   return { struck: busy + kills, text: parts.join(", ") };

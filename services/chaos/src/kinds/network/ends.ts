@@ -26,9 +26,9 @@ export function endOf({ pod, component }: PodTarget, { machines }: FaultContext)
     const { address } = machines.find((machine) => machine.name === component.machine)!;
     return { kind: "component", id, name, component, addresses: [address], ports: PORTS[component.component] ?? [] };
   }
-  if (hostNetwork) throw new NoTargetError(`${id} uses the network of its machine; hit ${nodeName} by a PhysicalMachineChaos instead`);
+  if (hostNetwork) throw new NoTargetError(`${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`);
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
-  if (addresses.length === 0) throw new NoTargetError(`${id} has no address yet`);
+  if (addresses.length === 0) throw new NoTargetError(`${id} has no IP address yet`);
   return { kind: "pod", id, name, place: placeOf(pod), addresses };
 }
 

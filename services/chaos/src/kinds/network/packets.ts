@@ -83,8 +83,8 @@ export const PACKET_RULES: Rule[] = [
     message: `${NETEM.join(" or ")}, for the action netem`,
     reason: "FieldValueRequired",
   },
-  ...NETEM.map((field) => refuses(field, `!(self.action in ['${field}', 'netem'])`, "doesn't belong to this action")),
-  refuses("bandwidth", "self.action != 'bandwidth'", "doesn't belong to this action"),
+  ...NETEM.map((field) => refuses(field, `!(self.action in ['${field}', 'netem'])`, "does not apply to this action")),
+  refuses("bandwidth", "self.action != 'bandwidth'", "does not apply to this action"),
 ];
 
 const permille = (text = "0"): number => Math.round(Number(text) * 10);

@@ -96,7 +96,7 @@ export class ScheduleController {
     }
     if (due_ms === undefined) return undefined;
     if (schedule.spec.concurrencyPolicy === "Forbid" && active.length > 0) {
-      this.tell(schedule, due_ms, "Forbid", `${active[0]!.metadata.name} still runs, so nothing new is started`);
+      this.tell(schedule, due_ms, "Forbid", `${active[0]!.metadata.name} is still running, so this run is skipped`);
       return undefined;
     }
     return this.create(schedule, due_ms);
@@ -145,7 +145,7 @@ export class ScheduleController {
     const { api, events } = this.ports;
     const { type } = schedule.spec;
     if (type === Workflows.kind) {
-      if (paused && active.length > 0) events.event(schedule, "Warning", "NotSupported", "a workflow that runs can't be paused");
+      if (paused && active.length > 0) events.event(schedule, "Warning", "NotSupported", "a running workflow can't be paused");
       return;
     }
     for (const { metadata } of active) {

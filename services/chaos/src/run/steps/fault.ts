@@ -23,7 +23,7 @@ export async function runFault(template: Template, ports: StepPorts): Promise<Ru
   if (template.deadline && !failure) await sleep(ports.clock, parseDuration(template.deadline)!, AbortSignal.any([ports.signal, stopped]));
   const proofs = await Promise.all(held.map(({ end }) => end()));
   if (failure) throw failure.reason;
-  if (stopped.aborted) throw new Error("somebody has healed the fault before its time");
+  if (stopped.aborted) throw new Error("the fault was healed manually before it expired");
   return proofs;
 }
 

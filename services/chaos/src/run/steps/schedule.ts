@@ -25,7 +25,7 @@ export async function runSchedule(spec: ScheduleSpec, ports: StepPorts): Promise
     }
     last_ms = due_ms;
     if (running.size > 0 && spec.concurrencyPolicy === "Forbid") {
-      say(`${spec.type} is not started, because the one before still runs`);
+      say(`${spec.type} is not started, because the previous one is still running`);
       continue;
     }
     const run = runFault(template, ports)

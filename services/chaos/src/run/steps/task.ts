@@ -35,12 +35,12 @@ export async function runTask({ name, task, conditionalBranches = [] }: Template
     const { exitCode } = end;
     const log = await readLog(pod, task!.container.name, ports);
     if ("error" in log) {
-      const reason = `task ${name} ended with exit code ${exitCode}, and its log can't be read: ${log.error}`;
+      const reason = `task ${name} exited with code ${exitCode}, and its log can't be read: ${log.error}`;
       report({ kind: exitCode === 0 ? "unproven" : "wrong", reason });
       return [];
     }
     const { stdout } = log;
-    const summary = withLastLine(`task ${name} ended with exit code ${exitCode}`, stdout);
+    const summary = withLastLine(`task ${name} exited with code ${exitCode}`, stdout);
     say(summary);
     const taken = conditionalBranches.filter((branch) => holds(branch, { exitCode, stdout }));
     const isHandled = taken.some(({ expression }) => expression);
