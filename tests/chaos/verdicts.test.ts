@@ -74,7 +74,7 @@ describe("verdicts", () => {
     const pod = (await cluster.kubectl("get", "pods", "-l", "app=db", "-o", "name")).trim();
     const broken = await run({ ...checker(pod), expect: { recovery: "10s" } });
     // On a busy host, a failed probe makes the result inconclusive.
-    assert.equal(broken.code, /this machine was busy/.test(broken.printed) ? 2 : 1, broken.printed);
+    assert.equal(broken.code, /the host was busy/.test(broken.printed) ? 2 : 1, broken.printed);
     assertReported(broken, "probe my-checker still fails", OUTPUT);
     const healthy = await run({ ...checker("deployment/db"), expect: PATIENT });
     assert.equal(healthy.code, 0, healthy.printed);
@@ -85,7 +85,7 @@ describe("verdicts", () => {
     const task = { name: "verify", templateType: "Task", task: { container } };
     const broken = await run({ load: [], faults: serial(KILL, task), expect: PATIENT });
     assert.equal(broken.code, 1, broken.printed);
-    assertReported(broken, "task verify ended with exit code 1", OUTPUT);
+    assertReported(broken, "task verify exited with code 1", OUTPUT);
     const faults = serial(KILL, { ...task, conditionalBranches: [{ target: "wait", expression: "exitCode == 1" }] });
     faults.templates.push({ name: "wait", templateType: "Suspend", deadline: "1s" });
     const handled = await run({ load: [], faults, expect: PATIENT });

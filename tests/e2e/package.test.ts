@@ -29,5 +29,5 @@ test("the npm package brings up a cluster from an empty folder, with its page, l
   assert.match(await cluster.flotilla(["lab", "ls"], inFolder), /who-leads/);
   // The experiment allows no request to take longer than two seconds, which an overloaded machine can't promise.
   const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", "kubelet-killed"], inFolder);
-  assert.match(stdout + stderr, /killed kubelet-worker1.*^(PASSED$|INCONCLUSIVE\n {2}this machine was busy)/ms);
+  assert.match(stdout + stderr, /killed kubelet-worker1.*^(PASSED$|INCONCLUSIVE\n {2}the host was busy)/ms);
 });

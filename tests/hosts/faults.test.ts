@@ -111,7 +111,7 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     writeFileSync(file, experiment);
     const { code, stdout, stderr } = await berlin.flotilla("chaos", "run", file);
     // On a busy machine, nothing can be said about the cluster.
-    assert.ok(code === 0 || (code === 2 && /this machine was busy/.test(stdout)), stdout + stderr);
+    assert.ok(code === 0 || (code === 2 && /the host was busy/.test(stdout)), stdout + stderr);
     assert.match(stdout, /writes since the fault/);
   });
 

@@ -29,8 +29,8 @@ status: {phase: Pending, conditions: [{type: PodScheduled, status: "False", reas
 ---${NODE("worker2", "spec: {unschedulable: true, taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule}]}")}`,
   [
     "pod/web problem: The scheduler has found no node for it.",
-    "pod/web problem: With the taint node-role.kubernetes.io/control-plane:NoSchedule, which it doesn't tolerate: cp1.",
-    "pod/web problem: With too little cpu (it asks for 3): worker1 (2 left).",
+    "pod/web problem: Untolerated taint node-role.kubernetes.io/control-plane:NoSchedule: cp1.",
+    "pod/web problem: Insufficient cpu (it requests 3): worker1 (2 left).",
     "pod/web problem: Cordoned: worker2.",
   ],
 );
@@ -48,7 +48,7 @@ metadata: {name: kube-scheduler-cp1}
 status: {component: kube-scheduler, machine: cp1, state: paused}`,
   [
     "pod/web problem: Ningún planificador (scheduler) se ha ocupado de él todavía. No funciona ninguno de los del clúster.",
-    "part/kube-scheduler-cp1 problem: Está en pausa: no hace nada ni responde a nadie.",
+    "part/kube-scheduler-cp1 problem: Está en pausa: no hace nada ni responde.",
   ],
   "es",
 );
@@ -60,7 +60,7 @@ kind: Pod
 metadata: {name: web}
 spec: {containers: [{name: web}]}
 status: {phase: Pending}`,
-  ["pod/web waiting: No scheduler has dealt with it yet."],
+  ["pod/web waiting: No scheduler has processed it yet."],
 );
 
 check(
@@ -70,7 +70,10 @@ check(
 kind: Part
 metadata: {name: worker1}
 status: {component: "", machine: worker1, state: dead}`,
-  ["node/worker1 problem: Its kubelet has stopped reporting.", "part/worker1 problem: This machine is off, and so is everything on it."],
+  [
+    "node/worker1 problem: Its kubelet has stopped reporting.",
+    "part/worker1 problem: This node is powered off, so nothing on it is running.",
+  ],
 );
 
 const REPLICA_SET = `
@@ -111,8 +114,8 @@ status:
   - {name: a, restartCount: 1, ready: true, state: {running: {startedAt: "2026-12-01T11:58:10Z"}}, lastState: {terminated: {reason: Error, exitCode: 137, finishedAt: "2026-12-01T11:58:00Z"}}}
   - {name: b, restartCount: 1, ready: true, state: {running: {startedAt: "2026-12-01T11:59:31Z"}}, lastState: {terminated: {reason: Error, exitCode: 3, finishedAt: "2026-12-01T11:59:30Z"}}}`,
   [
-    'pod/web fact: Container "a" was restarted once, last 2m ago. Its program was ended by signal 9.',
-    'pod/web problem: Container "b" was restarted once, last 30s ago. Its program ended with exit code 3.',
+    'pod/web fact: Container "a" was restarted once, last 2m ago. Its process was terminated by signal 9.',
+    'pod/web problem: Container "b" was restarted once, last 30s ago. Its process exited with code 3.',
     "pod/web fact: It is on worker1.",
   ],
 );
@@ -129,8 +132,8 @@ status:
   - {name: a, restartCount: 4, state: {waiting: {reason: CrashLoopBackOff, message: back-off 1m20s}}, lastState: {terminated: {reason: Error, exitCode: 3, finishedAt: "2026-12-01T11:59:30Z"}}}
   - {name: b, restartCount: 1, ready: true, state: {running: {}}, lastState: {terminated: {reason: OOMKilled, exitCode: 137, finishedAt: "2026-12-01T10:00:00Z"}}}`,
   [
-    'pod/web problem: Container "a" was restarted 4 times, last 30s ago. Its program ended with exit code 3. The kubelet waits longer after each failure before it starts it again.',
-    'pod/web fact: Container "b" was restarted once, last 120m ago. It needed more memory than it may have (64Mi), and was killed.',
+    'pod/web problem: Container "a" was restarted 4 times, last 30s ago. Its process exited with code 3. The kubelet restarts it with an exponential backoff.',
+    'pod/web fact: Container "b" was restarted once, last 120m ago. It needed more memory than allowed (64Mi), and was OOM-killed.',
     "pod/web fact: It is on worker1.",
   ],
 );
@@ -151,7 +154,7 @@ message: "Readiness probe failed: HTTP probe failed with statuscode: 503"
 lastTimestamp: "2026-12-01T11:59:58Z"
 involvedObject: {kind: Pod, namespace: default, name: web, uid: pod/web, fieldPath: "spec.containers{web}"}`,
   [
-    'pod/web problem: Container "web" runs, but its probe fails. Until it succeeds, Services send the pod no requests.',
+    'pod/web problem: Container "web" is running, but its probe is failing. Until it succeeds, Services send the pod no requests.',
     "pod/web fact: It is on worker1.",
   ],
 );
@@ -166,7 +169,7 @@ spec: {selector: {app: wbe}, ports: [{port: 80}]}
 kind: Pod
 metadata: {name: web-1, labels: {app: web}}
 spec: {nodeName: worker1, containers: [{name: web}]}`,
-  ["service/web problem: Nadie responde a sus peticiones: ningún pod tiene las etiquetas que selecciona. Los pods de aquí tienen app=web."],
+  ["service/web problem: No tiene endpoints: ningún pod coincide con su selector. Los pods de aquí tienen app=web."],
   "es",
 );
 
@@ -177,8 +180,8 @@ kind: Service
 metadata: {name: web}
 spec: {selector: {app: web}, type: LoadBalancer, ports: [{port: 80}]}`,
   [
-    "service/web problem: Nobody answers its requests: no pod has the labels that it selects.",
-    "service/web waiting: It waits for an address from a load balancer.",
+    "service/web problem: It has no endpoints: no pod matches its selector.",
+    "service/web waiting: It is waiting for an address from a load balancer.",
   ],
 );
 test("a kind that could not be read is not taken for an empty one", () => {
@@ -221,7 +224,7 @@ spec: {nodeName: worker1, containers: [{name: db}]}
 status: {phase: Running}
 ---${SILENT_NODE}`,
   [
-    "pod/db-0 problem: It stays Terminating because only the kubelet of worker1 can confirm that its containers have ended, and that kubelet doesn't report. If the machine is really off, the pod can be deleted by force. Otherwise it may run twice.",
+    "pod/db-0 problem: It stays Terminating because only the kubelet of worker1 can confirm that its containers have terminated, and that kubelet is not reporting. If the node is really down, the pod can be force deleted. Otherwise it may run twice.",
     "pod/db-0 fact: It is on worker1.",
   ],
 );
@@ -237,7 +240,7 @@ kind: APIService
 metadata: {name: v1.metrics.example}
 status: {conditions: [{type: Available, status: "False", reason: ServiceNotFound, message: service/x in "default" is not present}]}`,
   [
-    "namespace/old problem: It can't be deleted, because the server of an API group doesn't answer. So nobody knows whether it still contains objects of that group.",
+    "namespace/old problem: It can't be deleted, because the server of an API group is not responding, so it is unknown whether objects of that group remain.",
     'apiservice/v1.metrics.example problem: Its condition "Available" is False.',
   ],
 );
@@ -254,8 +257,8 @@ metadata:
   - {manager: guard-operator, operation: Update, time: "2026-12-01T11:00:00Z", fieldsV1: {"f:metadata": {"f:finalizers": {".": {}, 'v:"example.com/guard"': {}}}}}
   - {manager: kubectl-edit, operation: Update, time: "2026-12-01T11:30:00Z", fieldsV1: {"f:data": {"f:size": {}}}}`,
   [
-    'configmap/settings problem: It is being deleted, and stays until the finalizer "example.com/guard" is removed. "guard-operator" has set it, and whoever set it has to remove it.',
-    'configmap/settings fact: "kubectl-edit" has written it last, 30m ago.',
+    'configmap/settings problem: It is being deleted, and stays until the finalizer "example.com/guard" is removed. "guard-operator" added it and is responsible for removing it.',
+    'configmap/settings fact: "kubectl-edit" last updated it 30m ago.',
   ],
 );
 
@@ -281,7 +284,7 @@ spec: {nodeName: worker1, containers: [{name: a}]}
 status: {phase: Running}`;
   const found = explainCluster(worldOf([pod("a"), pod("b"), SILENT_NODE].join("\n---")));
   assert.deepEqual(lines(found), [
-    "node/worker1 problem: Its kubelet has stopped reporting. The machine may be down, paused or cut off, or only the kubelet may have ended.",
+    "node/worker1 problem: Its kubelet has stopped reporting. The node may be down, paused or partitioned, or only the kubelet may have exited.",
   ]);
 });
 

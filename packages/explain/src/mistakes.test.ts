@@ -23,12 +23,15 @@ const ANSWERS = "service/web fact: Its requests go to 1 of 1 selected pods: web-
 check(
   "a Service whose port is another than that of its pods: where they listen",
   BEFORE_8080("{port: 8080}, {port: 9000, onlyInside: true}"),
-  [ANSWERS, "service/web problem: Port 80 leads to port 80 of its pods, where nobody answers. The program there listens on 8080."],
+  [
+    ANSWERS,
+    "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process there listens on 8080.",
+  ],
 );
 
 check("a Service before a program that only its own pod can reach", BEFORE_8080("{port: 80, onlyInside: true}"), [
   ANSWERS,
-  "service/web problem: Port 80 leads to port 80 of its pods, where nobody answers. The program listens only at 127.0.0.1, which nobody outside of the pod can reach. Let it listen on all addresses (0.0.0.0).",
+  "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
 ]);
 
 check("a Service whose port has a name, and a program that listens there", BEFORE_8080("{port: 8080}", "{port: 80, targetPort: http}"), [
@@ -51,8 +54,8 @@ status: {phase: Pending}
 kind: StorageClass
 metadata: {name: standard}`,
   [
-    "pod/db waiting: No scheduler has dealt with it yet.",
-    'pod/db problem: Its volume "data" waits for the claim db-data, which can\'t get a volume, because the StorageClass standart doesn\'t exist. There is one called "standard".',
+    "pod/db waiting: No scheduler has processed it yet.",
+    'pod/db problem: Its volume "data" is waiting for the claim db-data, which can\'t get a volume, because the StorageClass standart doesn\'t exist. There is one called "standard".',
     'persistentvolumeclaim/db-data problem: It has no volume, because the StorageClass standart doesn\'t exist. There is one called "standard".',
   ],
 );

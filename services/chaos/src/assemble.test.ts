@@ -34,11 +34,11 @@ test("an experiment that is interrupted says so, and counts as aborted even if t
   const component = await createChaos(ports, { files, ...access, ...more });
   await asked;
   const stopped = component.stop();
-  assert.match(printed, /\nInterrupted: the experiment heals what it has broken, and ends\.\n$/);
+  assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);
   assert.equal(readFileSync(join(folder, "last.log"), "utf8"), printed);
   await clock.advanceAsync(9000);
   await stopped;
-  assert.match(printed, /There is no report, because the cluster didn't answer/);
+  assert.match(printed, /No report was written because the cluster did not respond/);
   assert.deepEqual(codes, [3]);
   for (const socket of sockets) socket.destroy();
   silent.close();

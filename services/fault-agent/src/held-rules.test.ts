@@ -28,5 +28,5 @@ test("wrong rules are refused with the complaint of nft", { skip: cannot }, asyn
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [place] = await networks.create();
-  await assert.rejects(holdRules("inet held", "{ nonsense }", place.network, networks.workDir), /nft refused the rules: .*syntax error/s);
+  await assert.rejects(holdRules("inet held", "{ nonsense }", place.network, networks.workDir), /nft rejected the rules: .*syntax error/s);
 });

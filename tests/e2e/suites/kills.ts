@@ -58,7 +58,7 @@ export function killsSuite(cluster: TestCluster): void {
       judged: /store: linearizable, watches complete and in order/,
     },
     { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /store: linearizable/ },
-    { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /watches of the API servers: watches complete and in order/ },
+    { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /API server watches: watches complete and in order/ },
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {
     test(`the experiment ${name} proves its fault, judges the data, and passes`, async () => {

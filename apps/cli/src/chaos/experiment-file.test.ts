@@ -19,6 +19,6 @@ test("an experiment is found by its path, and those of Flotilla by their name", 
     assert.equal(experimentFile(name, examples), leader);
   }
   assert.equal(experimentFile("worker", examples), join(examples, "dockercoins/worker.yaml"));
-  assert.throws(() => experimentFile("./some-leader", examples), /some-leader: there is no such file/);
-  assert.throws(() => experimentFile("leader", examples), /leader is no file, and none of Flotilla's experiments: some-leader, worker/);
+  assert.throws(() => experimentFile("./some-leader", examples), /some-leader: no such file/);
+  assert.throws(() => experimentFile("leader", examples), /leader is neither a file nor a built-in experiment: some-leader, worker/);
 });

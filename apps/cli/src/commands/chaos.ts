@@ -83,7 +83,8 @@ function experimentCommands(chaos: Command, context: Context): void {
         const hasApplication = await withApi(settings, context, async (api) =>
           (await api.list(Deployments, { namespace: "default" })).items.some(({ metadata }) => metadata.name === "webui"),
         );
-        if (!hasApplication) context.tell("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
+        if (!hasApplication)
+          context.tell("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
         process.exitCode = await conduct(settings, hasApplication ? [onCluster, onApplication] : [onCluster], options);
       }),
     );

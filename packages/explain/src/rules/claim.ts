@@ -25,7 +25,11 @@ export const claim: Rule<PersistentVolumeClaim> = {
     const state = fieldOf(object, "status.phase", phase);
     if (phase === "Bound") {
       return [
-        { weight: "fact", text: { en: `It is bound to the volume ${volumeName}.`, es: `Está vinculado al volumen ${volumeName}.` }, evidence: [state] },
+        {
+          weight: "fact",
+          text: { en: `It is bound to the volume ${volumeName}.`, es: `Está vinculado al volumen ${volumeName}.` },
+          evidence: [state],
+        },
       ];
     }
     if (phase === "Lost") {

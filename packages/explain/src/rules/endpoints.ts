@@ -73,6 +73,9 @@ function nobody(service: Service, selector: Record<string, string>, pods: readon
 
 function address(service: Service): Finding[] {
   if (service.spec?.type !== "LoadBalancer" || (service.status?.loadBalancer?.ingress?.length ?? 0) > 0) return [];
-  const text = { en: "It is waiting for an address from a load balancer.", es: "Espera a que un balanceador de carga le dé una dirección." };
+  const text = {
+    en: "It is waiting for an address from a load balancer.",
+    es: "Espera a que un balanceador de carga le dé una dirección.",
+  };
   return [{ weight: "waiting", text, evidence: [fieldOf(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
 }

@@ -12,7 +12,10 @@ export const partState: Rule<Part> = {
     const target = component ? `${component}@${machine}` : machine;
     const evidence = [fieldOf(part, "state", state)];
     if (!component && state !== "paused") {
-      const text = { en: "This node is powered off, so nothing on it is running.", es: "Este nodo está apagado, así que no se ejecuta nada en él." };
+      const text = {
+        en: "This node is powered off, so nothing on it is running.",
+        es: "Este nodo está apagado, así que no se ejecuta nada en él.",
+      };
       return [{ weight: "problem", text, evidence, next: `flotilla start ${target}` }];
     }
     switch (state) {

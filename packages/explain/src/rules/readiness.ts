@@ -52,7 +52,10 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
           en: `Container "${name}" is running, but its probe is failing. Until it succeeds, Services send the pod no requests.`,
           es: `El contenedor "${name}" está en marcha, pero su sonda falla. Hasta que tenga éxito, los Services no envían peticiones al pod.`,
         }
-      : { en: `Container "${name}" is running, but isn't ready yet.`, es: `El contenedor "${name}" está en marcha, pero aún no está listo.` };
+      : {
+          en: `Container "${name}" is running, but isn't ready yet.`,
+          es: `El contenedor "${name}" está en marcha, pero aún no está listo.`,
+        };
     return [{ weight: failed ? "problem" : "waiting", text, evidence: [failed ? eventOf(failed) : fieldOf(pod, `${path}.ready`, false)] }];
   });
 }

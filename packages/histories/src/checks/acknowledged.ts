@@ -37,7 +37,7 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
       if (step.kind !== "put") continue;
       const event = byPlace.get(`${output.revision} ${step.key}`);
       const lost = event?.type !== "put" || event.value !== step.value;
-      if (lost) return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is missing`;
+      if (lost) return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
     }
   }
   return undefined;

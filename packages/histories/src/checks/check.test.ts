@@ -171,7 +171,10 @@ for (const [name, text] of Object.entries(BAD)) {
 test("the message shows the longest possible order, and the operation that doesn't fit", () => {
   const result = checkLinearizable(kvModel, history(BAD["a stale read"]!));
   assert.ok("message" in result);
-  assert.match(result.message, /^x: no order of the 3 operations.*put x=2 -> done.*no place for\n {2}client b \[4, 5\] get x -> 1$/s);
+  assert.match(
+    result.message,
+    /^x: no order of the 3 operations.*put x=2 -> done.*cannot be extended with\n {2}client b \[4, 5\] get x -> 1$/s,
+  );
 });
 
 test("a transaction on two keys connects their histories", () => {

@@ -45,15 +45,15 @@ const CASES: { name: string; watch: WatchStream; wrong: RegExp | undefined }[] =
   { name: "no deletions", watch: stream([ALL.filter((e) => e.type === "put")], { noDelete: true }), wrong: undefined },
   { name: "still on its way", watch: stream([ALL.slice(0, 4)], { until: 4 }), wrong: undefined },
   { name: "a dropped event", watch: stream([ALL.filter((e) => e.mod !== 3)]), wrong: /put b=1 at 3 is missing/ },
-  { name: "the last one dropped", watch: stream([ALL.slice(0, 5)]), wrong: /put c=1 at 6 never came/ },
-  { name: "an event twice", watch: stream([ALL.slice(0, 2), ALL.slice(1)]), wrong: /put b=1 at 3 came twice/ },
+  { name: "the last one dropped", watch: stream([ALL.slice(0, 5)]), wrong: /put c=1 at 6 was never delivered/ },
+  { name: "an event twice", watch: stream([ALL.slice(0, 2), ALL.slice(1)]), wrong: /put b=1 at 3 was delivered twice/ },
   { name: "two exchanged", watch: stream([[ALL[1]!], [ALL[0]!], ALL.slice(2)]), wrong: /put a=1 at 2 is missing/ },
   { name: "out of order in one answer", watch: stream([[ALL[1]!, ALL[0]!, ...ALL.slice(2)]]), wrong: /out of order/ },
-  { name: "another value", watch: stream([[put(2, "a", "7"), ...ALL.slice(1)]]), wrong: /put a=7 at 2 came instead of put a=1/ },
-  { name: "something nobody wrote", watch: stream([[...ALL, put(7, "d", "1")]], { until: 7 }), wrong: /which nobody wrote/ },
-  { name: "before its start", watch: stream([ALL], { start: 3 }), wrong: /is missing: put a=1 at 2 came in its place/ },
-  { name: "half a revision", watch: stream([ALL.slice(0, 3), ALL.slice(3)]), wrong: /revision 4 came in two answers/ },
-  { name: "told too early", watch: stream([ALL.slice(0, 4), [], ALL.slice(4)]), wrong: /progress of 6 was told before delete a at 5/ },
+  { name: "another value", watch: stream([[put(2, "a", "7"), ...ALL.slice(1)]]), wrong: /put a=7 at 2 was delivered instead of put a=1/ },
+  { name: "something nobody wrote", watch: stream([[...ALL, put(7, "d", "1")]], { until: 7 }), wrong: /delivered but never written/ },
+  { name: "before its start", watch: stream([ALL], { start: 3 }), wrong: /is missing: put a=1 at 2 was delivered instead/ },
+  { name: "half a revision", watch: stream([ALL.slice(0, 3), ALL.slice(3)]), wrong: /revision 4 was split across two responses/ },
+  { name: "told too early", watch: stream([ALL.slice(0, 4), [], ALL.slice(4)]), wrong: /progress of 6 was reported before delete a at 5/ },
 ];
 
 for (const { name, watch, wrong } of CASES) {
@@ -93,9 +93,9 @@ test("acknowledged writes must exist exactly once, and in the order of real time
   assert.equal(checkAcknowledged(both, two), undefined);
   assert.match(checkAcknowledged(both, two.slice(0, 1))!, /a=2 was acknowledged at 3 and is not there/);
   assert.match(checkAcknowledged(both, [...two, put(4, "a", "1")])!, /a=1 took effect twice, at 2 and 4/);
-  assert.match(checkAcknowledged(both.slice(0, 1), two)!, /a=2 at 3: nobody wrote it/);
+  assert.match(checkAcknowledged(both.slice(0, 1), two)!, /a=2 at 3: never written by any client/);
   const late = [write("a", "2", 0, 1, 3), write("a", "1", 2, 3, 2)];
-  assert.match(checkAcknowledged(late, two)!, /answered at revision 2, after client 1 had been answered at 3/);
+  assert.match(checkAcknowledged(late, two)!, /got revision 2, after client 1 had already got revision 3/);
 });
 
 test("the events show which unanswered writes took effect", () => {

@@ -57,7 +57,11 @@ test("if nothing that Flotilla knows makes the pods of a Service, the pods thems
 });
 
 test("the wizard never takes another Service than the one that was named, and sends HTTP only to HTTP ports", async () => {
-  const reasons = { db: /Service db is headless/, sentinel: /26379 is redis/, backend: /several Services lead to it \(public, admin;/ };
+  const reasons = {
+    db: /Service db is headless/,
+    sentinel: /26379 is redis/,
+    backend: /several Services select its pods \(public, admin;/,
+  };
   for (const [app, reason] of Object.entries(reasons)) {
     const { spec, note } = await experiment({ ...web, app, action: "kill" });
     assert.deepEqual(spec.load, []);
@@ -82,10 +86,10 @@ test("what no flag says about an application is asked", async () => {
 test("a script gets an error for an application that doesn't exist, and for flags that would be ignored", async () => {
   await assert.rejects(experiment({ ...web, app: "shop", action: "kill" }), /--app can't be "shop" here; use frontend, backend, db, web/);
   await assert.rejects(experiment({ target: "app", action: "kill" }), /the namespace default has no workload/);
-  await assert.rejects(experiment({ ...web, action: "kill", load: "store" }), /--load has no meaning with --break app/);
-  await assert.rejects(experiment({ ...web, target: "api-server" }), /--namespace has no meaning with --break api-server/);
+  await assert.rejects(experiment({ ...web, action: "kill", load: "store" }), /--load cannot be used with --break app/);
+  await assert.rejects(experiment({ ...web, target: "api-server" }), /--namespace cannot be used with --break api-server/);
   await assert.rejects(
     experiment({ ...web, action: "kill", lasting: "5s" }),
-    /--for has no meaning with --how kill, which is over at once/,
+    /--for cannot be used with --how kill, which is instantaneous/,
   );
 });

@@ -67,7 +67,13 @@ async function completeApp(given: Given, ask: Ask, findApps: Parameters<typeof c
 export async function complete(given: Partial<Answers>, ask: Ask): Promise<Answers> {
   const target = await choose("What do you want to break?", FLAGS.target, given.target, TARGETS, ask);
   const fault = await completeFault(given, TARGETS[target]!.actions, "How?", ask);
-  const load = await choose("Which load should run during the experiment?", FLAGS.load, given.load ?? (ask ? undefined : "writes"), LOADS, ask);
+  const load = await choose(
+    "Which load should run during the experiment?",
+    FLAGS.load,
+    given.load ?? (ask ? undefined : "writes"),
+    LOADS,
+    ask,
+  );
   return { target, ...fault, load, ...(await completeEnd(given, `${target}-${fault.action}`, ask)) };
 }
 

@@ -39,7 +39,7 @@ test("what no flag says is asked, and wrong answers are asked again", async () =
 });
 
 test("a script gets an error that says what is possible", async () => {
-  await assert.rejects(complete({}, undefined), /say --break with one of etcd-leader/);
+  await assert.rejects(complete({}, undefined), /specify --break with one of etcd-leader/);
   await assert.rejects(
     complete({ target: "api-server", action: "slow-disk" }, undefined),
     /--how can't be "slow-disk" here; use kill, pause, cut-off/,

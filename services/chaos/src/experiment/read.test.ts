@@ -60,11 +60,15 @@ const WRONG: [string, string, RegExp][] = [
     ]),
     /conditionalBranches\[0\]\.expression: Invalid value: "code == 0"/,
   ],
-  ["a judgement about nothing", experiment([kill], { expect: { linearizable: true } }), /spec\.load: Required value: a load with `store`/],
+  [
+    "a judgement about nothing",
+    experiment([kill], { expect: { linearizable: true } }),
+    /spec\.load: Required value: spec\.expect\.linearizable needs a load with `store`/,
+  ],
   [
     "a limit for answers that nobody gets",
     experiment([kill], { expect: { oldestAnswer: "1s" } }),
-    /spec\.load: Required value: a load that reads/,
+    /spec\.load: Required value: spec\.expect\.oldestAnswer needs a load that reads/,
   ],
   [
     "writes that accept old data",

@@ -20,7 +20,7 @@ test("a branch follows a task if its expression holds, or if it has none", () =>
     false,
   ]);
   assert.match(expressionError("exitCode = 0")!, /Syntax error|unexpected|mismatched/i);
-  assert.match(expressionError("exitCode + 1")!, /must be true or false/);
+  assert.match(expressionError("exitCode + 1")!, /must be a boolean expression/);
   assert.equal(expressionError("exitCode != 0"), undefined);
 });
 

@@ -65,7 +65,10 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
       CRON,
       ...types.flatMap((type) => {
         const field = FAULT_KINDS.find(({ name }) => name === type)?.field ?? "workflow";
-        return [needs(field, `self.type == '${type}'`, `for ${type}`), refuses(field, `self.type != '${type}'`, "does not apply to this type")];
+        return [
+          needs(field, `self.type == '${type}'`, `for ${type}`),
+          refuses(field, `self.type != '${type}'`, "does not apply to this type"),
+        ];
       }),
     ],
   );

@@ -33,6 +33,6 @@ test("a template has the fields of its type, and no others", () => {
   assert.deepEqual(first({ templateType: "PodChaos" }), ["podChaos: Required value: for PodChaos"]);
   assert.deepEqual(first({ ...task, abortWithStatusCheck: true }), ["abortWithStatusCheck: Forbidden: the templateType isn't StatusCheck"]);
   assert.deepEqual(first({ templateType: "Schedule", schedule: { schedule: "often", type: "PodChaos", podChaos: kill } }), [
-    "schedule.schedule: must have the five fields of cron, six with seconds, or be such as @hourly or @every 5m",
+    "schedule.schedule: must be a cron expression with five fields (six with seconds), or a descriptor such as @hourly or @every 5m",
   ]);
 });

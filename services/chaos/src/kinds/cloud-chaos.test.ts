@@ -15,7 +15,7 @@ test("each action has its own fields", () => {
   assert.deepEqual(problems({ action: "throttle", requestsPerMinute: 0 }), []);
   assert.deepEqual(problems({ action: "stuck-detach" }), []);
   assert.deepEqual(problems({ action: "zone-outage" }), ["spec.zone: Required value: for the action zone-outage"]);
-  assert.deepEqual(problems({ action: "stuck-detach", zone: "a" }), ["spec.zone: Forbidden: doesn't belong to this action"]);
+  assert.deepEqual(problems({ action: "stuck-detach", zone: "a" }), ["spec.zone: Forbidden: does not apply to this action"]);
 });
 
 test("an outage switches off the machines of a zone that run", () => {
@@ -34,5 +34,8 @@ test("an outage switches off the machines of a zone that run", () => {
       ["w2", []],
     ],
   );
-  assert.throws(() => cloudChaos.strikes({ action: "zone-outage", zone: "x" }, context), /no machine runs in the zone "x"; there are a, b/);
+  assert.throws(
+    () => cloudChaos.strikes({ action: "zone-outage", zone: "x" }, context),
+    /no node is running in zone "x"; available zones: a, b/,
+  );
 });

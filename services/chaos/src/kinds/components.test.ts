@@ -16,5 +16,5 @@ test("a pod that is just starting or has ended isn't hit, and doesn't save the o
     ["a/web"],
   );
   assert.equal(podTargets(all, context).length, 3);
-  assert.throws(() => runningTargets(all, { ...context, pods: pods.slice(0, 2) }), /finds no pod that runs/);
+  assert.throws(() => runningTargets(all, { ...context, pods: pods.slice(0, 2) }), /matches no pod that is running/);
 });

@@ -12,8 +12,7 @@ const ENOSPC = 28;
 const METHODS_MAX = 50;
 
 /** Members of the store make their disk fail themselves. */
-const WHY_NOT =
-  "I/O faults can only target etcd members, because a process keeps its open files regardless of what is mounted over them";
+const WHY_NOT = "I/O faults can only target etcd members, because a process keeps its open files regardless of what is mounted over them";
 
 interface IoChaos extends PodTargets {
   action: "latency" | "fault" | "attrOverride" | "mistake";

@@ -11,7 +11,7 @@ const WRONG: [kind: string, spec: object, error: string][] = [
   [
     "PodChaos",
     { ...one, mode: "fixed", action: "pod-kill" },
-    "spec.value: Required value: how many of the targets that are found, for this mode",
+    "spec.value: Required value: the number or percentage of targets, for this mode",
   ],
   [
     "PodChaos",
@@ -36,29 +36,25 @@ const WRONG: [kind: string, spec: object, error: string][] = [
     { ...one, mode: "fixed-percent", value: "", action: "pod-kill" },
     'spec.value: Invalid value: "": must be at least 1, for this mode',
   ],
-  ["NetworkChaos", { ...one, action: "partition", delay: { latency: "1s" } }, "spec.delay: Forbidden: doesn't belong to this action"],
+  ["NetworkChaos", { ...one, action: "partition", delay: { latency: "1s" } }, "spec.delay: Forbidden: does not apply to this action"],
   [
     "NetworkChaos",
     { ...one, action: "partition", target: { mode: "fixed", selector: {} } },
-    "spec.target.value: Required value: how many of the targets that are found, for this mode",
+    "spec.target.value: Required value: the number or percentage of targets, for this mode",
   ],
   ["StressChaos", { ...one, stressors: {} }, "spec.stressors: Required value: cpu, memory or both"],
-  [
-    "HTTPChaos",
-    { ...one, target: "Request", port: 80 },
-    "spec: Required value: abort, delay, replace or patch: what happens to the messages",
-  ],
+  ["HTTPChaos", { ...one, target: "Request", port: 80 }, "spec: Required value: abort, delay, replace or patch must be set"],
   ["HTTPChaos", { ...one, target: "Request", port: 80, replace: { code: 404 } }, "spec.replace.code: Forbidden: the target is Request"],
   ...["0", "101%", "much"].map((size): [string, object, string] => [
     "StressChaos",
     { ...one, stressors: { memory: { workers: 1, size } } },
-    `spec.stressors.memory.size: Invalid value: "${size}": must be a size such as "256MB", or a share such as "50%"`,
+    `spec.stressors.memory.size: Invalid value: "${size}": must be a size such as "256MB", or a percentage such as "50%"`,
   ]),
   ["TimeChaos", { ...one, timeOffset: "-10us" }, 'spec.timeOffset: Invalid value: "-10us": must be at least a millisecond'],
   [
     "IOChaos",
     { ...one, action: "fault", errno: 28, volumePath: "/", methods: ["fsync"] },
-    'spec.methods: Invalid value: ["fsync"]: the store can only have this fault in "write" if errno is 28, and otherwise in "fsync"',
+    'spec.methods: Invalid value: ["fsync"]: etcd supports this fault only in "write" if errno is 28, and otherwise in "fsync"',
   ],
   [
     "PhysicalMachineChaos",
@@ -68,7 +64,7 @@ const WRONG: [kind: string, spec: object, error: string][] = [
   [
     "PhysicalMachineChaos",
     { ...one, address: ["a"], action: "pause", "network-loss": { percent: "5" } },
-    "spec.network-loss: Forbidden: doesn't belong to this action",
+    "spec.network-loss: Forbidden: does not apply to this action",
   ],
 ];
 

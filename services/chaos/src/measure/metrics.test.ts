@@ -86,7 +86,7 @@ test("a run passes if it keeps every limit", () => {
 });
 
 test("a run fails if it exceeds a limit or loses an acknowledged write", () => {
-  assert.deepEqual(judge(run, { ...expect, election: "200ms" }).reasons, ["a new leader: 230 ms, and the limit is 200 ms"]);
+  assert.deepEqual(judge(run, { ...expect, election: "200ms" }).reasons, ["leader elected: 230 ms, and the limit is 200 ms"]);
   assert.equal(judge({ ...run, lostWrites: ["x"] }, expect).verdict, "failed");
 });
 
@@ -95,9 +95,12 @@ test("a run fails if the store contradicts itself, however good its figures are"
   assert.equal(judge({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");
   const stale = { ...history, violations: ["x: no order of the 3 operations explains the answers\nmore"] };
   assert.deepEqual(judge({ ...run, histories: [stale] }, expect).reasons, [
-    "the store is not linearizable: x: no order of the 3 operations explains the answers",
+    "etcd is not linearizable: x: no order of the 3 operations explains the answers",
   ]);
-  assert.equal(judge({ ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 never came"] }] }, expect).verdict, "failed");
+  assert.equal(
+    judge({ ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 was never delivered"] }] }, expect).verdict,
+    "failed",
+  );
   assert.equal(judge({ ...run, histories: [{ ...history, undecided: "given up" }] }, expect).verdict, "inconclusive");
   assert.equal(judge(run, { ...expect, watches: "complete" }).verdict, "inconclusive");
 });
@@ -131,13 +134,13 @@ test("on a busy machine, slowness proves nothing, but wrong data does", () => {
   assert.deepEqual(judge(busy, limits), {
     verdict: "inconclusive",
     reasons: [
-      "this machine was busy: on each of its 2 cores, 12 processes wanted to run at the same time (at most 20), and timers came up to 480 ms late",
-      "a new leader: 230 ms, and the limit is 200 ms",
+      "the host was busy: on each of its 2 cores, 12 processes wanted to run at the same time (at most 20), and timers came up to 480 ms late",
+      "leader elected: 230 ms, and the limit is 200 ms",
     ],
   });
   assert.equal(judge(busy, expect).verdict, "passed");
   assert.equal(judge({ ...busy, lostWrites: ["x"] }, limits).verdict, "failed");
-  assert.equal(judge({ ...busy, aborted: "the steady state wasn't there before the fault" }, limits).verdict, "inconclusive");
+  assert.equal(judge({ ...busy, aborted: "the steady state was not reached before the fault" }, limits).verdict, "inconclusive");
   assert.equal(judge({ ...busy, aborted: "interrupted" }, limits).verdict, "aborted");
 });
 

@@ -84,9 +84,7 @@ export function judge(run: RunResult, expect: Expectations): Judgement {
   const doubts = [
     ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
     ...found("unproven"),
-    ...run.histories.flatMap(({ undecided }) =>
-      undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [],
-    ),
+    ...run.histories.flatMap(({ undecided }) => (undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [])),
     ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0) ? ["no etcd operation was recorded"] : []),
     ...(expect.watches && (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
       ? ["nothing was written that a watch could show"]

@@ -15,7 +15,7 @@ const shortest = {
 
 const outcome = {
   verdict: "failed",
-  reasons: ["the store is not linearizable: x: no order of the 2 operations explains the answers"],
+  reasons: ["etcd is not linearizable: x: no order of the 2 operations explains the answers"],
   experiment: { metadata: { name: "x" }, spec: { description: "<b>bold</b>", expect: { recovery: "2m", election: "1s" } } },
   runs: [
     {
@@ -39,7 +39,7 @@ test("the page needs no network, escapes texts, and draws what contradicts itsel
   assert.doesNotMatch(html, /https?:|src=|@import|<b>bold/);
   assert.match(html, /FAILED/);
   assert.match(html, /class="row stuck"><span>c2<\/span>.*get x -&gt; nothing/);
-  assert.match(html, /steady state again<b>never<\/b>/);
+  assert.match(html, /steady state restored<b>never<\/b>/);
   assert.match(html, /writes: 2 succeeded, 1 failed/);
 });
 

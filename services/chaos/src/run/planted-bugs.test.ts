@@ -97,7 +97,7 @@ const PLANTS: Record<string, Plant> = {
         cluster.later(5000, () => cluster.setNodeReady("worker1", "True"));
       };
     },
-    reason: /loss noticed: 4\.0 s/,
+    reason: /failure detected: 4\.0 s/,
   },
   "election: no new leader is elected while the old one hangs": {
     spec: { faults: serial(pause("cp1")) },
@@ -105,7 +105,7 @@ const PLANTS: Record<string, Plant> = {
     plant(cluster, isBroken) {
       cluster.onFault = () => cluster.later(500, () => Object.assign(cluster, { etcdLeader: isBroken ? "" : "cp2" }));
     },
-    reason: /a new leader: not within the 5\.0 s of the fault/,
+    reason: /leader elected: not within the 5\.0 s of the fault/,
   },
   "endpoints: a lost pod stays in its Service": {
     expect: { endpoints: "2s" },
@@ -161,7 +161,7 @@ const PLANTS: Record<string, Plant> = {
     spec: { load: [customers] },
     expect: { firstGoodRequest: "2s" },
     plant: (cluster, isBroken) => httpOutage(cluster, isBroken ? 4000 : 1000),
-    reason: /first good request: 4\.\d s/,
+    reason: /first successful request: 4\.\d s/,
   },
   "longestGap: the failover is slow": {
     spec: { load: [customers] },
@@ -209,7 +209,7 @@ const PLANTS: Record<string, Plant> = {
       const isAlive = outage(cluster, 6000);
       cluster.serve = () => ({ status: 200, delay_ms: isBroken && cluster.state === "healed" && !isAlive() ? 60_000 : 1 });
     },
-    reason: /probe checker still fails after the faults: no answer within 20000 ms/,
+    reason: /probe checker still fails after the faults: no response within 20000 ms/,
   },
   "after: a load has the name of a probe that only counts before the fault": {
     spec: { steadyState: [{ name: "nodes", ready: { kind: "Node" } }, probe({ name: "customers", when: ["before"] })], load: [customers] },
@@ -224,7 +224,7 @@ const PLANTS: Record<string, Plant> = {
   "Task: the checker exits with 1": {
     spec: { faults: serial(pause("worker1"), task()) },
     plant: (cluster, isBroken) => Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 0, log: "3 rows differ\n" } }),
-    reason: /task verify ended with exit code 1: 3 rows differ/,
+    reason: /task verify exited with code 1: 3 rows differ/,
   },
   "Task: no branch handles the exit code": {
     spec: {
@@ -236,7 +236,7 @@ const PLANTS: Record<string, Plant> = {
       ),
     },
     plant: (cluster, isBroken) => Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 2, log: "" } }),
-    reason: /task verify ended with exit code 1/,
+    reason: /task verify exited with code 1/,
   },
   "Task: the checker hangs": {
     spec: { faults: serial(pause("worker1"), task({ deadline: "3s" })) },
@@ -365,7 +365,7 @@ test("aborted: the run is interrupted, whenever that happens", async () => {
 test("aborted: the reasons name the probe that failed before the fault, or for longer than abortWhen allows", async () => {
   const neverUp = Object.assign(new SimulatedCluster(), { serve: () => ({ status: 404 }) });
   const before = await run(neverUp, { steadyState: [probe()] });
-  assert.deepEqual(before.reasons, ["the steady state wasn't there before the fault", "probe checker fails: HTTP 404"]);
+  assert.deepEqual(before.reasons, ["the steady state was not reached before the fault", "probe checker fails: HTTP 404"]);
   const cluster = new SimulatedCluster();
   httpOutage(cluster, 60_000);
   const during = await run(cluster, { steadyState: [probe()], abortWhen: { failingFor: "1s" } });

@@ -131,7 +131,7 @@ test("a fault that finds no target ends those that run beside it, and nothing el
     pause("c", "worker2", "1s"),
   ]);
   assert.deepEqual(calls, ["0 s inject", "5 s heal"]);
-  assert.match(error ?? "", /no machine "worker9"/);
+  assert.match(error ?? "", /no node "worker9"/);
 });
 
 test("the deadline of a step ends the faults in it", async () => {

@@ -33,7 +33,7 @@ test("a timeout kills the command and what it has started", async (t) => {
   const result = check(`sleep 600 & echo $! > ${file}.new; mv ${file}.new ${file}; wait`, clock);
   await eventually("it has started a child", async () => existsSync(file));
   clock.advance(1000);
-  assert.equal((await result).error, "no answer within 1000 ms");
+  assert.equal((await result).error, "no response within 1000 ms");
   const stat = `/proc/${readFileSync(file, "utf8").trim()}/stat`;
   await eventually("the child is dead", async () => !existsSync(stat) || readFileSync(stat, "utf8").includes(") Z "));
 });

@@ -27,7 +27,7 @@ test("the pods that aren't ready are named, with the reason", () => {
   const starting = pod("c", "worker2", false);
   starting.status!.containerStatuses = [{ state: { waiting: { reason: "ImagePullBackOff" } } }] as never;
   assert.deepEqual(replacements.missing([lost, starting]), ["c (ImagePullBackOff on worker2)"]);
-  assert.deepEqual(replacements.missing([lost]), ["ReplicaSet web has no new one"]);
+  assert.deepEqual(replacements.missing([lost]), ["ReplicaSet web has not created a replacement"]);
   assert.deepEqual(replacements.missing([pod("c", "worker2")]), []);
 });
 

@@ -46,5 +46,5 @@ for (const options of RUNS) {
 test("the checks work: stale reads that ask no majority are found", async () => {
   const faults = ["cut off the leader", "slow disk of the leader", "cut off a minority"];
   const { violations } = await runHistory({ seed: 14, members: 3, clients: 6, length_ms: 5000, faults, staleReads: true });
-  assert.match(violations.join("\n"), /no order of the \d+ operations explains the answers|after client .* had been answered/);
+  assert.match(violations.join("\n"), /no order of the \d+ operations explains the responses|after client .* had already got revision/);
 });

@@ -35,19 +35,19 @@ const BUGS = {
     member({ replica }) {
       replica.linearizable = (run) => run(undefined);
     },
-    found: /not linearizable|after client .* had been answered|future revision/,
+    found: /not linearizable|after client .* had already got revision|future revision/,
   },
   "a watch that drops an event": {
     member({ replica }, simulator) {
       wrapSinks(replica.machine.watch, (versions) => (simulator.chance(0.02) ? versions.slice(1) : versions));
     },
-    found: /is missing|never came|was told before/,
+    found: /is missing|was never delivered|was reported before/,
   },
   "a watch that sends an event twice": {
     member({ replica }, simulator) {
       wrapSinks(replica.machine.watch, (versions) => (simulator.chance(0.02) ? [...versions, ...versions.slice(-1)] : versions));
     },
-    found: /came twice/,
+    found: /was delivered twice/,
   },
   "a new leader that judges leases before it knows them": {
     member({ replica }) {

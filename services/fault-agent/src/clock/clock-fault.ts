@@ -43,8 +43,7 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { proc
         try {
           restoreClock(id, owner);
         } catch (error) {
-          if (isAlive(id))
-            log.error("failed to restore the clock of a process; the skew expires in a few seconds", { pid: id.pid, error });
+          if (isAlive(id)) log.error("failed to restore the clock of a process; the skew expires in a few seconds", { pid: id.pid, error });
         }
       }
     },

@@ -153,5 +153,5 @@ test("without a target everything is hit, and outside targets may have a port", 
 
 test("a pod in the network of its machine is refused, and so are outside targets of components", () => {
   assert.throws(() => flows("etcd-cp1", undefined, "to", ["1.1.1.1"]), /externalTargets only work/);
-  assert.throws(() => flows("agent", undefined, "to"), /uses the network of its machine/);
+  assert.throws(() => flows("agent", undefined, "to"), /uses the host network/);
 });

@@ -113,7 +113,7 @@ test("a start that waits for the fault before it is skipped once it is too late"
   run();
   await pass(5);
   assert.deepEqual(started, ["00:01:00", "00:03:00", "00:05:00"]);
-  assert.match(events().join(), /Forbid: often-\w+ still runs.*MissSchedule: the start of 2026-01-01T00:02:00Z is skipped/);
+  assert.match(events().join(), /Forbid: often-\w+ is still running.*MissSchedule: the start of 2026-01-01T00:02:00Z is skipped/);
   end();
 });
 
