@@ -5,7 +5,7 @@ const FILES: ExperimentFile[] = [
   { file: "etcd-leader.yaml", name: "etcd-leader", description: "Kills the etcd leader." },
 ];
 const LINES = ["     4.367 s  killed etcd-cp3 (pid 23801), the leader", "     4.734 s  etcd is led by cp2"];
-const END = "PASSED\n                       LIMIT   MEDIAN   RUNS\n  a new leader         2s      231 ms   231 ms, 246 ms";
+const END = "PASSED\n                       LIMIT   MEDIAN   RUNS\n  leader elected       2s      231 ms   231 ms, 246 ms";
 
 /** Pretended experiments: they say a line each time that somebody looks, and end when `finish` is called or somebody stops them. */
 export class FakeExperiments {
