@@ -11,9 +11,9 @@ const FLAGS = {
   kubernetes: { type: "string", default: "https://kubernetes.default.svc", help: "API server, where no kubeconfig is given" },
   namespace: { type: "string", default: "default", help: "the namespace of the Classrooms and of all clusters" },
   template: { type: "string", default: "", isFile: true, help: "file with the objects of one cluster, from the Helm chart" },
-  "key-file": { type: "string", default: "", isFile: true, help: "file with the secret from which the links of all students follow" },
+  "key-file": { type: "string", default: "", isFile: true, help: "file with the secret key from which the students' links are derived" },
   "bind-address": { type: "string", default: "", help: "address to listen on; empty: all, IPv4 and IPv6" },
-  port: { type: "int", default: 8080, help: "port that leads to the live pages" },
+  port: { type: "int", default: 8080, help: "port of the reverse proxy for the students' dashboards" },
   "healthz-port": { type: "int", default: 8081, help: "port of /healthz" },
 } satisfies FlagSpecs;
 

@@ -79,7 +79,7 @@ test("an image that doesn't exist is named with those that do", async () => {
   assert.match(await run("kubectl get pod typo --no-headers"), /ErrImagePull|ImagePullBackOff/);
   assert.match(
     await run("kubectl describe pod typo"),
-    /docker.io\/library\/ngnix:latest: not found\. Pods in a web page can only use .*nginx, httpd/,
+    /docker.io\/library\/ngnix:latest: not found\. Pods in the playground can only use .*nginx, httpd/,
   );
 });
 

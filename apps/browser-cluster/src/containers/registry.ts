@@ -43,5 +43,5 @@ export class ImageStore {
 function notFound(image: string): string {
   const name = fullName(parseImageReference(image)!);
   const names = IMAGES.flatMap(({ names }) => names.slice(0, 1)).join(", ");
-  return `failed to pull and unpack image "${name}": failed to resolve reference "${name}": ${name}: not found. Pods in a web page can only use these images, in their usual versions: ${names}`;
+  return `failed to pull and unpack image "${name}": failed to resolve reference "${name}": ${name}: not found. Pods in the playground can only use these images, in their usual versions: ${names}`;
 }

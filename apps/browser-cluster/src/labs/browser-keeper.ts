@@ -26,7 +26,7 @@ const NAME = "flotilla-labs";
 const answerTo = <T>(asked: Asked<T>): Promise<T> =>
   new Promise((resolve, reject) => {
     asked.onsuccess = () => resolve(asked.result);
-    asked.onerror = () => reject(new Error("the browser doesn't let this page keep anything"));
+    asked.onerror = () => reject(new Error("browser storage (IndexedDB) is unavailable"));
   });
 
 /**

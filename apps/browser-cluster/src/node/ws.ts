@@ -3,10 +3,10 @@ export class WebSocketServer {
   on(): void {}
 
   handleUpgrade(): never {
-    throw new Error("a WebSocket needs a real machine");
+    throw new Error("a WebSocket is not supported in the playground");
   }
 }
 
 export function createWebSocketStream(): never {
-  throw new Error("a WebSocket needs a real machine");
+  throw new Error("a WebSocket is not supported in the playground");
 }

@@ -23,7 +23,7 @@ export function answersOf(site: Site, speed: () => number): Record<string, Answe
     ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)?.metadata.uid;
   const machineOf = (text: string) => {
     const target = findTarget(cluster, live, text);
-    if (target.kind !== "machine") throw onlyAtHome("To stop only a component for good");
+    if (target.kind !== "machine") throw onlyAtHome("Stopping a single component");
     return cluster.machine(target.name)!;
   };
   const api = apiServerOver(site.http, site.token);

@@ -33,11 +33,11 @@ test("a scenario can be written in YAML, and mistakes in it are named", async ()
     question: "Who leads?",
     steps: ["kill etcd-leader"],
   });
-  await assert.rejects(readScenario("quest: x"), /no field "quest"; it may have question, seed/);
-  await assert.rejects(readScenario("speed: 1000"), /"speed" is wrong: 1000/);
-  await assert.rejects(readScenario("steps: [explode cp1]"), /"explode cp1" is no step/);
-  await assert.rejects(readScenario("objects: [{kind: Pod}]"), /"objects" is wrong/);
-  await assert.rejects(readScenario((await writeScenario({ question: "Who leads now?" })).slice(0, -9)), /link is damaged/);
+  await assert.rejects(readScenario("quest: x"), /unknown scenario field "quest"; valid fields: question, seed/);
+  await assert.rejects(readScenario("speed: 1000"), /invalid value for scenario field "speed": 1000/);
+  await assert.rejects(readScenario("steps: [explode cp1]"), /invalid step "explode cp1"/);
+  await assert.rejects(readScenario("objects: [{kind: Pod}]"), /invalid value for scenario field "objects"/);
+  await assert.rejects(readScenario((await writeScenario({ question: "Who leads now?" })).slice(0, -9)), /link is truncated or corrupted/);
 });
 
 test("steps are the requests of the page", () => {

@@ -33,13 +33,14 @@ export async function readScenario(text: string): Promise<Scenario> {
   try {
     found = parse(isPacked ? await unpack(text, "deflate-raw") : text);
   } catch (error) {
-    throw new UsageError(isPacked ? "this link is damaged: a part of it is missing" : (error as Error).message);
+    throw new UsageError(isPacked ? "this link is truncated or corrupted" : (error as Error).message);
   }
-  if (typeof found !== "object" || found === null) throw new UsageError("a scenario has fields such as question, objects and steps");
+  if (typeof found !== "object" || found === null)
+    throw new UsageError("a scenario must be an object with fields such as question, objects and steps");
   for (const [field, value] of Object.entries(found)) {
     const isRight = CHECKS[field as keyof Scenario];
-    if (!isRight) throw new UsageError(`a scenario has no field "${field}"; it may have ${Object.keys(CHECKS).join(", ")}`);
-    if (!isRight(value)) throw new UsageError(`the scenario's field "${field}" is wrong: ${JSON.stringify(value)}`);
+    if (!isRight) throw new UsageError(`unknown scenario field "${field}"; valid fields: ${Object.keys(CHECKS).join(", ")}`);
+    if (!isRight(value)) throw new UsageError(`invalid value for scenario field "${field}": ${JSON.stringify(value)}`);
   }
   for (const step of found.steps ?? []) readStep(step);
   return found;

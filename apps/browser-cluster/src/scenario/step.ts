@@ -25,7 +25,9 @@ export function readStep(text: string): Step {
   const fault = FAULTS.find((one) => one === verb);
   if (!fault) {
     const verbs = [...new Set([...ACTIONS, ...FAULTS])].join(", ");
-    throw new UsageError(`"${text}" is no step. Write it as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s", with one of ${verbs}`);
+    throw new UsageError(
+      `invalid step "${text}". Use the form "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s", with one of ${verbs}`,
+    );
   }
   const delay = fault === "slow-disk" ? { delayMs: SLOW_DISK_MS } : {};
   const durationMs = Number(lasts ?? FOREVER_S) * 1000;

@@ -50,7 +50,7 @@ export class Machine {
   /** Ends the component together with its computer, so nobody is told that its connections are gone. */
   switchOff(): void {
     this.isOn = false;
-    this.process?.end("the machine is off", true);
+    this.process?.end("the node is off", true);
   }
 
   switchOn(): void {

@@ -20,7 +20,7 @@ class FlotillaCluster extends HTMLElement {
       sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [sheet];
       this.frame = document.createElement("iframe");
-      this.frame.title = this.title || "A Kubernetes cluster that runs in this page";
+      this.frame.title = this.title || "A Kubernetes cluster running in this page";
       // A cluster far below starts when the reader comes near it.
       this.frame.loading = "lazy";
       this.frame.allow = "clipboard-write";

@@ -43,7 +43,7 @@ async function connect(server: string, token: string, signal: AbortSignal): Prom
   const cookie = headers["set-cookie"]?.[0]?.split(";")[0];
   const path = headers.location ?? "";
   // Anything but a path could lead the request to another host.
-  if (!cookie || !/^\/[\w-]+\/$/.test(path)) throw new Error(`the live page at ${server} answered ${statusCode} without a session`);
+  if (!cookie || !/^\/[\w-]+\/$/.test(path)) throw new Error(`the dashboard at ${server} responded with ${statusCode} without a session`);
   signal.throwIfAborted();
   const socket = new WebSocket(`ws://${server}${path}labs?language=en`, {
     headers: { cookie, host: HOST, origin: `http://${HOST}` },

@@ -14,7 +14,7 @@ export async function urlOfService(site: Site, namespace: string, name: string):
   const { spec } = await site.apiClient().get(Services, name, { namespace });
   const port = spec?.ports?.find(({ nodePort }) => nodePort)?.nodePort;
   const node = site.cluster.machines.find(({ facts, state }) => facts.role === "worker" && state === "running");
-  if (!port || !node) throw new UsageError(`nobody reaches ${name} from outside, unless its type is NodePort and a worker runs`);
+  if (!port || !node) throw new UsageError(`${name} is only reachable from outside with type NodePort and a running worker node`);
   return `http://${node.facts.address}:${port}/`;
 }
 

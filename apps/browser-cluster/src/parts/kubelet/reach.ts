@@ -8,7 +8,7 @@ import { unlessAborted } from "../../shell/process.ts";
 import { Input } from "../../shell/streams.ts";
 
 const nobody = async (): Promise<never> => {
-  throw new Error("the containers only have states");
+  throw new Error("the simulated containers run no processes");
 };
 
 /** For containers without programs. */
@@ -41,7 +41,7 @@ export function reachFrom(clock: Clock, place: Place, { network, containers }: {
       });
       const exitCode = await withTimeout(clock, timeout_s * 1000, (signal) => unlessAborted(signal, ended)).catch((error: Error) => {
         if (error.name !== "TimeoutError") throw error;
-        throw new RpcError(Code.DEADLINE_EXCEEDED, "the command took too long");
+        throw new RpcError(Code.DEADLINE_EXCEEDED, "command timed out");
       });
       return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });
     },
@@ -63,7 +63,7 @@ export function reachFrom(clock: Clock, place: Place, { network, containers }: {
         connect(host, port, () => {}),
       ),
     checkHealth: async () => {
-      throw new Error("no pretended container answers gRPC");
+      throw new Error("simulated containers do not support gRPC");
     },
   };
 }
