@@ -23,7 +23,7 @@ export const es: Texts = {
           : `${Math.round(ms / 3_600_000)} h`,
 
   page: {
-    find: "Buscar nodo, pod o componente",
+    find: "Nodo, pod o componente",
     found: (count) => many(count, "resultado", "resultados"),
     language: "Idioma",
     theme: "Tema",
