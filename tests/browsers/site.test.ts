@@ -65,7 +65,7 @@ for (const browser of ["chromium", "firefox"] as const)
         await one.open(site.address);
         await shows(one, ".headline", /3\/3 members healthy/);
         await click(one, "Labs");
-        await click(one, "Start: Who leads");
+        await click(one, "Start: etcd leader election");
         await shows(one, ".lab", /Step 1 of/);
       }
       const leaders = await Promise.all([tab, second].map(leaderIn));

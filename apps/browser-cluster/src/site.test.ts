@@ -143,7 +143,7 @@ test("on a phone, everything fits, and a lab is visible together with its termin
   await shows(page, ".headline", /3\/3 members healthy/);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
   await page.getByRole("button", { name: "Labs" }).tap();
-  await page.getByRole("button", { name: /^Start: Who leads/ }).tap();
+  await page.getByRole("button", { name: /^Start: etcd leader election/ }).tap();
   await shows(page, ".lab", /Step 1 of/);
   await shows(page, ".xterm-rows", /\$ /);
   const [lab, terminal] = await Promise.all([".details", ".terminals"].map((part) => page.locator(part).boundingBox()));
@@ -161,7 +161,7 @@ test("a lab is played in Spanish with the keyboard, and the browser keeps what w
   };
   await press("Prácticas");
   await shows(page, ".details", /31\. .*Algunas prácticas necesitan nodos reales/s);
-  await press(/^Empezar: ¿Quién lidera\?/);
+  await press(/^Empezar: Elección de líder en etcd/);
   await shows(page, ".lab", /Paso 1 de 4: Encuentra al líder/);
   const leader = await leaderOn(page);
   await page.getByRole("textbox", { name: /líder/ }).focus();
@@ -201,7 +201,7 @@ test("a link brings a question and faults, and a saved file goes on without a se
     await isBroken();
   }
   await page.getByRole("button", { name: "Labs" }).click();
-  await shows(page, ".details", /Who leads\?/);
+  await shows(page, ".details", /etcd leader election/);
   assert.deepEqual(
     complaints,
     files.map((file) => pathToFileURL(file).href),
@@ -218,7 +218,7 @@ test("two tabs don't disturb each other", async () => {
   for (const page of [first, second]) {
     await shows(page, ".headline", /3\/3 members healthy/);
     await page.getByRole("button", { name: "Labs" }).click();
-    await page.getByRole("button", { name: /^Start: Who leads/ }).click();
+    await page.getByRole("button", { name: /^Start: etcd leader election/ }).click();
     await shows(page, ".lab", /Step 1 of/);
   }
   await second.locator(".machine[data-machine=worker1] .machine-name").click();

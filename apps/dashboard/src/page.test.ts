@@ -175,13 +175,13 @@ test("a lab is played in the page, beside the terminal", () =>
     const writes = { ok: 1, failed: 0, gap: 0, silence: 0, answers: {}, rates: {}, seconds: 1 };
     server.labs.see({ storeLeader: "cp3", term: 2, probe: { writes } });
     await page.getByRole("button", { name: "Labs", exact: true }).click();
-    await page.getByRole("button", { name: "Start: Who leads?" }).click();
+    await page.getByRole("button", { name: "Start: etcd leader election" }).click();
     await shows(page, ".present h4", /^Step 1 of 4: Find the leader/);
     await shows(page, ".answer", /flotilla lab start/);
     await page.getByRole("button", { name: "Type it" }).click();
     await shows(page, ".xterm-rows", /flotilla status/);
 
-    const leader = page.getByLabel("On which machine is the leader?");
+    const leader = page.getByLabel("On which node is the leader?");
     await leader.fill("cp1");
     await page.keyboard.press("Enter");
     await shows(page, ".questions", /That isn't what the cluster shows/);
@@ -190,7 +190,7 @@ test("a lab is played in the page, beside the terminal", () =>
     await leader.fill("cp3");
     await page.getByRole("button", { name: "Answer" }).click();
     await shows(page, ".present h4", /^Step 2 of 4: Predict/);
-    await page.getByLabel("Which machine will lead next?").fill("cp2");
+    await page.getByLabel("Which node will lead next?").fill("cp2");
     await page.getByLabel("For how many seconds").fill("1");
     await page.getByRole("button", { name: "Answer" }).click();
     await shows(page, ".present h4", /^Step 3 of 4: Kill the leader/);
@@ -199,23 +199,23 @@ test("a lab is played in the page, beside the terminal", () =>
     await shows(page, ".present h4", /^Step 4 of 4: The old leader comes back/);
     const shown = page.locator(".done[open]").last();
     const text = (await shown.textContent())!;
-    assert.match(text, /Which machine will lead next\?You predicted cp2In your run it was cp1 different/);
+    assert.match(text, /Which node will lead next\?You predicted cp2In your run it was cp1 different/);
     assert.match(text, /You predicted 1In your run it was 0\.42 right/);
-    assert.match(text, /Nobody could write for 0\.42 seconds/);
+    assert.match(text, /Writes were unavailable for 0\.42 seconds/);
     await page.getByRole("button", { name: "End the lab" }).click();
-    await page.getByRole("button", { name: "Start: Who leads?" }).waitFor();
+    await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
   }));
 
 test("a lab that was started by a command is shown in the chosen language", () =>
   visit("es-ES", async (page) => {
     await page.getByRole("button", { name: "Prácticas" }).click();
-    await page.getByRole("button", { name: "Empezar: ¿Quién lidera?" }).waitFor();
+    await page.getByRole("button", { name: "Empezar: Elección de líder en etcd" }).waitFor();
     server.labs.start();
     await shows(page, ".present h4", /^Paso 1 de 4: Encuentra al líder/);
     await page.getByLabel("Idioma").selectOption("en");
     await shows(page, ".present h4", /^Step 1 of 4: Find the leader/);
     server.labs.stop();
-    await page.getByRole("button", { name: "Start: Who leads?" }).waitFor();
+    await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
   }));
 
 test("dragging the time axis shows the cluster as it was, and its differences", () =>

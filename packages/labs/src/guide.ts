@@ -45,7 +45,7 @@ function readSection(source: string, language: Language): Section {
   const part = (heading: string) => parts.find((text) => text.startsWith(`${heading}\n`))?.slice(heading.length + 1) ?? "";
   const unknown = parts.find((text) => ![hints, explanation].some((heading) => text.startsWith(`${heading}\n`)));
   if (unknown !== undefined)
-    throw new Error(`"${title}" has an unknown part "${unknown.split("\n")[0]}"; use "${hints}" and "${explanation}"`);
+    throw new Error(`"${title}" has an unknown section "${unknown.split("\n")[0]}"; use "${hints}" and "${explanation}"`);
   return {
     title,
     text: body

@@ -35,7 +35,7 @@ export const minutesOf = ({ started_ms, ended_ms }: Run): number => Math.round((
  */
 export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;
-  if (first?.type !== "started") throw new Error("the journal of the lab has no beginning; begin again with: flotilla lab reset");
+  if (first?.type !== "started") throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
   const { at_ms: started_ms, student, values } = first;
   const run: Run = { student, started_ms, values, step: 0, answers: new Map(), seen: {}, at: {}, hints: new Map(), ended_ms: started_ms };
   for (const entry of rest) apply(lab, run, entry);

@@ -205,5 +205,5 @@ test("a text is read: questions, hints and explanation, with values filled in", 
     ],
   });
   assert.equal(fill(guide.sections[0]!.explanation, { gap: 0.456 }, "es"), "0,46 s");
-  assert.throws(() => readGuide("# A\n\n## B\nx\n\n### Pistas\n- c\n", "en"), /unknown part "Pistas"/);
+  assert.throws(() => readGuide("# A\n\n## B\nx\n\n### Pistas\n- c\n", "en"), /unknown section "Pistas"/);
 });

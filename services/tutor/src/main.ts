@@ -10,19 +10,19 @@ const here = dirname(fileURLToPath(import.meta.url));
 
 await runMain(
   "flotilla-tutor",
-  "Conducts labs: prepares a cluster for them, watches what the learner does, and keeps the results.",
+  "Runs labs: sets up the cluster, tracks the learner's progress, and stores the results.",
   {
     command: { type: "string", default: "ls", help: "ls, start, check, answer, hint, reset, stop, follow, results, verify or test" },
     args: { type: "string", default: "[]", help: "the command's arguments, as a JSON list" },
     language: { type: "string", default: "en", help: "en or es" },
     student: { type: "string", default: "", help: "the learner's name" },
-    labs: { type: "string", default: join(here, "../labs"), help: "the folder with the labs" },
-    "state-dir": { type: "string", default: "", help: "the cluster's folder" },
+    labs: { type: "string", default: join(here, "../labs"), help: "the labs directory" },
+    "state-dir": { type: "string", default: "", help: "the cluster's state directory" },
     "cluster-name": { type: "string", default: "flotilla", help: "the cluster's name" },
     kubeconfigs: { type: "string", default: "[]", help: "the kubeconfigs that may have the cluster's context, as a JSON list" },
     program: { type: "string", default: "flotilla", help: "the command line as the learner types it" },
     json: { type: "bool", default: false, help: "print JSON" },
-    watch: { type: "bool", default: false, help: "with check: go on until the lab is done" },
+    watch: { type: "bool", default: false, help: "with check: keep watching until the lab is done" },
     file: { type: "string", default: "", help: "with results: where to write them" },
     limit: { type: "duration", default: 60_000, help: "with test: how long a step may take after its solution" },
   },

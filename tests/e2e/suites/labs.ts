@@ -54,7 +54,7 @@ export function labsSuite(cluster: TestCluster): void {
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
     const begun = await lab("start", "who-leads");
     assert.equal(begun.code, 0, begun.stdout + begun.stderr);
-    assert.match(begun.stdout, /¿Quién lidera\?[\s\S]*Paso 1 de 4: Encuentra al líder/);
+    assert.match(begun.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
     assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
     assert.match((await lab("check")).stdout, /Queda una pregunta por responder/);
     assert.equal((await lab("answer", "leader=cp9")).code, 1);

@@ -80,14 +80,14 @@ export function labOnThePage(cluster: Visited): void {
         await page.getByRole("button", { name: "Answer" }).click();
       };
       await page.getByRole("button", { name: "Labs", exact: true }).click();
-      await page.getByRole("button", { name: "Start: Who leads?" }).click();
+      await page.getByRole("button", { name: "Start: etcd leader election" }).click();
       await shows(page, ".present", /^Step 1 of 4: Find the leader/, PREPARED_MS);
       await typeCommand(/container-runtime@worker\d/); // the end of the output, for the terminal has few lines
       await shows(page, "h1", LEADS); // on a busy machine, the store may just be electing another leader
       const leader = LEADS.exec(await reads(page, "h1"))![1]!;
-      await answer({ "On which machine is the leader?": leader });
+      await answer({ "On which node is the leader?": leader });
       await shows(page, ".present", /^Step 2 of 4/);
-      await answer({ "Which machine will lead next?": leader, "For how many seconds": "99" });
+      await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });
       await shows(page, ".present", /^Step 3 of 4/);
       await typeCommand(/killed/);
       await shows(page, ".present", /^Step 4 of 4/);
@@ -100,6 +100,6 @@ export function labOnThePage(cluster: Visited): void {
       assert.match(await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]), /noted/);
       await shows(page, ".lab", /You completed this lab/);
       await cluster.flotilla(["lab", "stop"]);
-      await page.getByRole("button", { name: "Start: Who leads?" }).waitFor();
+      await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
     }));
 }

@@ -24,5 +24,5 @@ test("at least 24 labs work in a browser's tab, and the others name the command 
   const { desk } = cluster;
   assert.ok(cluster.labs([]).length >= 24);
   const other = desk.folders.find((folder) => desk.load(folder).lab.spec.needs.realMachines)!;
-  assert.match((await cluster.play(other)) ?? "", /this lab needs real machines; .*npm start/);
+  assert.match((await cluster.play(other)) ?? "", /this lab needs real nodes; .*npm start/);
 });

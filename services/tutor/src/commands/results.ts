@@ -25,7 +25,7 @@ export const verify: Command = async ({ desk, screen }) => {
     } catch (error) {
       throw new TutorError(`${path}: ${(error as Error).message}`);
     }
-    throw new TutorError(`${path} has no results of labs`);
+    throw new TutorError(`${path} is not a lab results file`);
   });
   const reports = verifyResults(files, allLabs(desk));
   const { reportHead, verdict, limits } = screen.words;

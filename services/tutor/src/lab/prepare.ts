@@ -72,7 +72,7 @@ async function endCurrent(desk: Desk, wait: boolean): Promise<boolean> {
   const { lab } = desk.load(current.folder);
   const { values } = replay(lab, journalAt(desk, current.journal).read());
   const namespace = namespaceOf(lab.name);
-  await mustRun("tidying up after the lab", lab.spec.cleanUp, desk.scripts(namespace, values));
+  await mustRun("cleaning up the lab", lab.spec.cleanUp, desk.scripts(namespace, values));
   await restoreFlags(desk.control, current.flagsBefore);
   await removeNamespace(desk, namespace, wait);
   await desk.useNamespaces(current.namespacesBefore);

@@ -26,7 +26,7 @@ export async function restore(control: Control, clock: Clock): Promise<void> {
     if ([...status.machines, ...status.components].every(({ state }) => state === "running")) return;
     await sleep(clock, PAUSE_MS);
   }
-  throw new Error("not every part of the cluster runs again; see: flotilla status");
+  throw new Error("some cluster components have not recovered; see: flotilla status");
 }
 
 /** Gives the cluster's components the flags that users had set before the lab. */

@@ -23,5 +23,5 @@ test("a lab is found by its number, its name and its folder", () => {
   const expected = findLab(LABS, "who-leads");
   for (const word of ["13", "13-who-leads", expected]) assert.equal(findLab(LABS, word), expected);
   assert.equal(findLab(LABS, "4"), findLab(LABS, "04"));
-  assert.throws(() => findLab(LABS, "99"), /there is no lab "99"/);
+  assert.throws(() => findLab(LABS, "99"), /lab "99" not found/);
 });

@@ -50,7 +50,7 @@ async function playSteps(desk: Desk, lab: Lab, journal: Journal, limit_ms: numbe
       if (code === 0) await Promise.race([watching, sleep(clock, limit_ms, signal)]);
       over.abort();
       await watching;
-      if (code !== 0) return `the solution of step "${name}" ended with ${code}: ${(errors || output).trim()}`;
+      if (code !== 0) return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
       if (!isDone(conductor.run)) {
         const unseen = record.map((one) => one.name).filter((one) => !(one in conductor.run.seen));
         const recorded = unseen.length > 0 ? `. It did not record ${unseen.join(", ")}` : "";

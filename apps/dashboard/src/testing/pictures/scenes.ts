@@ -90,7 +90,7 @@ export const SCENES: Scene[] = [
     name: "labs",
     async show(page) {
       await press(page, "Labs");
-      await press(page, "Start: Who leads?");
+      await press(page, "Start: etcd leader election");
       await page.locator(".present h4").waitFor();
     },
   },
