@@ -67,10 +67,8 @@ export const MESSAGES: Record<Language, Messages> = {
       "wrong-answer": "An answer doesn't match the cluster's state. Try again.",
       state: "The cluster isn't in the state that this step requires yet.",
     },
-    unseen: (what) =>
-      `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
-    busy: (load) =>
-      `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
+    unseen: (what) => `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
+    busy: (load) => `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
     measured: "This step takes measurements while you work. Keep `flotilla lab check --watch` open in a second terminal.",
     stopped: "Lab stopped. The cluster has been restored to its previous state.",
     nothingToStop: "No lab is running.",
@@ -97,8 +95,7 @@ export const MESSAGES: Record<Language, Messages> = {
     namespaceTaken: (name) =>
       `the namespace ${name} was not created by a lab, and this lab needs its name; if you no longer need it: kubectl delete namespace ${name}`,
     namespaceStays: (name) => `the namespace ${name} is stuck in Terminating; find out why with: flotilla why namespace/${name}`,
-    needsProgram: (name, debianPackage) =>
-      `labs require ${name}; install it (on Debian and Ubuntu: apt-get install ${debianPackage})`,
+    needsProgram: (name, debianPackage) => `labs require ${name}; install it (on Debian and Ubuntu: apt-get install ${debianPackage})`,
   },
   es: {
     listHead: ["NÚMERO", "NOMBRE", "TÍTULO", "TIEMPO", "TUS PASOS"],
