@@ -123,7 +123,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     const signal = (name: string) => madrid.sh(`kill -${name} $(pgrep -f '[/]dist/kubelet.mjs')`);
     await signal("STOP");
     await eventually("the page shows it", async () => (await state()) === "unreachable");
-    await page.getByText("unreachable").first().waitFor();
+    await page.getByText("unhealthy").first().waitFor();
     await signal("CONT");
     await eventually("it runs again", async () => (await state()) === "running");
   });

@@ -90,7 +90,7 @@ export const en = {
     candidate: "candidate",
     "pre-candidate": "pre-candidate",
     learner: "learner",
-    unreachable: "unreachable",
+    unreachable: "unhealthy",
   } as Record<string, string>,
   machines: {
     title: "Nodes",
