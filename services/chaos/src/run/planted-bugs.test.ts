@@ -383,3 +383,10 @@ test("abortWithStatusCheck aborts at the failureThreshold, heals the fault and r
   assert.deepEqual([verdict, reasons[0], runs[0]!.proofs.length], ["aborted", "the status check health aborted the workflow", 1]);
   assert.equal((await play("2500ms")).verdict, "passed");
 });
+
+test("a Task without a deadline fails if its pod never starts", async () => {
+  const cluster = new SimulatedCluster();
+  cluster.task = undefined;
+  const outcome = await cluster.run({ steadyState: [probe()], faults: serial(pause("worker1"), task()) });
+  assert.match(JSON.stringify(outcome), /task verify did not finish: its pod did not start within 5 minutes/);
+});

@@ -11,6 +11,8 @@ const NAMESPACE = "default";
 const POLL_INTERVAL_MS = 250;
 /** The log can't be read while a fault hits the pod's node or the API server. */
 const LOG_TIMEOUT_MS = 120_000;
+/** Without a deadline, nothing else ends the wait for an image that can't be pulled or a pod that can't be scheduled. */
+const START_TIMEOUT_MINUTES = 5;
 
 type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: string } | { state: "stopped"; lastSeen: string };
 
@@ -20,13 +22,13 @@ type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: str
  * An exit code other than 0 fails the experiment, unless the expression of a branch holds for it. A branch without an expression
  * follows any result, so it doesn't handle a failure. The workflow goes on in either case, as in Chaos Mesh.
  */
-export async function runTask({ name, task, conditionalBranches = [] }: Template, ports: StepPorts): Promise<string[]> {
+export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, ports: StepPorts): Promise<string[]> {
   const { requests, say, report, clock, signal } = ports;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   const metadata = { name: pod, namespace: NAMESPACE, ...(task!.labels ? { labels: task!.labels } : {}) };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task!) } as Pod);
   try {
-    const end = await untilEnded(pod, ports);
+    const end = await untilEnded(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, ports);
     if (end.state !== "exited") {
       if (end.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${end.why}` });
       else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${end.lastSeen}` });
@@ -54,8 +56,9 @@ export async function runTask({ name, task, conditionalBranches = [] }: Template
 }
 
 /** Failed requests are retried, since an API server may be the target of a fault. */
-async function untilEnded(name: string, { requests, clock, signal }: StepPorts): Promise<TaskEnd> {
+async function untilEnded(name: string, startMinutes: number, { requests, clock, signal }: StepPorts): Promise<TaskEnd> {
   let lastSeen = "its pod was just created";
+  const startBy_ms = clock.monotonic() + startMinutes * 60_000;
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     try {
       const pod = await requests.api.get(Pods, name, { namespace: NAMESPACE });
@@ -64,6 +67,9 @@ async function untilEnded(name: string, { requests, clock, signal }: StepPorts):
       if (exitCode !== undefined) return { state: "exited", exitCode };
       if (phase === "Failed") return { state: "lost", why: `its pod failed: ${message ?? reason ?? "no reason is given"}` };
       lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
+      if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startBy_ms) {
+        return { state: "lost", why: `its pod did not start within ${startMinutes} minutes: ${lastSeen}` };
+      }
     } catch (error) {
       if (isNotFound(error)) return { state: "lost", why: "its pod was deleted" };
       lastSeen = errorMessage(error);
