@@ -1,11 +1,13 @@
-import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseDuration } from "@flotilla/process";
+import { writeOutputFile } from "@flotilla/process/output-file.ts";
 import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { common } from "./common.ts";
+
+const SAVED_TIMELINE = /<title>Flotilla<\/title>.*<script id="recording"/s;
 
 /** An event of the live page. What else it has depends on its type. */
 interface Happened {
@@ -27,7 +29,7 @@ export function timelineCommand(program: Command, context: Context): void {
         const { url } = await control.call(ControlService.page, { once: true });
         const from = context.clock.now() - since_ms;
         if (options.save) {
-          writeFileSync(options.save, await ask(url, `file?from=${from}`));
+          writeOutputFile(options.save, await ask(url, `file?from=${from}`), SAVED_TIMELINE);
           return context.print(`Saved. Open it in a browser: ${resolve(options.save)}\n`);
         }
         const { events } = JSON.parse(await ask(url, `history?from=${from}`)) as { events: Happened[] };

@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { table } from "@flotilla/base";
+import { writeOutputFile } from "@flotilla/process/output-file.ts";
 import { TutorError } from "../errors.ts";
 import { allLabs, resultsOf } from "../lab/progress.ts";
 import { type Results, verifyResults } from "../record/results.ts";
@@ -11,7 +12,7 @@ export const results: Command = async ({ desk, screen }) => {
   const found = resultsOf(desk);
   if (!found) throw new TutorError(screen.words.noResults(desk.student));
   const path = resolve(desk.config.file || found.name);
-  writeFileSync(path, found.text);
+  writeOutputFile(path, found.text, /^\{\s*"kind": "LabResults"/);
   screen.say(screen.words.written(path));
   return 0;
 };
