@@ -16,6 +16,9 @@ export const LIST_ITEMS_MAX = 50_000;
 /** Requirements of a label or field selector. Each is checked for every object of a list, and for every event of a watch. */
 export const REQUIREMENTS_MAX = 1_000;
 
+/** Instructions of all different patterns in a CustomResourceDefinition. Validation compiles each, and `a{1000}` has 1,000. */
+export const PATTERN_INSTRUCTIONS_MAX = 150_000;
+
 /** Unknown and duplicate fields that a response names, as in upstream. */
 export const PROBLEMS_MAX = 100;
 

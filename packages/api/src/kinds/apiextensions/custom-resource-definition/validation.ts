@@ -3,6 +3,7 @@
  * apiextensions-apiserver/pkg/apis/apiextensions/validation).
  */
 
+import { checkPatternBudget } from "../../../custom/pattern-budget.ts";
 import { checkedParts } from "../../../custom/schema-paths.ts";
 import { validateParts } from "../../../custom/validate-schema.ts";
 import { type FieldError, FieldErrors } from "../../../field-error.ts";
@@ -29,6 +30,7 @@ const WARNING_BYTES_MAX = 256;
 export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors): void {
   const spec: Partial<Spec> = crd.spec ?? {};
   const { group = "", names = { kind: "", plural: "" }, versions = [] } = spec;
+  checkPatternBudget(versions.map(({ schema }) => schema?.openAPIV3Schema ?? {}));
   validateGroup(group, errors);
   oneOf("spec.scope", spec.scope, SCOPES, errors);
   const parts = checkedParts(crd);

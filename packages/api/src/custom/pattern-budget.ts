@@ -1,0 +1,31 @@
+import { PATTERN_INSTRUCTIONS_MAX, tooLarge } from "../limits.ts";
+import { checkProgramSize } from "./regex.ts";
+import { innerSchemas, type JsonSchema } from "./structural.ts";
+
+/**
+ * Limits what compiling the patterns of these schemas will cost, from their texts alone. Equal patterns count once.
+ * @throws ApiError RequestEntityTooLarge
+ */
+export function checkPatternBudget(schemas: readonly JsonSchema[]): void {
+  const patterns = new Set<string>();
+  const collect = (schema: JsonSchema): void => {
+    if (schema["pattern"]) patterns.add(schema["pattern"]);
+    for (const inner of innerSchemas(schema)) collect(inner);
+  };
+  for (const schema of schemas) collect(schema);
+  let instructions = 0;
+  for (const pattern of patterns) {
+    instructions += compiledSize(pattern);
+    if (instructions > PATTERN_INSTRUCTIONS_MAX)
+      throw tooLarge(`limit is ${PATTERN_INSTRUCTIONS_MAX} instructions for all regular expressions of the schemas together`);
+  }
+}
+
+function compiledSize(pattern: string): number {
+  try {
+    return checkProgramSize(pattern);
+  } catch {
+    // A pattern that is too large by itself is never compiled. Validation reports it with its field.
+    return 0;
+  }
+}
