@@ -1,4 +1,5 @@
 import { parseDuration } from "@flotilla/process";
+import { Pattern } from "../routing/pattern.ts";
 import type { Backend, HeaderChange, Match, PathChange, Route, Rule, Target, ValueMatch } from "../routing/route.ts";
 import type { Unresolved } from "./references.ts";
 import type { AnyRoute, Filter, GrpcMatch, HeaderFilter, HttpMatch, Reference, RouteRule, ValueCondition } from "./types.ts";
@@ -102,7 +103,7 @@ function pathChange(path: NonNullable<Filter["urlRewrite"]>["path"]): PathChange
   return { kind: "prefix", value: path.replacePrefixMatch ?? "/" };
 }
 
-const whole = (text: string): RegExp => new RegExp(`^(?:${text})$`);
+const whole = (text: string): Pattern => new Pattern(`^(?:${text})$`);
 
 const values = (conditions: readonly ValueCondition[] = [], nameOf = (name: string) => name): ValueMatch[] =>
   conditions.map(({ type, name, value }) => ({ name: nameOf(name), value: type === "RegularExpression" ? whole(value) : value }));

@@ -1,4 +1,5 @@
 import { isNetwork } from "../proxy/networks.ts";
+import { Pattern } from "../routing/pattern.ts";
 import type { Protocol } from "../routing/route.ts";
 import { defaultSettings, type Settings } from "./settings.ts";
 
@@ -142,7 +143,7 @@ const READERS: Record<string, Reader> = {
   canary: bool((s, value) => void (s.canary.enabled = value)),
   "canary-by-header": (s, name) => void (s.canary.header = { name }),
   "canary-by-header-value": (s, value) => void (s.canary.header &&= { ...s.canary.header, value }),
-  "canary-by-header-pattern": (s, value) => void (s.canary.header &&= { ...s.canary.header, pattern: new RegExp(value) }),
+  "canary-by-header-pattern": (s, value) => void (s.canary.header &&= { ...s.canary.header, pattern: new Pattern(value) }),
   "canary-by-cookie": (s, value) => void (s.canary.cookie = value),
   "canary-weight": number((s, value) => void (s.canary.weight = value)),
   "canary-weight-total": number((s, value) => void (s.canary.total = value)),

@@ -1,6 +1,7 @@
 import type { Ingress } from "@flotilla/api";
 import { isSupportedHash } from "../proxy/passwords.ts";
 import { HostTable } from "../routing/hosts.ts";
+import { Pattern } from "../routing/pattern.ts";
 import type { Backend, BasicAuth, PathMatch, Route, Rule } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
 import type { Certificate, Entry } from "../routing/table.ts";
@@ -130,7 +131,7 @@ function pathMatch(path: string, pathType: string, settings: Settings, tell: Tel
   // As in ingress-nginx, rewriting turns the paths into patterns.
   if (!settings.useRegex && settings.rewriteTarget === undefined) return { kind: pathType === "Exact" ? "exact" : "prefix", value: path };
   try {
-    return { kind: "regex", value: path, pattern: new RegExp(`^${path}${pathType === "Exact" ? "$" : ""}`, "i") };
+    return { kind: "regex", value: path, pattern: new Pattern(`(?i)^${path}${pathType === "Exact" ? "$" : ""}`) };
   } catch (error) {
     tell(`path "${path}" is no valid regular expression: ${(error as Error).message}`);
     return undefined;

@@ -38,7 +38,7 @@ export function rewritePath(rewrite: Rewrite | undefined, place: Place, routed: 
   const change = rewrite?.path;
   if (!change) return place.path + place.search;
   if (change.kind !== "template") return changePath(place.path, change, match) + place.search;
-  const groups = (match.path.kind === "regex" && match.path.pattern.exec(routed)) || [];
+  const groups = match.path.kind === "regex" ? match.path.pattern.groups(routed) : [];
   const fill = (text = "") => encodeURI(text.replace(/\$(\d)/g, (_, index) => groups[Number(index)] ?? ""));
   const [path, ...query] = change.value.split("?");
   const filled = fill(path).replace(/[?#]/g, encodeURIComponent);

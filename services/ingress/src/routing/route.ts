@@ -1,14 +1,16 @@
+import type { Pattern } from "./pattern.ts";
+
 /** How a path must look. A prefix matches whole elements: "/foo" matches "/foo/bar" but not "/foobar". */
 export type PathMatch =
   | { kind: "exact"; value: string }
   | { kind: "prefix"; value: string }
   /** `value` is the text as the user wrote it. Its length decides which of several patterns is tried first. */
-  | { kind: "regex"; value: string; pattern: RegExp };
+  | { kind: "regex"; value: string; pattern: Pattern };
 
 /** A header or query parameter that the request must have. Names of headers are in lower case. */
 export interface ValueMatch {
   name: string;
-  value: string | RegExp;
+  value: string | Pattern;
 }
 
 export interface Match {
@@ -87,7 +89,7 @@ export interface Affinity {
 
 /** Requests that go to another backend than the others, to try out a new version. */
 export interface Canary {
-  header?: { name: string; value?: string; pattern?: RegExp };
+  header?: { name: string; value?: string; pattern?: Pattern };
   cookie?: string;
   /** Share of the remaining requests, from 0 to 1. */
   share: number;
