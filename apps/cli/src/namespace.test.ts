@@ -36,7 +36,7 @@ async function askedNamespace(t: TestContext, contextNamespace: string, ...argv:
     rmSync(home, { recursive: true });
   });
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const around = { home, proxies, path: "", dist: "/nowhere", isTerminal: false, command: "flotilla" };
+  const around = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "flotilla" };
   const code = await runProgram({ around, clock: systemClock, print: () => {}, tell: () => {} }, argv);
   assert.equal(code, 0);
   return asked;

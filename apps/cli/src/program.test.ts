@@ -16,7 +16,7 @@ async function cliIn(place: { removal?: string; dist?: string }, ...argv: string
   let text = "";
   const write = (part: string) => void (text += part);
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const around = { home, proxies, path: "", dist: "/nowhere", isTerminal: false, command: "./flotilla", ...place };
+  const around = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "./flotilla", ...place };
   return { code: await runProgram({ around, clock: systemClock, print: write, tell: write }, argv), text };
 }
 
