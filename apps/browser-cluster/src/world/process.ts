@@ -50,7 +50,9 @@ export class SimProcess {
       events.ended(cause);
     };
     const connection = network.dial(url, target, { ...events, ended }, this.enter);
-    this.connections.add(connection);
+    // A promise chain that was under way when the process was killed may still get here. Nobody would close its connection later.
+    if (this.kind === "ended") connection.close();
+    else this.connections.add(connection);
     return connection;
   };
 
