@@ -4,6 +4,8 @@
  * `@flotilla/testing/sim/clock.ts`.
  */
 export interface Clock {
+  /** True for the clock of a simulation, in which computing takes no time and nothing may wait for the real event loop. */
+  readonly isSimulated?: boolean;
   /** Wall-clock time in milliseconds since the Unix epoch. May jump. */
   now(): number;
   /** Monotonic time in milliseconds from an arbitrary origin; never goes back. */

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { pacer } from "./pacer.ts";
 import { apiRig } from "./testing/api.ts";
 
 /** Returns whether the event loop had a turn between the start of a dry run and its response. */
@@ -18,4 +19,9 @@ async function givesWay(step_ms: number): Promise<boolean> {
 test("a slow write lets other requests run between its steps, and a quick one doesn't wait", async () => {
   assert.equal(await givesWay(100), true);
   assert.equal(await givesWay(0), false);
+});
+
+test("a write in a simulation never waits for the real event loop", () => {
+  let now_ms = 0;
+  assert.equal(pacer({ isSimulated: true, monotonic: () => (now_ms += 100) })(), undefined);
 });

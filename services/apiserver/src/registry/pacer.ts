@@ -7,7 +7,8 @@ const SLICE_MS = 20;
  * Returns a function to await between the steps of a write. If the write has run for a while, the function lets the event loop serve other
  * requests first. So a large object blocks the server only for its longest step, not for the sum of its steps.
  */
-export function pacer(clock: Pick<Clock, "monotonic">): () => Promise<void> | undefined {
+export function pacer(clock: Pick<Clock, "monotonic" | "isSimulated">): () => Promise<void> | undefined {
+  if (clock.isSimulated) return () => undefined;
   let start_ms = clock.monotonic();
   const pause = async () => {
     // Two turns, because the first may end before the event loop has polled its sockets.

@@ -173,6 +173,7 @@ export type Timeline = Pick<Simulator, "now_ms" | "after" | "epoch_ms">;
 
 /** The clock of one process. It may run too fast or too slowly, and its wall clock may jump. Its timers end with the process. */
 export class SimulatorClock implements Clock {
+  readonly isSimulated = true;
   private readonly simulator: Timeline;
   private readonly timers = new Set<Timer>();
   private fault: ClockFault = { rate: 1, offset_ms: 0 };
