@@ -29,7 +29,7 @@ WORKDIR /src
 COPY --from=manifests /src ./
 RUN npm install --omit=dev --ignore-scripts --no-save
 COPY . .
-RUN node scripts/build.mjs
+RUN node tools/build.mjs
 
 FROM ${NODE_IMAGE} AS node
 

@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 IMAGE="${1:-flotilla/machine:dev}"
 NODE=node_modules/node/bin/node
 
-node scripts/start.mjs --prepare
+node tools/start.mjs --prepare
 command -v docker >/dev/null || { echo "docker not found; it is required to build the image" >&2; exit 1; }
 
 work=$(mktemp -d)

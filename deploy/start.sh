@@ -96,7 +96,7 @@ one_machine() {
   wait $machine
 }
 
-# flotillad reads the pipe (services/flotillad/src/switches). The kernel closes it when this container ends, however it ends.
+# flotillad reads the pipe (cluster/flotillad/src/switches). The kernel closes it when this container ends, however it ends.
 power_switch() {
   pipe=$PIPES/$1
   connect() { [ -p "$pipe" ] || mkfifo "$pipe"; exec 3<>"$pipe"; }

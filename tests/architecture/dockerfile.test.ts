@@ -15,7 +15,7 @@ test("Docker gets every file that deploy/Dockerfile copies", () => {
 });
 
 test("for another processor, this one installs the libraries and builds the sources", async () => {
-  const { crossBuilt } = await import(join(ROOT, "scripts/release/images.mjs"));
+  const { crossBuilt } = await import(join(ROOT, "tools/release/images.mjs"));
   const stages = [...crossBuilt(dockerfile).matchAll(/^FROM --platform=\$BUILDPLATFORM \S+ AS (\w+)$/gm)].map(([, stage]) => stage);
   assert.deepEqual(stages, ["manifests", "bundles"]);
 });

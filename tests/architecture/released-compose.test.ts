@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { parse } from "yaml";
 import { ROOT } from "../support/run.ts";
 
-const { releasedCompose } = createRequire(import.meta.url)("../../scripts/release/compose-file.mjs");
+const { releasedCompose } = createRequire(import.meta.url)("../../tools/release/compose-file.mjs");
 
 test("the docker-compose.yml of a release needs nothing but its image", () => {
   const text = releasedCompose(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), "flotilla/machine:0.2.0");

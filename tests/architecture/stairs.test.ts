@@ -117,10 +117,10 @@ test("each layer of the API server imports only lower layers", () => {
 });
 
 test("each layer of flotillad imports only lower layers, and only what their index names", () => {
-  assert.deepEqual(climbing("services/flotillad", FLOTILLAD), []);
-  const src = "services/flotillad/src";
+  assert.deepEqual(climbing("cluster/flotillad", FLOTILLAD), []);
+  const src = "cluster/flotillad/src";
   const past = shipped()
-    .filter(({ room }) => room === "services/flotillad")
+    .filter(({ room }) => room === "cluster/flotillad")
     .flatMap(arrowsOf)
     .filter(({ within, to, example }) => within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`))
     .map(({ example }) => example);

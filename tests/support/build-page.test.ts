@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 
-const { fill } = createRequire(import.meta.url)("../../scripts/build-page.mjs");
+const { fill } = createRequire(import.meta.url)("../../tools/build-page.mjs");
 
 test("a text that is put into a page stays as it is, also if it contains the word for another text", () => {
   assert.equal(fill("<p>PROGRAM</p><p>LABS</p>", { PROGRAM: "x+LABS/$&", LABS: "y" }), "<p>x+LABS/$&</p><p>y</p>");

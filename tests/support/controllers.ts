@@ -3,8 +3,8 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kubeconfigYaml } from "@flotilla/pki";
-import { nodeCommand } from "../../services/flotillad/src/install.ts";
-import type { BenchApiServer } from "../bench/api-server.ts";
+import { nodeCommand } from "../../cluster/flotillad/src/install.ts";
+import type { BenchApiServer } from "../perf/bench/api-server.ts";
 import { ROOT } from "./run.ts";
 
 export type Maker = "ours" | "upstream";

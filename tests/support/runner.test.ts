@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { ROOT, run } from "./run.ts";
 
-const { processorTime, readResults } = createRequire(import.meta.url)("../../scripts/results.mjs");
+const { processorTime, readResults } = createRequire(import.meta.url)("../../tools/results.mjs");
 const folder = mkdtempSync(join(tmpdir(), "flotilla-runner-"));
 after(() => rmSync(folder, { recursive: true }));
 
@@ -23,7 +23,7 @@ async function outcomes(...sources: string[]): Promise<string[]> {
     return file;
   });
   const { code } = await run(process.execPath, [
-    join(ROOT, "scripts/run-tests.mjs"),
+    join(ROOT, "tools/run-tests.mjs"),
     "--results",
     results,
     "--limit",
@@ -98,7 +98,7 @@ test("processor time is added up by kind, and what no test process has used belo
   const results = [
     ...used("services/etcd/src/simulation/bugs.test.ts", 1, 20),
     ...used("services/etcd/src/integration/etcdctl.test.ts", 1, 7),
-    ...used("tests/e2e/transcripts.test.ts", 2, 80),
+    ...used("tests/e2e/cluster/transcripts.test.ts", 2, 80),
     ...used("packages/api/src/quantity.test.ts", 1, 3),
   ];
   const lines = processorTime(results, 200).split("\n") as string[];

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/etcd/auth.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/etcd/auth.proto. DO NOT EDIT.
 import { MessageCodec } from "../../protobuf/message.ts";
 
 export const Permission_Type = { READ: 0, WRITE: 1, READWRITE: 2 } as const;

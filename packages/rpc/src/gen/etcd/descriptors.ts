@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs. DO NOT EDIT.
 
 /** A google.protobuf.FileDescriptorSet of proto/etcd, in base64. */
 export const ETCD_DESCRIPTORS =

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/etcd/kv.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/etcd/kv.proto. DO NOT EDIT.
 import { MessageCodec } from "../../protobuf/message.ts";
 
 export const Event_EventType = { PUT: 0, DELETE: 1 } as const;

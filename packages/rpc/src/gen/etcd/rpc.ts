@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/etcd/rpc.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/etcd/rpc.proto. DO NOT EDIT.
 import { Permission, UserAddOptions } from "./auth.ts";
 import { Event, KeyValue } from "./kv.ts";
 import { bidiStream, serverStream, unary } from "../../method.ts";

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/etcd/v3election.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/etcd/v3election.proto. DO NOT EDIT.
 import { KeyValue } from "./kv.ts";
 import { ResponseHeader } from "./rpc.ts";
 import { serverStream, unary } from "../../method.ts";

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/etcd/v3lock.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/etcd/v3lock.proto. DO NOT EDIT.
 import { ResponseHeader } from "./rpc.ts";
 import { unary } from "../../method.ts";
 import { MessageCodec } from "../../protobuf/message.ts";

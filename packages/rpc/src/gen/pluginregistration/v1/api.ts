@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/pluginregistration/v1/api.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/pluginregistration/v1/api.proto. DO NOT EDIT.
 import { unary } from "../../../method.ts";
 import { MessageCodec } from "../../../protobuf/message.ts";
 

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/flotilla/control/v1/agent.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/flotilla/control/v1/agent.proto. DO NOT EDIT.
 import { DnsFault, HttpFault, NetworkFault, StressFault } from "./control.ts";
 import { MessageCodec } from "../../../../protobuf/message.ts";
 

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/flotilla/control/v1/control.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/flotilla/control/v1/control.proto. DO NOT EDIT.
 import { FaultSet } from "./faults.ts";
 import { serverStream, unary } from "../../../../method.ts";
 import { MessageCodec } from "../../../../protobuf/message.ts";

@@ -1,4 +1,4 @@
-// Written by scripts/gen-rpc.mjs from proto/flotilla/raft/v1/raft.proto. DO NOT EDIT.
+// Written by tools/gen-rpc.mjs from proto/flotilla/raft/v1/raft.proto. DO NOT EDIT.
 import { bidiStream, clientStream, unary } from "../../../../method.ts";
 import { MessageCodec } from "../../../../protobuf/message.ts";
 

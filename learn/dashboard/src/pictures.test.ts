@@ -1,0 +1,86 @@
+// Compares each view of the page with the picture of it in learn/dashboard/pictures, and looks for barriers in it.
+// UPDATE_TESTDATA=1 writes the pictures again. Look at them afterwards.
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { barriersIn } from "@flotilla/testing/accessibility.ts";
+import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
+import { builtPage } from "@flotilla/testing/programs.ts";
+import type { Browser, Page } from "playwright-core";
+import { serveFake } from "./testing/fake-server.ts";
+import { checkPicture } from "./testing/pictures/check.ts";
+import { useOwnFonts } from "./testing/pictures/fonts.ts";
+import { SCENES, type Scene } from "./testing/pictures/scenes.ts";
+
+const FOLDER = builtPage();
+const START = Date.UTC(2026, 0, 2, 3, 4, 5);
+const SIZE = { controlPlanes: 3, workers: 3, podsPerWorker: 4 };
+const SCREEN = { width: 1200, height: 750 };
+const PHONE = { width: 390, height: 844 };
+/** On a busy machine, a browser may take long for each step. */
+const LIMIT_MS = 180_000;
+/**
+ * Messages disappear after 15 seconds. On a busy machine that can be before the second picture of a view, so timers that take this
+ * long never end.
+ */
+const ENDLESS_MS = 10_000;
+
+let browser: Browser;
+let pages: Pages;
+before(async () => {
+  browser = await launchBrowser();
+  const settings = { locale: "en-US", timezoneId: "UTC", reducedMotion: "reduce" } as const;
+  pages = new Pages(browser, settings, async (page) => {
+    page.setDefaultTimeout(LIMIT_MS);
+    await useOwnFonts(page);
+  });
+});
+after(() => browser?.close());
+
+describe("each view looks as it should, and has no barriers", { concurrency: 2 }, () => {
+  for (const scene of SCENES) test(scene.name, () => pages.lend((page) => picture(page, scene)));
+});
+
+async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }: Scene): Promise<void> {
+  const server = await serveFake(FOLDER, size, 0, START);
+  try {
+    server.pass(20_000);
+    server.cluster.act({ action: "kill", target: "etcd-leader" });
+    server.pass(15_000);
+    prepare?.(server);
+    await page.setViewportSize(SCREEN);
+    await page.emulateMedia({ colorScheme: "light" });
+    await page.clock.setFixedTime(server.now());
+    await page.goto(server.url);
+    await dropLongTimers(page);
+    await page.locator(".machine").first().waitFor();
+    await show?.(page, server);
+    const look = async (rules?: string[]): Promise<string[]> => (process.env["UPDATE_TESTDATA"] ? [] : barriersIn(page, rules));
+    const check = (variant: string) => checkPicture(`${name}-${variant}`, () => page.screenshot());
+    await check("light");
+    const barriers = await look();
+    await page.emulateMedia({ colorScheme: "dark" });
+    await check("dark");
+    barriers.push(...(await look(["color-contrast"])));
+    if (isMain) await checkMain(page, check);
+    assert.deepEqual(barriers, []);
+  } finally {
+    server.close();
+  }
+}
+
+/** This must come after the page has loaded, because Playwright's clock replaces `setTimeout` while it loads. */
+function dropLongTimers(page: Page): Promise<void> {
+  return page.evaluate((endless_ms) => {
+    const { setTimeout } = globalThis;
+    const shortOnly = (run: () => void, ms = 0, ...more: []) => (ms < endless_ms ? setTimeout(run, ms, ...more) : 0);
+    globalThis.setTimeout = shortOnly as typeof setTimeout;
+  }, ENDLESS_MS);
+}
+
+async function checkMain(page: Page, check: (variant: string) => Promise<void>): Promise<void> {
+  await page.emulateMedia({ colorScheme: "light" });
+  await page.getByRole("combobox", { name: "Language" }).selectOption("es");
+  await check("spanish");
+  await page.setViewportSize(PHONE);
+  await check("phone");
+}

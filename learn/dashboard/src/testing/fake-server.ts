@@ -1,0 +1,265 @@
+// Serves the built page with a pretended cluster, in the way in which flotillad does it. To work on the page, run this file and open
+// the address that it prints. Arguments are the numbers of control planes, workers, and pods on each worker.
+import { spawn } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { extname, join } from "node:path";
+import { text } from "node:stream/consumers";
+import { applyFrame, type ClusterEvent, type Explanation, type Frame, type Key, type Table } from "@flotilla/recording";
+import { type WebSocket, WebSocketServer } from "ws";
+import { FakeCluster, type FakeSize } from "./fake-cluster.ts";
+import { FakeExperiments } from "./fake-experiments.ts";
+import { FakeLabs } from "./fake-labs.ts";
+import { FakeObjects } from "./fake-objects.ts";
+
+/** What `flotilla why` says about a pod whose image doesn't exist. */
+const explain = (name: string): Explanation[] => [
+  {
+    object: `pod/${name || "web-1"}`,
+    namespace: "default",
+    weight: "problem",
+    text: { en: "Its image web:v9 can't be pulled.", es: "Su imagen web:v9 no se puede descargar." },
+    evidence: [{ kind: "event", name: "Failed", text: 'Failed to pull image "web:v9": not found' }],
+    alike: 1,
+    next: `kubectl describe pod ${name || "web-1"}`,
+  },
+];
+
+const POLICY =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
+const FRAME_MS = 200;
+/** So many tables of the past are kept. */
+const TABLES = 3000;
+
+export interface FakeServer {
+  url: string;
+  cluster: FakeCluster;
+  objects: FakeObjects;
+  experiments: FakeExperiments;
+  labs: FakeLabs;
+  /** Unix milliseconds. */
+  now(): number;
+  /** Lets time pass, if the server has a time of its own. */
+  pass(ms: number): void;
+  /** Ends all connections, as a restart of flotillad does. */
+  disconnect(): void;
+  close(): void;
+}
+
+/** @param start if given, the cluster begins at this time, which stands still until somebody calls `pass` */
+export async function serveFake(folder: string, size: FakeSize, port = 0, start?: number): Promise<FakeServer> {
+  const world = new World(size, start);
+  const { cluster, objects, labs, experiments } = world;
+  const sockets = new WebSocketServer({ noServer: true });
+  const server = createServer(async (request, response) => {
+    const url = new URL(request.url!, "http://localhost");
+    if (url.pathname === "/" || url.pathname.startsWith("/assets/")) return sendFile(folder, url.pathname, response);
+    const found = await answer(world, request, url);
+    response.statusCode = !found ? 404 : 200;
+    response.end(typeof found === "string" ? found : JSON.stringify(found || { message: "there is no such thing" }));
+  });
+  server.on("upgrade", (request, socket, head) =>
+    sockets.handleUpgrade(request, socket, head, (client) => {
+      if (request.url!.startsWith("/terminal")) return runShell(client);
+      if (request.url!.startsWith("/labs")) return labs.connect(client, request.url!.endsWith("=es") ? "es" : "en");
+      world.follow(client);
+    }),
+  );
+  await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
+  const disconnect = () => {
+    for (const client of sockets.clients) client.terminate();
+  };
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    ...{ cluster, objects, experiments, labs, disconnect },
+    now: () => world.now(),
+    pass: (ms) => world.pass(ms),
+    close() {
+      world.stop();
+      disconnect();
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+/** The pretended cluster, what happened in it, and who looks at it. */
+class World {
+  readonly cluster: FakeCluster;
+  readonly objects = new FakeObjects();
+  readonly labs = new FakeLabs();
+  readonly experiments = new FakeExperiments(() => this.now());
+  readonly begun: number;
+  readonly events: ClusterEvent[] = [];
+  private readonly past: { at: number; table: Table }[] = [];
+  private readonly tables_max: number;
+  private readonly streams = new Set<WebSocket>();
+  private readonly timer: NodeJS.Timeout | undefined;
+  private ownTime: number | undefined;
+
+  constructor(size: FakeSize, start: number | undefined) {
+    this.ownTime = start;
+    this.begun = this.now();
+    this.cluster = new FakeCluster(this.begun, size);
+    this.tables_max = TABLES / Math.ceil(size.workers / 50);
+    if (start === undefined) this.timer = setInterval(() => this.step(), FRAME_MS);
+  }
+
+  now(): number {
+    return this.ownTime ?? Date.now();
+  }
+
+  pass(ms: number): void {
+    if (this.ownTime === undefined) throw new Error("this server has the time of the machine");
+    for (const end = this.ownTime + ms; this.ownTime < end; ) {
+      this.ownTime = Math.min(end, this.ownTime + FRAME_MS);
+      this.step();
+    }
+  }
+
+  private step(): void {
+    const frame = this.cluster.step(this.now());
+    this.events.push(...frame.events);
+    this.past.push({ at: frame.at, table: this.cluster.table });
+    if (this.past.length > this.tables_max) this.past.shift();
+    for (const socket of this.streams) socket.send(JSON.stringify(frame));
+  }
+
+  /** Sends the cluster as it is now, and then its changes. */
+  follow(client: WebSocket): void {
+    client.send(JSON.stringify(full(this.now(), this.cluster.table)));
+    this.streams.add(client);
+    client.on("close", () => this.streams.delete(client));
+  }
+
+  tableAt(at: number): Table {
+    return this.past.findLast((old) => old.at <= at)?.table ?? this.past[0]?.table ?? this.cluster.table;
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+}
+
+const full = (at: number, table: Table): Frame => ({ at, full: true, entries: Object.fromEntries(table), events: [] });
+
+/** Answers a request as flotillad does. Returns undefined if there is no such thing. */
+async function answer(world: World, request: IncomingMessage, url: URL): Promise<unknown> {
+  const route = `${request.method} ${url.pathname.split("/")[1]}`;
+  const value = (name: string) => url.searchParams.get(name) ?? "";
+  const body = async () => JSON.parse(await text(request));
+  return (
+    answerAboutPast(world, route, value) ??
+    (await answerAboutObjects(world.objects, route, value, body)) ??
+    (await answerAboutExperiments(world.experiments, route, body)) ??
+    (await breakAndHeal(world.cluster, route, url, body))
+  );
+}
+
+type Value = (name: string) => string;
+type Body = () => Promise<any>;
+
+function answerAboutPast(world: World, route: string, value: Value): unknown {
+  const at = Number(value("at")) || world.now();
+  switch (route) {
+    case "GET history": {
+      const events = world.events.filter((event) => event.at >= Number(value("from")) && event.at < Number(value("to")));
+      return { start: world.begun, events, thinned: false };
+    }
+    case "GET table":
+      return full(at, world.tableAt(at));
+    case "GET object": {
+      const status = applyFrame(world.tableAt(at), { at, entries: {}, events: [] }).get(value("key") as Key);
+      return { apiVersion: "v1", kind: "Object", metadata: { name: value("key") }, status };
+    }
+    case "GET trace":
+      return world.cluster.traces.get(value("request"));
+    case "GET logs":
+      return value("key").startsWith("process/") ? `I1220 01:02:03 ${value("key")} is running\n` : undefined;
+    case "GET lines": {
+      // One line each second.
+      const until = Number(value("until") || world.now());
+      const seconds = Array.from({ length: 30 }, (_, i) => Math.floor(until / 1000) - 29 + i);
+      return seconds.map((second) => ({ at: second * 1000, text: `${value("key")} works, second ${second}` }));
+    }
+  }
+}
+
+async function answerAboutObjects(objects: FakeObjects, route: string, value: Value, body: Body): Promise<unknown> {
+  switch (route) {
+    case "GET kinds":
+      return { done: objects.kinds() };
+    case "GET list":
+      return { done: objects.list(value("type")) };
+    case "GET yaml":
+      return { done: objects.yaml(value("type"), value("name"), value("values") === "true") };
+    case "GET why":
+      return explain(value("name"));
+    case "POST edit":
+      return objects.edit(await body());
+    case "POST apply":
+      return objects.apply((await body()).text);
+  }
+}
+
+async function answerAboutExperiments(experiments: FakeExperiments, route: string, body: Body): Promise<unknown> {
+  switch (route) {
+    case "GET experiments":
+      return experiments.files();
+    case "GET experiment":
+      return experiments.look();
+    case "POST experiment":
+      return experiments.start(await body());
+    case "DELETE experiment":
+      return experiments.finish("aborted");
+    case "GET reports":
+      return experiments.reports();
+  }
+}
+
+async function breakAndHeal(cluster: FakeCluster, route: string, url: URL, body: Body): Promise<unknown> {
+  switch (route) {
+    case "POST act": {
+      const asked = await body();
+      return cluster.act(asked) && { command: `flotilla ${asked.action} ${asked.target}`, message: `${asked.target}: ${asked.action}` };
+    }
+    case "POST faults": {
+      const { action, targets, ...rest } = await body();
+      cluster.inject({ action, targets, ...rest });
+      return { command: `flotilla fault ${action} ${targets.join(" ")}`, message: `${action} ${targets.join(" – ")}` };
+    }
+    case "DELETE faults": {
+      const [, , id] = url.pathname.split("/");
+      cluster.heal(id && `fault/${id}`);
+      return { command: `flotilla heal ${id ?? ""}`.trim(), message: "healed" };
+    }
+  }
+}
+
+function sendFile(folder: string, path: string, response: ServerResponse): void {
+  const file = join(folder, path === "/" ? "index.html" : path);
+  if (!existsSync(`${file}.br`)) {
+    response.writeHead(404).end();
+    return;
+  }
+  response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "", "content-encoding": "br", "content-security-policy": POLICY });
+  response.end(readFileSync(`${file}.br`));
+}
+
+/** A real shell, but without a terminal device, so that it only echoes what the browser sends. */
+function runShell(client: WebSocket): void {
+  const shell = spawn("cat", { stdio: "pipe" });
+  // Colours with 24 bits are styles of single elements, which a strict Content-Security-Policy refuses as attributes.
+  client.send(Buffer.from("\x1b[38;2;20;160;90m$ \x1b[0m"));
+  client.on("message", (data: Buffer, binary: boolean) => binary && shell.stdin.write(data));
+  shell.stdout.on("data", (data: Buffer) => client.send(data));
+  client.on("close", () => shell.kill());
+}
+
+if (import.meta.main) {
+  const [controlPlanes = 3, workers = 3, podsPerWorker = 5, port = 7099] = process.argv.slice(2).map(Number);
+  // There is no `await` here, because files with one at their top level can't be loaded by tests, see tools/test-files.mjs.
+  void serveFake("dist/dashboard", { controlPlanes, workers, podsPerWorker }, port).then(({ url }) => process.stdout.write(`${url}\n`));
+}

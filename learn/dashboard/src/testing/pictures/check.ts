@@ -1,0 +1,71 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import pixelmatch from "pixelmatch";
+import { PNG } from "pngjs";
+import { differenceOf, LIMIT } from "./compare.ts";
+import { writeSmall } from "./small-png.ts";
+
+const ROOM = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
+const ROOT = dirname(dirname(ROOM));
+/** The pictures as they should be. */
+const FOLDER = join(ROOM, "pictures");
+/** Pictures that differ are written here. */
+const DIFFERENT = join(ROOT, "dist/pictures");
+const RENEW = "UPDATE_TESTDATA=1 node --test learn/dashboard/src/pictures.test.ts";
+const WAIT_MS = 180_000;
+const PAUSE_MS = 100;
+
+/**
+ * Checks that the page looks as in the picture with this name. With UPDATE_TESTDATA=1, writes that picture.
+ * @param take makes a picture of the page, which may still be loading
+ */
+export async function checkPicture(name: string, take: () => Promise<Buffer>): Promise<void> {
+  const file = join(FOLDER, `${name}.png`);
+  if (process.env["UPDATE_TESTDATA"]) {
+    mkdirSync(FOLDER, { recursive: true });
+    return writeFileSync(file, writeSmall(await settled(take)));
+  }
+  const expected = PNG.sync.read(readFileSync(file));
+  const [seen, difference] = [join(DIFFERENT, `${name}.png`), join(DIFFERENT, `${name}-difference.png`)];
+  const end = performance.now() + WAIT_MS;
+  let taken: Buffer;
+  let differs: number;
+  do {
+    taken = await take();
+    differs = differenceOf(expected, PNG.sync.read(taken));
+    if (differs <= LIMIT) {
+      for (const old of [seen, difference]) rmSync(old, { force: true });
+      return;
+    }
+    await delay(PAUSE_MS); // the page needs the processor to finish
+  } while (performance.now() < end);
+  mkdirSync(DIFFERENT, { recursive: true });
+  writeFileSync(seen, taken);
+  writeFileSync(difference, differenceBetween(expected, PNG.sync.read(taken)));
+  const [was, is] = [file, seen].map((path) => relative(ROOT, path));
+  throw new Error(`the page no longer looks as in ${was} but as in ${is} (${differs}). If it should, run ${RENEW}`);
+}
+
+/** The time axis is drawn once a second. */
+const REST_MS = 1200;
+
+/** Repeats until two pictures are the same. */
+async function settled(take: () => Promise<Buffer>): Promise<PNG> {
+  let last = await take();
+  for (;;) {
+    await delay(REST_MS);
+    const next = await take();
+    if (next.equals(last)) return PNG.sync.read(next);
+    last = next;
+  }
+}
+
+function differenceBetween(a: PNG, b: PNG): Buffer {
+  if (a.width !== b.width || a.height !== b.height) return PNG.sync.write(b);
+  const { width, height } = a;
+  const picture = new PNG({ width, height });
+  pixelmatch(a.data, b.data, picture.data, width, height);
+  return PNG.sync.write(picture);
+}

@@ -1,0 +1,285 @@
+// Opens the site as a reader does: from a plain file server, below a path, in a real browser.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { eventually } from "@flotilla/testing";
+import { barriersIn } from "@flotilla/testing/accessibility.ts";
+import { launchBrowser } from "@flotilla/testing/browser.ts";
+import { buildSite } from "@flotilla/testing/programs.ts";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { DEPLOYMENT } from "./testing/deployment.ts";
+import { serveFolder } from "./testing/serve.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const LIMIT_BYTES = 1_000_000;
+/** On a busy machine, a browser may take long for each step. */
+const LIMIT_MS = 180_000;
+
+const REQUEST_PEM = `-----BEGIN CERTIFICATE REQUEST-----
+MIGNMEECAQAwDjEMMAoGA1UEAwwDYWRhMCowBQYDK2VwAyEAdvZvcUH/HyI8CPOC
+gL/w7e01wmSi7sBXNty8Z3U9GYqgADAFBgMrZXADQQCPkzUKNrnYOUGc4k6jvLhf
+QiShWmhfIXvKxAM4bggp7YMyxMwxB1YeH+JZwjeVJRh7MoXEvwDH2Yt0wF2W9GgF
+-----END CERTIFICATE REQUEST-----`;
+const SIGNING_REQUEST = {
+  apiVersion: "certificates.k8s.io/v1",
+  kind: "CertificateSigningRequest",
+  metadata: { name: "ada" },
+  spec: { request: btoa(REQUEST_PEM), signerName: "example.com/users", usages: ["client auth"] },
+};
+
+const folder = mkdtempSync(join(tmpdir(), "flotilla-site-"));
+let site: Awaited<ReturnType<typeof serveFolder>>;
+let browser: Browser;
+before(async () => {
+  buildSite(folder);
+  site = await serveFolder(folder, "/below/");
+  browser = await launchBrowser();
+});
+after(async () => {
+  await browser?.close();
+  site?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** The page of a browser that can't keep a site for later. Keeping it takes as much processor time as a third of the cluster's start. */
+const KEEPS_NOTHING = 'Object.defineProperty(Navigator.prototype, "serviceWorker", { value: undefined })';
+
+/**
+ * Opens a page of the site in a window of its own. Whatever the page complains about must be expected in the end.
+ * @param options with `serviceWorkers: "allow"`, the browser keeps the site for later
+ */
+async function open(path = "", options: BrowserContextOptions = {}): Promise<{ page: Page; complaints: string[] }> {
+  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
+  if (options.serviceWorkers !== "allow") await context.addInitScript(KEEPS_NOTHING);
+  const page = await context.newPage();
+  page.setDefaultTimeout(LIMIT_MS);
+  const complaints: string[] = [];
+  page.on("console", (message) => complaints.push(message.text()));
+  page.on("pageerror", (error) => complaints.push(String(error)));
+  page.on(
+    "request",
+    (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(site.address) || complaints.push(request.url()),
+  );
+  await page.goto(site.address + path);
+  return { page, complaints };
+}
+
+const shows = (page: Page, what: string, text: RegExp) =>
+  eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), LIMIT_MS);
+
+/** Returns who leads the store. In a busy browser, it may take a moment until somebody does. */
+async function leaderOn(page: Page): Promise<string> {
+  const named = await eventually(
+    "the headline names a leader",
+    async () => /^(?:etcd leader|Líder de etcd): (cp\d)/.exec((await page.locator(".headline h1").textContent()) ?? ""),
+    LIMIT_MS,
+  );
+  return named[1]!;
+}
+
+test("all scripts of the site together have less than 1 MB", () => {
+  const scripts = readdirSync(join(folder, "assets")).filter((name) => name.endsWith(".js.br"));
+  const bytes = scripts.reduce((sum, name) => sum + statSync(join(folder, "assets", name)).size, 0);
+  assert.ok(scripts.length > 0 && bytes < LIMIT_BYTES, `${bytes} bytes`);
+});
+
+test("a cluster starts in the tab, gets a new leader after a click, and runs pods", async () => {
+  const { page, complaints } = await open();
+  await shows(page, ".headline", /3\/3 members healthy/);
+  const leader = await leaderOn(page);
+  await page.getByRole("button", { name: "Kill the etcd leader" }).click();
+  await eventually(
+    "another member leads",
+    async () => {
+      const [now] = /(?<=etcd leader: )cp\d/.exec((await page.locator(".headline").textContent()) ?? "") ?? [];
+      return now !== undefined && now !== leader;
+    },
+    LIMIT_MS,
+  );
+  await page.getByRole("button", { name: "Objects" }).click();
+  await page.getByRole("button", { name: "New from YAML" }).click();
+  await page.getByRole("textbox", { name: "New from YAML" }).fill(DEPLOYMENT);
+  await page.getByRole("button", { name: "Apply", exact: true }).click();
+  await eventually("three pods run", async () => (await page.locator(".pod[data-state=ready]").count()) === 3, LIMIT_MS);
+  await page.getByRole("button", { name: "Terminal" }).click();
+  await shows(page, ".xterm-rows", /\$ /);
+  await page.keyboard.type("kubectl get pods\n");
+  await shows(page, ".xterm-rows", /web-\w+-\w+ +1\/1 +Running/);
+  // A real API server checks this kind with Node's cryptography, which a browser doesn't have.
+  await page.keyboard.type(`echo '${JSON.stringify(SIGNING_REQUEST)}' | kubectl create -f -\n`);
+  await shows(page, ".xterm-rows", /certificatesigningrequest\S+\/ada created/);
+  assert.deepEqual(complaints, []);
+  await page.context().close();
+});
+
+test("a newcomer sees by a few clicks why two of three machines must agree", async () => {
+  const { page, complaints } = await open();
+  const guide = page.getByRole("region", { name: "Why does etcd need a quorum?" });
+  const step = async (button: string | RegExp, shown: RegExp) => {
+    await guide.getByRole("button", { name: button }).click();
+    await guide.getByText(shown).waitFor();
+  };
+  const next = () => guide.getByRole("button", { name: "Next" }).click();
+  await step("Start three web servers", /Three web servers are now running/);
+  await next();
+  await step(/^Stop cp\d$/, /is the new leader. It won the election with two of three votes/);
+  await next();
+  await step("No, it stops", /You were right: it stops/);
+  await next();
+  await step(/^Isolate cp\d$/, /The cluster is now partitioned/);
+  await next();
+  await step(/^Reconnect cp\d$/, /Any two quorums share at least one member/);
+  await eventually("all machines run", async () => (await page.locator(".machine[data-state=running]").count()) === 6, LIMIT_MS);
+  assert.deepEqual(complaints, []);
+  await page.context().close();
+});
+
+test("on a phone, everything fits, and a lab is visible together with its terminal", async () => {
+  const { page } = await open("", { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true });
+  await shows(page, ".headline", /3\/3 members healthy/);
+  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
+  await page.getByRole("button", { name: "Labs" }).tap();
+  await page.getByRole("button", { name: /^Start: etcd leader election/ }).tap();
+  await shows(page, ".lab", /Step 1 of/);
+  await shows(page, ".xterm-rows", /\$ /);
+  const [lab, terminal] = await Promise.all([".details", ".terminals"].map((part) => page.locator(part).boundingBox()));
+  assert.ok(lab!.height > 300 && terminal!.height > 300 && lab!.y + lab!.height <= terminal!.y + 1, JSON.stringify({ lab, terminal }));
+  assert.deepEqual(await barriersIn(page), []);
+  await page.context().close();
+});
+
+test("a lab is played in Spanish with the keyboard, and the browser keeps what was reached", async () => {
+  const { page, complaints } = await open("", { locale: "es-ES", acceptDownloads: true });
+  await shows(page, ".headline", /Líder de etcd: cp/);
+  const press = async (name: string | RegExp) => {
+    await page.getByRole("button", { name }).first().focus();
+    await page.keyboard.press("Enter");
+  };
+  await press("Prácticas");
+  await shows(page, ".details", /31\. .*Algunas prácticas necesitan nodos reales/s);
+  await press(/^Empezar: Elección de líder en etcd/);
+  await shows(page, ".lab", /Paso 1 de 4: Encuentra al líder/);
+  const leader = await leaderOn(page);
+  await page.getByRole("textbox", { name: /líder/ }).focus();
+  await page.keyboard.type(`${leader}\n`);
+  await shows(page, ".lab", /Paso 2 de 4: Predice/);
+  await press("Terminar la práctica");
+  await shows(page, ".details", /1 de 4 pasos hechos/);
+  const download = page.waitForEvent("download");
+  await press("Guardar mis resultados");
+  const { kind, runs } = JSON.parse(readFileSync(await (await download).path(), "utf8"));
+  assert.deepEqual([kind, runs.length], ["LabResults", 1]);
+  await page.reload();
+  await shows(page, ".headline", /Líder de etcd: cp/);
+  await press("Prácticas");
+  await shows(page, ".details", /1 de 4 pasos hechos/);
+  assert.deepEqual(complaints, []);
+  await page.context().close();
+});
+
+test("a link brings a question and faults, and a saved file goes on without a server, as often as it is saved", async () => {
+  const scenario = encodeURIComponent("{question: What is missing?, steps: [stop worker2]}");
+  const { page, complaints } = await open(`#scenario=${scenario}`, { acceptDownloads: true });
+  await shows(page, ".asked", /What is missing\?/);
+  const isBroken = () => page.locator(".machine[data-machine=worker2][data-state=dead]").waitFor();
+  await isBroken();
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByRole("button", { name: "Create link" }).click();
+  const link = await page.getByRole("textbox", { name: "Share" }).inputValue();
+  assert.match(link, new RegExp(`^${site.address}#scenario=[\\w-]{20,200}$`));
+  const files = ["first", "second"].map((name) => join(folder, `${name}.html`));
+  for (const file of files) {
+    const saving = page.waitForEvent("download");
+    await page.getByRole("link", { name: "Save as a file" }).click();
+    await (await saving).saveAs(file);
+    await page.goto(pathToFileURL(file).href);
+    await shows(page, ".headline", /etcd leader: cp\d/);
+    await isBroken();
+  }
+  await page.getByRole("button", { name: "Labs" }).click();
+  await shows(page, ".details", /etcd leader election/);
+  assert.deepEqual(
+    complaints,
+    files.map((file) => pathToFileURL(file).href),
+    "each file loads nothing but itself",
+  );
+  await page.context().close();
+});
+
+test("two tabs don't disturb each other", async () => {
+  const { page: first, complaints } = await open();
+  const second = await first.context().newPage();
+  second.setDefaultTimeout(LIMIT_MS);
+  await second.goto(site.address);
+  for (const page of [first, second]) {
+    await shows(page, ".headline", /3\/3 members healthy/);
+    await page.getByRole("button", { name: "Labs" }).click();
+    await page.getByRole("button", { name: /^Start: etcd leader election/ }).click();
+    await shows(page, ".lab", /Step 1 of/);
+  }
+  await second.locator(".machine[data-machine=worker1] .machine-name").click();
+  await second.getByRole("button", { name: "Stop", exact: true }).click();
+  await second.locator(".machine[data-machine=worker1][data-state=dead]").waitFor();
+  assert.equal(await first.locator(".machine[data-machine=worker1]").getAttribute("data-state"), "running");
+  assert.deepEqual(complaints, []);
+  await first.context().close();
+});
+
+test("after the first visit, the site opens without a server", async () => {
+  const { page } = await open("", { serviceWorkers: "allow" });
+  await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
+  await page.context().setOffline(true);
+  await page.goto(`${site.address}example.html`);
+  await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
+  await page.getByRole("link", { name: "The documentation" }).click();
+  await page.getByRole("heading", { name: "Scenarios" }).waitFor();
+  await page.context().close();
+});
+
+test("nothing on the site's pages keeps anybody with a keyboard or a screen reader out", async () => {
+  const { page } = await open("#scenario=question: Who leads?");
+  await shows(page, ".headline", /3\/3 members healthy/);
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByRole("button", { name: "Create link" }).click();
+  await page.getByRole("textbox", { name: "Share" }).waitFor();
+  assert.deepEqual(await barriersIn(page), []);
+  for (const path of ["example.html", "docs/index.html", "docs/site.html"]) {
+    await page.goto(site.address + path);
+    assert.deepEqual(await barriersIn(page), [], path);
+  }
+  await page.context().close();
+});
+
+/** Keeps the page's workers, so that the test can ask the cluster, too. */
+const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
+/** Asks the cluster for the states that it has noted. */
+const STATES = `new Promise((resolve) => {
+  cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(JSON.parse(data.text)));
+  cluster.postMessage({ kind: "request", id: -1, method: "GET", path: "states" });
+})`;
+
+test("with a seed, a scenario ends in the same states on the page as with `npm run sim`", async () => {
+  const scenario =
+    "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
+  const simulated = execFileSync(process.execPath, [join(ROOT, "tools/sim.mjs"), "--scenario", scenario, "--seconds", "21"], {
+    encoding: "utf8",
+  });
+  const { page } = await open("docs/index.html");
+  await page.addInitScript(KEEP_WORKERS);
+  await page.goto(`${site.address}#scenario=${encodeURIComponent(scenario)}`);
+  let states: string[] = [];
+  await eventually(
+    "20 seconds have passed",
+    async () => {
+      states = await page.evaluate(STATES);
+      return states.length >= 2;
+    },
+    LIMIT_MS,
+  );
+  assert.deepEqual(["seed 5", ...states.slice(0, 2)], simulated.trim().split("\n"));
+  await page.context().close();
+});

@@ -1,0 +1,40 @@
+// Plays the solutions of all labs and the recorded sessions of the real kubectl in the cluster of a browser's tab, in Chromium and Firefox.
+// This takes some minutes, so `npm test` plays them without a browser, and `npm test -- --suite browsers` does this.
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { noFirefox } from "@flotilla/testing/firefox.ts";
+import type { CommandOutput, GivenCommand } from "../../../learn/playground/src/testing/command-cluster.ts";
+import { LabCluster } from "../../../learn/playground/src/testing/lab-cluster.ts";
+import { labFiles } from "../../../learn/playground/src/testing/lab-files.ts";
+import { openWorkerTab, type WorkerTab } from "../../../learn/playground/src/testing/worker-tab.ts";
+import { playSession, SESSIONS } from "./sessions.ts";
+
+const PLAYS_LABS = join(import.meta.dirname, "../../../learn/playground/src/testing/lab-worker.ts");
+const RUNS_COMMANDS = join(import.meta.dirname, "../../../learn/playground/src/testing/command-worker.ts");
+const files = labFiles();
+const sessions = readdirSync(SESSIONS).sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
+const labs = (await LabCluster.start(1, files)).labs([]);
+
+for (const browser of ["chromium", "firefox"] as const)
+  describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
+    describe("labs", () => {
+      let tab: WorkerTab;
+      before(async () => {
+        tab = await openWorkerTab(browser, PLAYS_LABS, { "labs.json": JSON.stringify(files) });
+      });
+      after(() => tab?.close());
+      for (const lab of labs) test(lab, async () => assert.equal(await tab.ask(lab), ""));
+    });
+
+    describe("recorded sessions", () => {
+      let tab: WorkerTab;
+      before(async () => {
+        tab = await openWorkerTab(browser, RUNS_COMMANDS);
+      });
+      after(() => tab?.close());
+      const run = async (given: GivenCommand) => JSON.parse(await tab.ask(JSON.stringify(given))) as CommandOutput;
+      for (const session of sessions) test(session, async (t) => t.diagnostic(`${await playSession(session, run)} steps print the same`));
+    });
+  });

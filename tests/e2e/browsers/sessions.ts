@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import type { CommandOutput, GivenCommand } from "../../../learn/playground/src/testing/command-cluster.ts";
+import { normalize, readTranscript } from "../../support/transcript.ts";
+
+/** The recorded sessions of the real kubectl. */
+export const SESSIONS = join(import.meta.dirname, "../cluster/sessions");
+
+/** Commands that can't be played in a browser's tab, or print something else there, each with the reason. */
+const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[] = [
+  [/\bawk\b|openssl|nc 127\.0\.0\.1|logs web --timestamps/, "its shells have no awk, openssl and ln, and nc doesn't end with its input"],
+  [/-v=6| 0:8080|kubectl (debug|proxy|certificate)/, "our kubectl doesn't have this"],
+  [/app!=web|kubectl cp web:\/d|describe pod web/, "they see what `kubectl debug` has made"],
+  [/csr|auth whoami|create token|--token=wrong|get secrets$|root-ca|service,configmap --all/, "the cluster has no certificates"],
+  [/k8s-app=kube-dns|api-versions|api-resources --namespaced|cluster-info|get namespaces$/, "it is another cluster, without add-ons"],
+  [/get nodes$|drain worker1|Unschedulable|kubectl run again/, "it has more machines, and a new one first pulls the image"],
+  [/--raw .*proxy|loadBalancer/, "nothing outside of the cluster can be reached, and nothing is in front of it"],
+];
+
+/**
+ * Plays a session with the terminal of a browser's tab. What it can do must print the same as the real kubectl.
+ * @returns how many steps that were
+ */
+export async function playSession(session: string, run: (given: GivenCommand) => Promise<CommandOutput>): Promise<number> {
+  const namespace = `demo-${Number.parseInt(session, 10)}`;
+  await run({ namespace, command: `kubectl create namespace ${namespace}` });
+  const steps = readTranscript(join(SESSIONS, session)).filter(({ command }) => !DIFFERENCES.some(([pattern]) => pattern.test(command)));
+  for (const { command, answers } of steps) {
+    const { output, code } = await run({ namespace, command: command.replace(/\bdemo\b/g, namespace) });
+    const printed = (code === 0 ? output : `${output.trimEnd()}\n(exit ${code})`).replaceAll(namespace, "demo");
+    // The recorded cluster has only one worker.
+    assert.equal(normalize(printed.replace(/\bworker\d\b/g, "worker1")), answers.get(""), `$ ${command}`);
+  }
+  await run({ namespace, command: "kubectl delete deployments,replicasets,pods --all --force" });
+  return steps.length;
+}

@@ -1,0 +1,115 @@
+// What the site promises must be so in every browser. It comes from a plain file server. `npm test` checks most of it in Chromium.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import { noFirefox } from "@flotilla/testing/firefox.ts";
+import { buildSite } from "@flotilla/testing/programs.ts";
+import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
+import { openTab, type Tab } from "../../../learn/playground/src/testing/tab.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+/** On a busy machine, a browser may take long for each step. */
+const LIMIT_MS = 180_000;
+
+const folder = mkdtempSync(join(tmpdir(), "flotilla-browsers-"));
+before(() => void buildSite(folder));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Waits until a part of the page has a text. */
+const shows = (tab: Tab, part: string, text: RegExp) =>
+  eventually(
+    `${part} shows ${text}`,
+    async () => text.test(await tab.evaluate(`document.querySelector("${part}")?.textContent`)),
+    LIMIT_MS,
+  );
+
+/** Clicks on the first button whose name begins with a text, as soon as there is one. */
+const click = (tab: Tab, name: string) =>
+  eventually(`there is a button "${name}"`, async () => (await tab.evaluate(CLICK.replace("NAME", name))) === "true", LIMIT_MS);
+const CLICK = `(() => {
+  const button = [...document.querySelectorAll("button")].find((one) => (one.ariaLabel ?? one.textContent).startsWith("NAME"));
+  button?.click();
+  return button !== undefined;
+})()`;
+
+const stateOf = (tab: Tab, machine: string) => tab.evaluate(`document.querySelector("[data-machine=${machine}]").dataset.state`);
+
+/** Keeps the page's workers, so that the test can ask the cluster, too. */
+const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
+/** Asks the cluster for the states that it has noted. */
+const STATES = `new Promise((resolve) => {
+  cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(data.text));
+  cluster.postMessage({ kind: "request", id: -1, method: "GET", path: "states" });
+})`;
+
+for (const browser of ["chromium", "firefox"] as const)
+  describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
+    let tab: Tab;
+    let site: Awaited<ReturnType<typeof serveFolder>>;
+    before(async () => {
+      site = await serveFolder(folder, "/below/");
+      tab = await openTab(browser);
+    });
+    after(async () => {
+      await tab?.close();
+      site?.close();
+    });
+
+    test("a killed leader is replaced, and two tabs don't disturb each other", async () => {
+      const second = await tab.another();
+      for (const one of [tab, second]) {
+        await one.open(site.address);
+        await shows(one, ".headline", /3\/3 members healthy/);
+        await click(one, "Labs");
+        await click(one, "Start: etcd leader election");
+        await shows(one, ".lab", /Step 1 of/);
+      }
+      const leaders = await Promise.all([tab, second].map(leaderIn));
+      await click(second, "Kill the etcd leader");
+      await eventually("another member leads", async () => !["", leaders[1]].includes(await leaderIn(second)), LIMIT_MS);
+      await second.evaluate(`document.querySelector("[data-machine=worker1] .machine-name").click()`);
+      await shows(second, ".details", /Stop/);
+      await click(second, "Stop");
+      await eventually("worker1 is off", async () => (await stateOf(second, "worker1")) === "dead", LIMIT_MS);
+      assert.deepEqual([await stateOf(tab, "worker1"), await leaderIn(tab)], ["running", leaders[0]]);
+    });
+
+    test("with a seed, a scenario ends in the same states as with `npm run sim`", async () => {
+      const scenario =
+        "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
+      const simulated = execFileSync(process.execPath, [join(ROOT, "tools/sim.mjs"), "--scenario", scenario, "--seconds", "21"], {
+        encoding: "utf8",
+      });
+      await tab.prepare(KEEP_WORKERS);
+      await tab.open(`${site.address}docs/index.html`);
+      await tab.open(`${site.address}#scenario=${encodeURIComponent(scenario)}`);
+      let states: string[] = [];
+      await eventually(
+        "20 seconds have passed",
+        async () => {
+          states = JSON.parse(await tab.evaluate(STATES));
+          return states.length >= 2;
+        },
+        LIMIT_MS,
+      );
+      assert.deepEqual(["seed 5", ...states.slice(0, 2)], simulated.trim().split("\n"));
+    });
+
+    test("after the first visit, the site opens without a server", async () => {
+      await tab.open(site.address);
+      await tab.evaluate("navigator.serviceWorker.ready.then(() => {})");
+      site.close();
+      await tab.open(`${site.address}docs/site.html`);
+      await shows(tab, "main", /Scenarios/);
+      await tab.open(site.address);
+      await shows(tab, ".headline", /3\/3 members healthy/);
+    });
+  });
+
+/** Returns which member of the store leads, or an empty text. */
+const leaderIn = async (tab: Tab) =>
+  /(?<=etcd leader: )cp\d/.exec(await tab.evaluate(`document.querySelector(".headline").textContent`))?.[0] ?? "";

@@ -1,0 +1,23 @@
+// learn/playground/src/site.test.ts tests the playground in Chromium.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import { noFirefox } from "@flotilla/testing/firefox.ts";
+import { buildSite } from "@flotilla/testing/programs.ts";
+import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
+import { openTab } from "../../../learn/playground/src/testing/tab.ts";
+
+test("the playground's cluster starts in Firefox", { skip: noFirefox }, async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "flotilla-browsers-smoke-"));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  buildSite(directory);
+  const site = await serveFolder(directory, "/below/");
+  t.after(() => site.close());
+  const tab = await openTab("firefox");
+  t.after(() => tab.close());
+  await tab.open(site.address);
+  const headline = () => tab.evaluate("document.querySelector('.headline')?.textContent");
+  await eventually("etcd has elected a leader", async () => /3\/3 members healthy/.test(await headline()));
+});

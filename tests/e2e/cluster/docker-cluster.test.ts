@@ -1,0 +1,101 @@
+// Tests one cluster on Docker from `flotilla up` to `flotilla down`, with everything that a typical user does.
+import assert from "node:assert/strict";
+import { dirname } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { kubectl } from "@flotilla/testing/clients.ts";
+import { TestCluster } from "../../support/cluster.ts";
+import { GROUPS_AT_ONCE, inNamespace } from "../../support/groups.ts";
+import { BUSYBOX, buildBusybox } from "../../support/images.ts";
+import { isAlive, ok, run } from "../../support/run.ts";
+import { batchSuite } from "./suites/batch.ts";
+import { diagnoseSuite } from "./suites/diagnose.ts";
+import { dockercoinsSuite } from "./suites/dockercoins.ts";
+import { failingPodsSuite } from "./suites/failing-pods.ts";
+import { killsSuite } from "./suites/kills.ts";
+import { labSolutions, labsSuite } from "./suites/labs.ts";
+import { livePageSuite } from "./suites/live-page.ts";
+import { livePageBrowserSuite } from "./suites/live-page-browser.ts";
+import { nodesSuite } from "./suites/nodes.ts";
+import { podFieldsSuite } from "./suites/pod-fields.ts";
+import { podsSuite } from "./suites/pods.ts";
+import { storageSuite } from "./suites/storage.ts";
+import { workloadsSuite } from "./suites/workloads.ts";
+import { wrongInputSuite } from "./suites/wrong-input.ts";
+
+const cluster = new TestCluster("e2e-docker");
+/** DockerCoins runs here until the end, because it must survive the faults. */
+const coins = cluster.within("coins");
+
+/**
+ * Kubernetes' own times for leases. With those of `failover: fast`, a leader ends itself after three seconds without an answer, which
+ * can happen again and again on a very busy machine.
+ */
+const LEASES = "{leader-elect-lease-duration: 15s, leader-elect-renew-deadline: 10s}";
+
+/**
+ * Killed parts of the control plane are started again after a second, however often that happens. By default they would have to wait
+ * for up to five minutes. Pods leave a dead node after 10 seconds instead of 30.
+ */
+const CONFIG = `
+kind: Cluster
+apiVersion: flotilla.dev/v1alpha1
+runtime: docker
+failover: fast
+flags:
+  apiServer: {default-not-ready-toleration-seconds: 10, default-unreachable-toleration-seconds: 10}
+  controllerManager: ${LEASES}
+  scheduler: ${LEASES}
+nodes:
+${"- {role: control-plane, kubeletFlags: {max-container-restart-period: 1s}}\n".repeat(3)}${"- {role: worker}\n".repeat(3)}`;
+
+describe("a cluster on Docker", { concurrency: 1 }, () => {
+  before(async () => {
+    await buildBusybox();
+    // Labs and terminals of the live page use the kubectl that `up` has found.
+    const env = { PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
+    await cluster.flotilla(["up", "--config", "-"], { stdin: CONFIG, env });
+  });
+  after(() => cluster.destroy());
+
+  nodesSuite(cluster, "docker");
+
+  // These tests mostly wait, so they run side by side.
+  describe("what users do with a healthy cluster", { concurrency: GROUPS_AT_ONCE }, () => {
+    describe("DockerCoins", { concurrency: 1 }, () => {
+      before(async () => {
+        await ok("sh", ["examples/dockercoins/build.sh"]);
+        await coins.createNamespace();
+      });
+      dockercoinsSuite(coins);
+    });
+    // A lab changes the namespace of the cluster's first kubeconfig, so nobody else may use that at the same time.
+    describe("labs", { concurrency: 1 }, () => {
+      labSolutions(cluster, ["03", "30"]);
+      labsSuite(cluster);
+    });
+    inNamespace(cluster, "pods", BUSYBOX, podsSuite);
+    inNamespace(cluster, "failing-pods", BUSYBOX, failingPodsSuite);
+    inNamespace(cluster, "pod-fields", BUSYBOX, podFieldsSuite);
+    inNamespace(cluster, "workloads", BUSYBOX, batchSuite, workloadsSuite);
+    inNamespace(cluster, "tools", BUSYBOX, diagnoseSuite, storageSuite);
+    inNamespace(cluster, "wrong-input", BUSYBOX, wrongInputSuite);
+  });
+
+  // From here on parts of the cluster are killed.
+  livePageSuite(cluster);
+  livePageBrowserSuite(cluster);
+  labSolutions(cluster, ["13"]);
+  killsSuite(coins);
+
+  test("down leaves nothing behind", async () => {
+    const pids = (await cluster.status()).components.map((c) => c.pid);
+    await cluster.flotilla(["down"]);
+    const containers = await ok("docker", ["ps", "-aq", "--filter", `label=flotilla.cluster=${cluster.name}`]);
+    assert.equal(containers.trim(), "");
+    assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
+    assert.doesNotMatch(await ok("ip", ["netns", "list"]), new RegExp(cluster.name));
+    assert.doesNotMatch((await run("cat", ["/proc/mounts"])).stdout, new RegExp(cluster.home));
+    const contexts = await cluster.tryKubectl(["config", "get-contexts", "-o", "name"]);
+    assert.doesNotMatch(contexts.stdout, /flotilla-/);
+  });
+});

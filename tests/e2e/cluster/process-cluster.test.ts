@@ -1,0 +1,104 @@
+// Tests clusters without Docker (--runtime process), as root and without root.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { chmodSync, existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { TestCluster } from "../../support/cluster.ts";
+import { GROUPS_AT_ONCE, inNamespace, type Suite } from "../../support/groups.ts";
+import { busyboxRootfs } from "../../support/images.ts";
+import { FLOTILLA, isAlive } from "../../support/run.ts";
+import { changesSuite } from "./suites/changes.ts";
+import { dualStackSuite } from "./suites/dual-stack.ts";
+import { faultsSuite } from "./suites/faults.ts";
+import { fullDiskSuite } from "./suites/full-disk.ts";
+import { ingressSuite } from "./suites/ingress.ts";
+import { networkSuite } from "./suites/network.ts";
+import { processesSuite } from "./suites/processes.ts";
+import { reachSuite } from "./suites/reach.ts";
+import { sourceAddressSuite } from "./suites/source-address.ts";
+import { storageSuite } from "./suites/storage.ts";
+
+const NOBODY = 65534;
+const IMAGE = "busybox:1";
+
+/**
+ * Whether the tests without root can run. Other users must be able to read the repository, and user namespaces must be allowed.
+ */
+const rootless = spawnSync("setpriv", [
+  `--reuid=${NOBODY}`,
+  `--regid=${NOBODY}`,
+  "--clear-groups",
+  "sh",
+  "-c",
+  `test -r ${FLOTILLA} && unshare --user --map-root-user --net true`,
+]);
+const cannot = rootless.status === 0 ? false : "another user cannot read this checkout, or may not make a user namespace";
+
+const USERS = [
+  { who: "root", uid: undefined, skip: process.getuid?.() !== 0 && "not root" },
+  { who: "somebody without root", uid: NOBODY, skip: cannot },
+];
+describe("small clusters of plain processes", { concurrency: USERS.length }, () => {
+  for (const { who, uid, skip } of USERS) describe(`by ${who}`, { concurrency: 1, skip }, () => suite(uid));
+});
+
+function suite(uid: number | undefined): void {
+  const cluster = new TestCluster(uid === undefined ? "e2e-process" : "e2e-rootless", uid);
+  const rootfs = busyboxRootfs();
+  chmodSync(rootfs, 0o755);
+  // In a user namespace, only the user's own files can appear to belong to root.
+  if (uid !== undefined) spawnSync("chown", ["-R", `${uid}:${uid}`, rootfs]);
+
+  before(async () => {
+    if (uid === undefined) await cluster.useSmallDisk("256m");
+    // The cluster of root has IPv4 and IPv6, and the other one only IPv4.
+    const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${uid === undefined ? "dual" : "ipv4"}}\n`;
+    const size = ["--control-planes", "1", "--workers", "2"];
+    // Connections to Services are forwarded by kube-proxy in the cluster of root, and by the kernel in the other one.
+    const proxyMode = uid === undefined ? "userspace" : "nftables";
+    // Parts of the control plane that end several times are started again after a second, instead of 10 seconds and more.
+    const options = [...size, "--kube-proxy-flag", `proxy-mode=${proxyMode}`, "--kubelet-flag", "max-container-restart-period=1s"];
+    await cluster.flotilla(["up", "--runtime", "process", ...options, "--config", "-"], { stdin });
+    await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
+  });
+  after(async () => {
+    await cluster.destroy();
+    rmSync(rootfs, { recursive: true, force: true });
+  });
+
+  test("three nodes are Ready, and their runtime is process://", async () => {
+    const rows = (await cluster.kubectl("get", "nodes", "-o", "wide", "--no-headers")).trim().split("\n");
+    assert.equal(rows.length, 3);
+    for (const row of rows) assert.match(row, /\sReady\s.*process:\/\//);
+  });
+
+  let traces: () => Promise<string[]>;
+  // These tests mostly wait, so they run side by side.
+  describe("pods, their network and their faults", { concurrency: GROUPS_AT_ONCE }, () => {
+    const group = (namespace: string, ...suites: Suite[]) => inNamespace(cluster, namespace, IMAGE, ...suites);
+    // This one leaves a pod in the namespace "default" until the end.
+    describe("processes", { concurrency: 1 }, () => processesSuite(cluster, IMAGE));
+    group("reach", (own, image) => {
+      traces = reachSuite(own, image);
+    });
+    group("source-address", sourceAddressSuite);
+    group("network", networkSuite);
+    group("faults", faultsSuite);
+    group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
+  });
+
+  // This removes a worker, so it comes late.
+  if (uid === undefined) changesSuite(cluster);
+
+  // Only root can create a small disk. This comes last, because a node with disk pressure accepts no new pods for a while.
+  if (uid === undefined) fullDiskSuite(cluster);
+
+  test("down leaves nothing behind, with pods still running", async () => {
+    const pids = (await cluster.status()).components.map((c) => c.pid);
+    await cluster.flotilla(["down"]);
+    assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
+    assert.equal(existsSync(join(cluster.home, "state", cluster.name)), false, "the state folder is still there");
+    assert.deepEqual(await traces(), [], "the host's network still knows the cluster");
+  });
+}

@@ -1,0 +1,105 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import type { TestCluster } from "../../../support/cluster.ts";
+
+const DAY_MS = 86_400_000;
+
+const pod = (name: string, image: string, command: string) => `
+apiVersion: v1
+kind: Pod
+metadata: {name: ${name}, labels: {app: ${name}}}
+spec:
+  nodeName: worker1
+  terminationGracePeriodSeconds: 0
+  containers: [{name: c, image: "${image}", command: [${command}]}]
+---`;
+
+/** Injects a fault of each kind into an ordinary pod, by the objects of Chaos Mesh. Each must be seen by the pod, and end. */
+export function faultsSuite(cluster: TestCluster, image: string): void {
+  const ask = (...command: string[]) => cluster.exec("asker", ...command);
+
+  /** Applies a fault, and waits until `strikes` sees it. Then it deletes the fault, and waits until `strikes` doesn't see it any more. */
+  const check = async (kind: string, spec: object, strikes: () => Promise<boolean>) => {
+    assert.equal(await strikes(), false, "nothing fails before the fault");
+    const metadata = { name: "fault" };
+    await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind, metadata, spec: { mode: "all", ...spec } }));
+    await cluster.quick("wait", "--for=condition=AllInjected", `${kind}/fault`, "--timeout=5m");
+    await eventually("the fault strikes", strikes);
+    await cluster.quick("delete", kind, "fault");
+    assert.match(await cluster.flotilla(["chaos", "ls"]), /No faults/);
+    assert.equal(await strikes(), false, "nothing fails after the fault");
+  };
+  const asker = { labelSelectors: { app: "asker" } };
+  const server = { labelSelectors: { app: "server" } };
+
+  test("the kinds of Chaos Mesh can be installed", async () => {
+    await cluster.flotilla(["chaos", "install"]);
+    await cluster.apply(pod("server", image, 'httpd, -f, -p, "8080", -h, /etc') + pod("asker", image, 'sleep, "3600"'));
+    await cluster.kubectl("expose", "pod", "server", "--port=80", "--target-port=8080");
+    await cluster.quick("wait", "--for=condition=Ready", "pod/server", "pod/asker", "--timeout=5m");
+    await eventually("the kinds are served", async () => {
+      const { stdout } = await cluster.tryKubectl(["api-resources", "--api-group=chaos-mesh.org", "-o", "name"]);
+      return ["networkchaos", "httpchaos", "dnschaos", "stresschaos"].every((name) => stdout.includes(name));
+    });
+  });
+
+  test("kubectl apply refuses a Workflow whose steps don't exist", async () => {
+    const templates = [{ name: "all", templateType: "Serial", children: ["kill"] }];
+    const metadata = { name: "wrong" };
+    const workflow = { apiVersion: "chaos-mesh.org/v1alpha1", kind: "Workflow", metadata, spec: { entry: "al", templates } };
+    const { stderr } = await cluster.tryKubectl(["apply", "-f", "-"], { stdin: JSON.stringify(workflow) });
+    assert.match(stderr, /spec\.entry: Invalid value: must be the name of a template/);
+    assert.match(stderr, /spec\.templates: Invalid value: children name \["kill"\], but there are no such templates/);
+  });
+
+  test("NetworkChaos delays packets to a pod, also through its Service", async () => {
+    const takesLong = async () => {
+      const { stderr } = await ask("sh", "-c", "time wget -qO /dev/null http://server/hosts");
+      const [, seconds] = /real\s+0m\s*([\d.]+)s/.exec(stderr) ?? [];
+      return Number(seconds) >= 3;
+    };
+    // On a busy machine some requests may take long by chance.
+    const isSlow = async () => (await takesLong()) && (await takesLong()) && (await takesLong());
+    const spec = { action: "delay", delay: { latency: "1500ms" }, selector: asker, target: { mode: "all", selector: server } };
+    await check("NetworkChaos", spec, isSlow);
+  });
+
+  test("HTTPChaos changes what a pod answers", async () => {
+    const replace = { body: Buffer.from("wrong").toString("base64") };
+    const spec = { selector: server, target: "Response", port: 8080, path: "/host*", replace };
+    await check("HTTPChaos", spec, async () => (await ask("wget", "-qO-", "http://server/hosts")).stdout === "wrong");
+  });
+
+  test("DNSChaos lets a pod not find a name", async () => {
+    const name = "kubernetes.default.svc.cluster.local";
+    const spec = { selector: asker, action: "error", patterns: ["kubernetes.default.*"] };
+    // On a busy machine, an answer may also come too late. Only an answer that says no is the fault.
+    const isRefused = async () => {
+      const { stdout, stderr } = await ask("nslookup", name);
+      return /server can't find/.test(stdout + stderr);
+    };
+    await check("DNSChaos", spec, isRefused);
+  });
+
+  test("TimeChaos gives a pod another time of day", async () => {
+    const isWrong = async () => {
+      const { stderr } = await ask("wget", "-S", "-qO", "/dev/null", "http://server/hosts");
+      const [, date = ""] = /^\s*Date: (.*)$/m.exec(stderr) ?? [];
+      return Date.parse(date) < Date.now() - DAY_MS;
+    };
+    await check("TimeChaos", { selector: server, timeOffset: "-48h" }, isWrong);
+  });
+
+  test("StressChaos uses memory within the limit of a container, or is refused without cgroups", async () => {
+    const spec = { mode: "all", selector: asker, stressors: { memory: { workers: 1, size: "40MB" } } };
+    await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind: "StressChaos", metadata: { name: "fault" }, spec }));
+    const wanted = cluster.uid === undefined ? /holds 4\d MB of memory/ : /has no cgroup of its own/;
+    await eventually("the fault tells what it did", async () => {
+      const { message } = (await cluster.json("get", "stresschaos", "fault")).status?.experiment.containerRecords?.[0].events.at(-1) ?? {};
+      return wanted.test(`${message} ${await cluster.flotilla(["chaos", "ls"])}`);
+    });
+    await cluster.quick("delete", "stresschaos", "fault");
+    await cluster.quick("delete", "service/server", "pod/server", "pod/asker", "--now");
+  });
+}

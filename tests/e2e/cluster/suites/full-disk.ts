@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import type { TestCluster } from "../../../support/cluster.ts";
+import { run } from "../../../support/run.ts";
+
+/** Tests a full disk. The cluster's state folder must be a small file system of its own. */
+export function fullDiskSuite(cluster: TestCluster): void {
+  test("once a full disk has room again, the cluster recovers by itself with everything it had acknowledged", async () => {
+    const before = (await cluster.status()).components;
+    const ballast = join(cluster.stateFolder, "ballast");
+    const acknowledged: string[] = [];
+    let writes = 0;
+    const write = async (name: string) => {
+      const { code } = await cluster.tryKubectl(["create", "configmap", name, "--request-timeout=10s"]);
+      if (code === 0) acknowledged.push(name);
+      return code === 0;
+    };
+    try {
+      await run("dd", ["if=/dev/zero", `of=${ballast}`, "bs=64k"]);
+      // The supervising processes are killed, too, so that their successors start on the full disk.
+      const kubelet = before.find((c) => c.name === "kubelet-worker1")!;
+      for (const pid of [await flotilladPid(cluster), kubelet.pid]) process.kill(pid, "SIGKILL");
+      await eventually("the store can't write any more", async () => !(await write(`full-${writes++}`)));
+    } finally {
+      rmSync(ballast, { force: true });
+    }
+    // An attempt whose answer was lost may have written its object, so each one has another name.
+    await eventually("kubectl writes again", () => write(`room-${writes++}`), 300_000);
+    // The test has not called flotilla so far, because that alone would have started flotillad again.
+    assert.ok((await flotilladPid(cluster)) > 0);
+    if (acknowledged.length > 0) await cluster.quick("get", "configmap", ...acknowledged);
+    await cluster.quick("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
+  });
+}
+
+async function flotilladPid(cluster: TestCluster): Promise<number> {
+  const { stdout } = await run("pgrep", ["-f", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${cluster.stateFolder}/`]);
+  return Number(stdout.trim().split("\n")[0]);
+}

@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import type { TestCluster } from "../../../support/cluster.ts";
+import { countsOn, hashes } from "./dockercoins.ts";
+
+interface Victim {
+  what: string;
+  /** The prefix of the component's name, and whether its leader must be killed. */
+  component: string;
+  leader: boolean;
+}
+
+const VICTIMS: Victim[] = [
+  { what: "the store's leader", component: "etcd", leader: true },
+  { what: "an API server", component: "kube-apiserver", leader: false },
+  { what: "the active scheduler", component: "kube-scheduler", leader: true },
+  { what: "the active controller manager", component: "kube-controller-manager", leader: true },
+  { what: "a kubelet", component: "kubelet", leader: false },
+  { what: "a kube-proxy", component: "kube-proxy", leader: false },
+];
+
+/** Step 4 of the user's story: kills each component once while DockerCoins runs. */
+export function killsSuite(cluster: TestCluster): void {
+  let url = "";
+
+  for (const victim of VICTIMS) {
+    test(`SIGKILL of ${victim.what}: the page keeps counting, kubectl answers, and it restarts by itself`, async () => {
+      url ||= (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
+      const acknowledged: string[] = [];
+      const anyOf = async () => (await cluster.status()).components.find(({ name }) => name.startsWith(victim.component))!;
+      const target = await (victim.leader ? cluster.leaderOf(victim.component) : anyOf());
+      const before = await eventually("the page answers", () => hashes(url));
+      process.kill(target.pid, "SIGKILL");
+
+      const marker = `kill-${victim.component}-${target.pid}`;
+      await eventually("kubectl writes again", async () => {
+        const result = await cluster.tryKubectl(["create", "configmap", marker, "--request-timeout=5s"]);
+        if (result.code === 0 || /AlreadyExists/.test(result.stderr)) acknowledged.push(marker);
+        return acknowledged.length > 0;
+      });
+      await eventually("the page counts on", async () => (await hashes(url)) > before + 2);
+      await eventually(`${target.name} is back`, async () => {
+        const now = (await cluster.status()).components.find((c) => c.name === target.name && c.machine === target.machine);
+        return now !== undefined && now.pid !== target.pid && now.state === "running";
+      });
+      if (acknowledged.length > 0) await cluster.quick("get", "configmap", ...acknowledged);
+    });
+  }
+
+  const EXPERIMENTS = [
+    {
+      name: "etcd-leader",
+      proof: /killed etcd-cp\d \(pid \d+\), the leader/,
+      judged: /store: linearizable, watches complete and in order/,
+    },
+    { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /store: linearizable/ },
+    { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /API server watches: watches complete and in order/ },
+  ];
+  for (const { name, proof, judged } of EXPERIMENTS) {
+    test(`the experiment ${name} proves its fault, judges the data, and passes`, async () => {
+      const folder = mkdtempSync(join(tmpdir(), "flotilla-chaos-"));
+      try {
+        // The examples' limits are for a machine that does nothing else.
+        const example = readFileSync(join(import.meta.dirname, `../../../../examples/chaos/${name}.yaml`), "utf8");
+        const file = join(folder, "experiment.yaml");
+        writeFileSync(file, example.replaceAll(/(election|firstWrite|longestGap|recovery): \d+[sm]$/gm, "$1: 5m"));
+        const printed = await cluster.flotilla(["chaos", "run", file, "--runs", "1", "--report", folder]);
+        assert.match(printed, proof);
+        assert.match(printed, judged);
+        const report = readdirSync(folder).find((each) => each.startsWith(name) && each.endsWith(".json"))!;
+        assert.equal(JSON.parse(readFileSync(join(folder, report), "utf8")).verdict, "passed");
+      } finally {
+        rmSync(folder, { recursive: true });
+      }
+    });
+  }
+
+  test("the pods of a dead worker machine are replaced on the others after the time-outs", async () => {
+    const pods = await cluster.json("get", "pods", "-l", "app=worker");
+    const victim: string = pods.items[0].spec.nodeName;
+    await cluster.flotilla(["kill", victim]);
+    await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready=Unknown", "--timeout=5m");
+    assert.match(await cluster.kubectl("get", "nodes"), new RegExp(`${victim}\\s+NotReady`));
+    await eventually(
+      "as many workers run elsewhere",
+      async () => {
+        const now = await cluster.json("get", "pods", "-l", "app=worker", "--field-selector=status.phase=Running");
+        return now.items.filter((p: any) => p.spec.nodeName !== victim && !p.metadata.deletionTimestamp).length >= pods.items.length;
+      },
+      300_000,
+    );
+    await eventually("the page answers", () => hashes(url));
+    await countsOn(url);
+    await cluster.flotilla(["start", victim]);
+    await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
+  });
+
+  test("pause and resume of the store's leader", async () => {
+    const leader = await cluster.leaderOf("etcd");
+    await cluster.flotilla(["pause", `etcd-${leader.machine}`]);
+    try {
+      // An attempt whose answer came too late may have written the object.
+      await eventually("kubectl writes again", async () => {
+        const { code, stderr } = await cluster.tryKubectl(["create", "configmap", "paused", "--request-timeout=5s"]);
+        if (code === 0 || /AlreadyExists/.test(stderr)) return true;
+        throw new Error(stderr);
+      });
+    } catch (error) {
+      throw new Error(`${(error as Error).message}\n${await cluster.flotilla(["status"])}`);
+    } finally {
+      await cluster.flotilla(["resume", `etcd-${leader.machine}`]);
+    }
+    await cluster.kubectl("get", "configmap", "paused");
+  });
+
+  test("stop and start bring everything back with its data", async () => {
+    await cluster.kubectl("create", "configmap", "kept", "--from-literal=a=b");
+    await cluster.flotilla(["stop"]);
+    await cluster.flotilla(["start"]);
+    assert.equal((await cluster.json("get", "configmap", "kept")).data.a, "b");
+    await cluster.kubectl("rollout", "status", "deploy/webui", "--timeout=5m");
+    await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
+    url = (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
+    await eventually("the page counts again", async () => (await hashes(url)) > 0, 300_000);
+  });
+}

@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import { kubectl, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import type { TestCluster } from "../../../support/cluster.ts";
+import { ROOT } from "../../../support/run.ts";
+
+const env = { ...SHORT_GO_COMMAND, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
+
+/** Plays solutions of labs, as their authors do. */
+const play = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });
+
+/** Plays the solutions of labs: every step must be open before its solution, and done after it. `npm run labs` plays all labs. */
+export function labSolutions(cluster: TestCluster, labs: string[]): void {
+  for (const lab of labs) {
+    test(`lab ${lab}: its solution works, and nothing is done before it`, async () => {
+      const { code, stdout, stderr } = await play(cluster, lab, "--timeout", "300");
+      assert.equal(code, 0, stdout + stderr);
+    });
+  }
+}
+
+/** Tests what authors and learners do with labs. Nothing here kills a part of the cluster. */
+export function labsSuite(cluster: TestCluster): void {
+  test("a solution that does nothing fails", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "flotilla-lab-"));
+    try {
+      mkdirSync(join(folder, "idle"));
+      cpSync(join(ROOT, "labs/03-labels"), join(folder, "idle"), { recursive: true });
+      const file = join(folder, "idle/lab.yaml");
+      const source = readFileSync(file, "utf8");
+      // It needs no pods for that, which would take longer than the rest of this test.
+      const changes: [RegExp, string][] = [
+        [/solution: kubectl label .*/, 'solution: "true"'],
+        [/^ {2}images: .*\n/m, ""],
+        [/^ {2}setUp: \|\n( {4}.*\n)+/m, ""],
+      ];
+      const idle = changes.reduce((text, [pattern, replacement]) => {
+        assert.match(text, pattern);
+        return text.replace(pattern, replacement);
+      }, source);
+      writeFileSync(file, idle);
+      const { code, stdout } = await play(cluster, join(folder, "idle"), "--timeout", "3");
+      assert.equal(code, 1);
+      assert.match(stdout, /✗ labels .*step "remove" was not done after its solution/);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
+  test("a learner plays by commands: start, answer, hint, check, results, stop", async () => {
+    const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
+    const begun = await lab("start", "who-leads");
+    assert.equal(begun.code, 0, begun.stdout + begun.stderr);
+    assert.match(begun.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
+    assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
+    assert.match((await lab("check")).stdout, /Queda una pregunta por responder/);
+    assert.equal((await lab("answer", "leader=cp9")).code, 1);
+    const leader = await cluster.leaderOf("etcd");
+    assert.equal((await lab("answer", `leader=${leader.machine}`)).code, 0);
+    assert.match((await lab("check")).stdout, /✓ Encuentra al líder[\s\S]*Paso 2 de 4: Predice/);
+    const file = join(cluster.home, "ana.json");
+    assert.equal((await lab("results", "--file", file)).code, 0);
+    const verified = await lab("verify", file);
+    assert.match(verified.stdout, /^ana +who-leads +1\/4 +0\/2 +1 .*correcto$/m);
+    writeFileSync(file, readFileSync(file, "utf8").replace("cp9", "cp8"));
+    assert.match((await lab("verify", file)).stdout, /MODIFICADO/);
+    assert.match((await lab("stop")).stdout, /como antes/);
+  });
+
+  test("two labs that are started at the same moment leave kubectl in the namespace that it had before", async () => {
+    const namespace = () => cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
+    const before = await namespace();
+    const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args], { env });
+    const begun = await Promise.all([lab("start", "who-leads"), lab("start", "two-bosses")]);
+    assert.deepEqual(
+      begun.map(({ code }) => code),
+      [0, 0],
+    );
+    assert.match(await namespace(), /^lab-(who-leads|two-bosses)$/);
+    await lab("stop");
+    assert.equal(await namespace(), before);
+  });
+}

@@ -1,0 +1,105 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { test } from "node:test";
+import type { StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { eventually } from "@flotilla/testing";
+import { launchBrowser } from "@flotilla/testing/browser.ts";
+import type { Page } from "playwright-core";
+import type { TestCluster } from "../../../support/cluster.ts";
+
+/** Preparing a lab removes what was left of the one before. */
+const PREPARED_MS = 300_000;
+
+/** What these tests need of a cluster: its commands, and a folder for files. */
+export type Visited = Pick<TestCluster, "flotilla" | "tryFlotilla" | "home">;
+
+/** Opens the live page in a real browser, and fails if anything is written to the console. */
+async function visit(cluster: Visited, run: (page: Page) => Promise<void>): Promise<void> {
+  const browser = await launchBrowser();
+  try {
+    // Pictures that move would need more of the processors than the cluster.
+    const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce" });
+    page.setDefaultTimeout(PREPARED_MS);
+    const complaints: string[] = [];
+    page.on("console", (message) => complaints.push(message.text()));
+    page.on("pageerror", (error) => complaints.push(String(error)));
+    await page.goto((await cluster.flotilla(["open", "--print"])).trim());
+    await run(page);
+    assert.deepEqual(complaints, []);
+  } finally {
+    await browser.close();
+  }
+}
+const reads = async (page: Page, what: string) => (await page.locator(what).first().textContent()) ?? "";
+const shows = (page: Page, what: string, text: RegExp, limit_ms?: number) =>
+  eventually(`${what} shows ${text}`, async () => assert.match(await reads(page, what), text) ?? true, limit_ms);
+const LEADS = /^etcd leader: (cp\d)/;
+
+export function livePageBrowserSuite(cluster: Visited): void {
+  killingByClick(cluster);
+  labOnThePage(cluster);
+}
+
+/** This is what a newcomer does first: reads who leads the store, kills that member by a click, and reads what followed. */
+export function killingByClick(cluster: Visited): void {
+  test("a click on the live page kills the store's leader, and the page says what followed", () =>
+    visit(cluster, async (page) => {
+      await shows(page, "h1", LEADS);
+      const answer = page.waitForResponse((response) => response.url().endsWith("/act"));
+      await page.getByRole("button", { name: "Kill the etcd leader" }).click();
+      assert.match(await (await answer).text(), /killed etcd-cp\d/);
+      const told = /^etcd on cp\d was killed\. cp\d was (re)?elected after /;
+      await shows(page, ".told", told);
+      // On a busy machine, the store may elect further leaders meanwhile. The page and the command agree in the end.
+      await eventually("the page names the leader that the command names", async () => {
+        const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
+        const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
+        return leader !== undefined && (await reads(page, "h1")).startsWith(`etcd leader: ${leader.machine}.`);
+      });
+
+      const saved = page.waitForEvent("download");
+      await page.getByRole("link", { name: "Save as a file" }).click();
+      const file = join(cluster.home, "saved.html");
+      await (await saved).saveAs(file);
+      await page.goto(`file://${file}`);
+      await shows(page, ".told", told);
+    }));
+}
+
+export function labOnThePage(cluster: Visited): void {
+  test("a lab is played on the live page and in its terminal, and commands know about it", () =>
+    visit(cluster, async (page) => {
+      const typeCommand = async (output: RegExp) => {
+        await page.locator(".present").getByRole("button", { name: "Type it" }).click();
+        await shows(page, ".xterm-rows", /flotilla \w/);
+        await page.keyboard.press("Enter");
+        await shows(page, ".xterm-rows", output);
+      };
+      const answer = async (answers: Record<string, string>) => {
+        for (const [question, value] of Object.entries(answers)) await page.getByLabel(question).fill(value);
+        await page.getByRole("button", { name: "Answer" }).click();
+      };
+      await page.getByRole("button", { name: "Labs", exact: true }).click();
+      await page.getByRole("button", { name: "Start: etcd leader election" }).click();
+      await shows(page, ".present", /^Step 1 of 4: Find the leader/, PREPARED_MS);
+      await typeCommand(/container-runtime@worker\d/); // the end of the output, for the terminal has few lines
+      await shows(page, "h1", LEADS); // on a busy machine, the store may just be electing another leader
+      const leader = LEADS.exec(await reads(page, "h1"))![1]!;
+      await answer({ "On which node is the leader?": leader });
+      await shows(page, ".present", /^Step 2 of 4/);
+      await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });
+      await shows(page, ".present", /^Step 3 of 4/);
+      await typeCommand(/killed/);
+      await shows(page, ".present", /^Step 4 of 4/);
+      const shown = await page.locator(".done[open]").last().textContent();
+      assert.match(shown!, /You predicted 99In your run it was [.\d]+ different/);
+      assert.match(shown!, new RegExp(`The leader was ${leader}, and now it is cp\\d`));
+
+      const state = JSON.parse((await cluster.tryFlotilla(["lab", "check", "-o", "json"])).stdout);
+      assert.deepEqual([state.lab, state.step], ["who-leads", "return"]);
+      assert.match(await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]), /noted/);
+      await shows(page, ".lab", /You completed this lab/);
+      await cluster.flotilla(["lab", "stop"]);
+      await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
+    }));
+}

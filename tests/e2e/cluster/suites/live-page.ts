@@ -1,0 +1,152 @@
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import {
+  type ActionReply,
+  applyFrame,
+  type ClusterEvent,
+  type ExperimentReport,
+  type ExperimentRun,
+  type Explanation,
+  type Frame,
+  type Outcome,
+  type Table,
+  type Trace,
+} from "@flotilla/recording";
+import { eventually } from "@flotilla/testing";
+import { WebSocket } from "ws";
+import type { TestCluster } from "../../../support/cluster.ts";
+import { openPage, type PageAccess } from "../../../support/page-access.ts";
+
+/** Checks that the live page shows what happens, although the store's leader and an API server die, and nothing to strangers. */
+export function livePageSuite(cluster: TestCluster): void {
+  let page: PageAccess;
+  let socket: WebSocket;
+  let table: Table = new Map();
+  /** The table after each frame. */
+  const moments: { at: number; table: Table }[] = [];
+  const events: ClusterEvent[] = [];
+
+  before(async () => {
+    page = await openPage((await cluster.flotilla(["open", "--print"])).trim());
+    socket = new WebSocket(new URL("stream", page.url).href.replace(/^http/, "ws"), { headers: page.headers });
+    socket.on("message", (data) => {
+      const frame = JSON.parse(String(data)) as Frame;
+      table = applyFrame(table, frame);
+      events.push(...frame.events);
+      moments.push({ at: frame.at, table });
+    });
+    await eventually("the first frame arrives", () => moments.length > 0);
+  });
+  after(() => socket?.close());
+
+  const get = async <T>(path: string): Promise<T> => {
+    const reply = await fetch(new URL(path, page.url), { headers: page.headers });
+    assert.equal(reply.status, 200, path);
+    return (await reply.json()) as T;
+  };
+
+  const post = async <T = ActionReply>(path: string, body: object): Promise<T> => {
+    const reply = await fetch(new URL(path, page.url), { method: "POST", headers: page.headers, body: JSON.stringify(body) });
+    assert.equal(reply.status, 200, path);
+    return (await reply.json()) as T;
+  };
+
+  test("the live page shows the election after the store's leader was killed, and that an API server died", async () => {
+    const leader = await cluster.leaderOf("etcd");
+    const { components } = await cluster.status();
+    const server = components.find(({ name, machine }) => name.startsWith("kube-apiserver-") && machine !== leader.machine)!;
+    const reply = await post("act", { action: "kill", target: "etcd-leader" });
+    assert.equal(reply.command, `flotilla kill etcd-leader --name ${cluster.name}`);
+    process.kill(server.pid, "SIGKILL");
+    const seen = (type: string, key: string) => events.some((event) => event.type === type && Object.values(event).includes(key));
+    await eventually(
+      "both ends are seen",
+      () => seen("process-exited", `process/${leader.machine}/etcd`) && seen("process-exited", `process/${server.machine}/kube-apiserver`),
+    );
+    await eventually("another member leads", () =>
+      events.some((event) => event.type === "role-changed" && event.role === "leader" && event.member !== `member/${leader.machine}`),
+    );
+    await eventually(
+      "both run again",
+      () =>
+        seen("process-started", `process/${leader.machine}/etcd`) && seen("process-started", `process/${server.machine}/kube-apiserver`),
+    );
+  });
+
+  test("a request is followed from kubectl to the endpoints of its Service", async () => {
+    await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=3");
+    const served = await eventually("the request is seen", () =>
+      events.find((event) => event.type === "request" && event.verb === "patch" && event.name === "kube-dns"),
+    );
+    assert.ok(served.type === "request");
+    await eventually("its pod becomes an endpoint", async () => {
+      const { steps } = await get<Trace>(`trace?request=${served.id}`);
+      const seen = steps.map(({ what }) => what);
+      return (["received", "written", "created", "scheduled", "container-started", "ready", "endpoint"] as const).every((what) =>
+        seen.includes(what),
+      );
+    });
+    await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=2");
+  });
+
+  test("objects are made and edited in the page, under the API server's rules", async () => {
+    const made = await post<Outcome<ActionReply>>("apply", {
+      text: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: page}\ndata: {a: b}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: page}\nstringData: {a: b}\n",
+    });
+    assert.deepEqual(made, {
+      done: { command: "kubectl apply --server-side -f FILE", message: "configmap/page applied, secret/page applied" },
+    });
+    const yaml = async (type: string) => {
+      const found = await get<Outcome<string>>(`yaml?type=${type}&namespace=default&name=page`);
+      assert.ok("done" in found);
+      return found.done;
+    };
+    assert.match(await yaml("v1/secrets"), /\n {2}a: 1 bytes\n/);
+    const before = await yaml("v1/configmaps");
+    const edit = (text: string) => post<Outcome<ActionReply>>("edit", { before, text });
+    const refused = await edit(before.replace("a: b", "a/b: c"));
+    assert.ok("problem" in refused && /a valid config key must consist of/.test(refused.problem.message));
+    await cluster.kubectl("label", "configmap", "page", "team=b");
+    const conflict = await edit(before.replace("a: b", "a: c"));
+    assert.ok("problem" in conflict);
+    assert.deepEqual(conflict.problem.causes, [{ field: "metadata.labels.team", message: '"b"' }]);
+    await post("edit", conflict.problem.merged!);
+    const { data, metadata } = await cluster.json("get", "configmap", "page");
+    assert.deepEqual([data, metadata.labels], [{ a: "c" }, { team: "b" }]);
+    const found = await get<Explanation[]>("why?type=v1/configmaps&namespace=default&name=page");
+    const writers = found.flatMap(({ evidence }) => evidence.filter(({ kind }) => kind === "manager").map(({ name }) => name));
+    assert.ok(writers.includes("kubectl-label"), `the page explains who has written the object, not ${writers}`);
+    await cluster.quick("delete", "configmap/page", "secret/page");
+  });
+
+  test("an experiment that was started in the page is judged, and its report can be read", async () => {
+    assert.match(
+      (await post("experiment", { file: "kubelet-killed.yaml" })).command,
+      /^flotilla chaos run examples\/chaos\/kubelet-killed\.yaml/,
+    );
+    await eventually("it has ended", async () => (await get<ExperimentRun>("experiment")).running === undefined, 600_000);
+    const { text } = await get<ExperimentRun>("experiment");
+    assert.match(text, /killed kubelet-worker1.*^(PASSED$|FAILED$|INCONCLUSIVE\n {2}the host was busy)/ms);
+    const [report] = await get<ExperimentReport[]>("reports");
+    const reply = await fetch(new URL(`report?page=${report!.page}`, page.url), { headers: page.headers });
+    assert.match(await reply.text(), /<h1>kubelet-killed<\/h1>/);
+  });
+
+  test("the past is read back as it was live", async () => {
+    for (const share of [0.1, 0.4, 0.7, 0.95]) {
+      const { at, table } = moments[Math.floor(moments.length * share)]!;
+      const { entries } = await get<Frame>(`table?at=${at}`);
+      assert.deepEqual(entries, Object.fromEntries(table), `the table at ${at}`);
+    }
+  });
+
+  test("nobody gets anything from the live page without the token, and other web sites don't even with it", async () => {
+    const stream = new URL("stream", page.url);
+    assert.equal((await fetch(stream)).status, 401);
+    const foreign = { ...page.headers, origin: "http://127.0.0.1:30080" };
+    assert.equal((await fetch(new URL("table", page.url), { headers: foreign })).status, 403);
+    const refused = new WebSocket(stream.href.replace(/^http/, "ws"), { headers: foreign });
+    refused.on("error", () => {});
+    assert.equal(await new Promise((resolve) => refused.on("unexpected-response", (_request, { statusCode }) => resolve(statusCode))), 403);
+  });
+}

@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import type { TestCluster } from "../../../support/cluster.ts";
+
+const pod = (name: string, node: string, image: string, command: string) => `
+apiVersion: v1
+kind: Pod
+metadata: {name: ${name}, labels: {app: ${name}}}
+spec:
+  nodeName: ${node}
+  terminationGracePeriodSeconds: 0
+  containers:
+  - name: c
+    image: ${image}
+    command:
+    - sh
+    - -c
+    - |
+      ${command}
+---`;
+/** Answers with the client's address. */
+const SERVER = String.raw`mkdir -p /www/cgi-bin
+      printf '%s\n' '#!/bin/sh' 'printf "Content-Type: text/plain\r\n\r\n$REMOTE_ADDR"' > /www/cgi-bin/ip
+      chmod 755 /www/cgi-bin/ip
+      exec httpd -f -p 0.0.0.0:8080 -h /www`;
+const SERVICE = `
+apiVersion: v1
+kind: Service
+metadata: {name: source}
+spec: {type: NodePort, externalTrafficPolicy: Local, selector: {app: source}, ports: [{port: 80, targetPort: 8080}]}
+`;
+
+/** Tests what Kubernetes' tutorial "Using Source IP" shows. */
+export function sourceAddressSuite(cluster: TestCluster, image: string): void {
+  test("a pod behind a Service sees the addresses of its clients", async () => {
+    const clients = ["near", "far"].map((name, i) => pod(name, `worker${i + 1}`, image, "exec sleep 3600"));
+    await cluster.apply([pod("source", "worker1", image, SERVER), ...clients, SERVICE].join(""));
+    await cluster.quick("wait", "--for=condition=Ready", "pod/source", "pod/near", "pod/far", "--timeout=5m");
+    const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
+    /** Returns the address that the server sees. The server and the Service may need a moment until they answer. */
+    const seenFrom = (name: string, address: string) =>
+      eventually(`${address} answers ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
+    for (const name of ["near", "far"]) {
+      assert.equal(
+        await seenFrom(name, clusterIP),
+        (await cluster.json("get", "pod", name)).status.podIP,
+        `the address of the pod "${name}"`,
+      );
+    }
+    // No endpoint is on worker2, but the policy "Local" is only for clients outside of the cluster.
+    const far = (await cluster.json("get", "pod", "far")).status;
+    assert.equal(
+      await seenFrom("far", `${far.hostIP}:${ports[0].nodePort}`),
+      far.podIP,
+      "the address of a pod that asks its own node's port",
+    );
+    // A pod that reaches itself must not get packets from its own address.
+    const { podIP, hostIP } = (await cluster.json("get", "pod", "source")).status;
+    assert.notEqual(await seenFrom("source", clusterIP), podIP);
+    if (cluster.uid === undefined) {
+      const address = `${hostIP}:${ports[0].nodePort}`;
+      const seen = await eventually(`${address} answers the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
+      assert.equal(seen, hostIP.replace(/\d+$/, "254"), "the address of this host");
+    }
+    await cluster.quick("delete", "service/source", "pod/source", "pod/near", "pod/far", "--now");
+  });
+}

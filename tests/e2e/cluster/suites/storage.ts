@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { test } from "node:test";
+import type { TestCluster } from "../../../support/cluster.ts";
+
+/** Tests a claim of the default class, from the first pod that uses it until its folder is deleted. */
+export function storageSuite(cluster: TestCluster, image: string): void {
+  const useClaim = (pod: string, command: string) =>
+    cluster.apply(`
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: diary}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: ${pod}}
+spec:
+  terminationGracePeriodSeconds: 1
+  restartPolicy: Never
+  containers: [{name: a, image: "${image}", command: [sh, -c, "${command}"], volumeMounts: [{name: d, mountPath: /d, subPath: "2026"}]}]
+  volumes: [{name: d, persistentVolumeClaim: {claimName: diary}}]
+`);
+
+  test("a claim keeps the data of one pod for the next, and its folder is deleted with it", async () => {
+    await useClaim("first", "echo dear diary > /d/page");
+    await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/first", "--timeout=5m");
+    await useClaim("second", "cat /d/page");
+    await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/second", "--timeout=5m");
+    assert.equal((await cluster.kubectl("logs", "second")).trim(), "dear diary");
+    const { spec } = await cluster.json("get", "pvc", "diary");
+    const { path } = (await cluster.json("get", "pv", spec.volumeName)).spec.hostPath;
+    assert.ok(existsSync(path), path);
+    await cluster.quick("delete", "pod/first", "pod/second", "pvc/diary");
+    await cluster.quick("wait", "--for=delete", `pv/${spec.volumeName}`, "--timeout=5m");
+    assert.equal(existsSync(path), false, path);
+  });
+}

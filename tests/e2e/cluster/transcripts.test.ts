@@ -1,0 +1,99 @@
+// Runs the recorded sessions with the real kubectl, in all versions that kubectlVersions() returns. Each session has its own namespace
+// in a cluster of plain processes. Several run side by side, but the versions play a session one after another, because some of its
+// objects belong to no namespace.
+// With KUBECTLS=own they are played with our own kubectl (learn/kubectl), whose output must be that of the newest real one.
+// UPDATE_TESTDATA=1 overwrites the recorded output; check the difference afterwards.
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { kubectl, kubectlVersions, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { TestCluster } from "../../support/cluster.ts";
+import { busyboxRootfs } from "../../support/images.ts";
+import { ownKubectl } from "../../support/own-kubectl.ts";
+import { run } from "../../support/run.ts";
+import { normalize, readTranscript, type Step, writeTranscript } from "../../support/transcript.ts";
+
+const SESSIONS = join(import.meta.dirname, "sessions");
+const UPDATE = process.env["UPDATE_TESTDATA"] === "1";
+
+/** So many sessions run side by side. They mostly wait for kubectl, which needs one processor at a time. */
+const AT_ONCE = 4;
+
+/** These sessions see or change what all namespaces share, so they are played after the others: the list of kinds, and the nodes. */
+const ALONE = ["6-explain", "7-nodes"];
+
+/** Sorts by the number at the beginning, so that "2-apply.txt" comes before "10-access.txt". */
+const byNumber = (a: string, b: string) => Number.parseInt(a, 10) - Number.parseInt(b, 10);
+
+/** The output of each session's steps, by version. */
+const printed = new Map<string, Map<string, string[]>>();
+const nameOf = (file: string) => file.replace(/\.txt$/, "");
+const files = readdirSync(SESSIONS).sort(byNumber);
+
+describe("kubectl sessions", { concurrency: 1 }, () => {
+  const cluster = new TestCluster("e2e-sessions");
+  const rootfs = busyboxRootfs();
+  before(async () => {
+    // With --failover fast, nodes would be NotReady for a moment whenever this machine is very busy, and that would be printed.
+    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "1"]);
+    for (const image of ["busybox:1", "busybox:2"]) await cluster.flotilla(["image", "add", image, "--path", rootfs]);
+  });
+  after(async () => {
+    await cluster.destroy();
+    rmSync(rootfs, { recursive: true, force: true });
+    if (UPDATE) for (const file of files) rewrite(file);
+  });
+
+  const add = (name: string) => {
+    describe(name, { concurrency: 1 }, () => {
+      for (const version of kubectlVersions()) test(`${name}, kubectl ${version}`, () => check(cluster, name, version));
+    });
+  };
+  const names = files.map(nameOf);
+  describe("side by side", { concurrency: AT_ONCE }, () => names.filter((name) => !ALONE.includes(name)).forEach(add));
+  ALONE.forEach(add);
+});
+
+function rewrite(file: string): void {
+  const path = join(SESSIONS, file);
+  writeTranscript(path, readTranscript(path), printed.get(nameOf(file))!);
+}
+
+/** Plays a session with a version of kubectl, and compares its output with the recorded one. */
+async function check(cluster: TestCluster, name: string, version: string): Promise<void> {
+  const steps = readTranscript(join(SESSIONS, `${name}.txt`));
+  const outputs = await playSession(cluster.within(`demo-${name.split("-")[0]}`), version, steps);
+  printed.set(name, (printed.get(name) ?? new Map()).set(version, outputs));
+  if (UPDATE) return;
+  for (const [index, step] of steps.entries()) {
+    const expected = step.answers.get(version) ?? step.answers.get("")!;
+    assert.equal(outputs[index], expected, `$ ${step.command}`);
+  }
+}
+
+/** Plays a session in a namespace and a folder of its own. Returns the output of each step, in which the namespace is called "demo". */
+async function playSession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
+  // kubectl edit writes changes that could not be saved to a temporary file.
+  const programs = version === "own" ? ownKubectl(folder) : dirname(kubectl(version));
+  const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${programs}:${process.env["PATH"]}`, TMPDIR: folder };
+  try {
+    await cluster.createNamespace();
+    const outputs: string[] = [];
+    for (const { command } of steps) {
+      const script = `exec 2>&1\n${command.replace(/\bdemo\b/g, cluster.namespace)}\n`;
+      const { code, stdout } = await run("sh", ["-c", script], { cwd: folder, env });
+      const printed = stdout.replaceAll(cluster.namespace, "demo");
+      // If the command fails, its exit code is part of the output.
+      outputs.push(normalize(code === 0 ? printed : `${printed.trimEnd()}\n(exit ${code})`));
+    }
+    // The pods are deleted at once, to save their grace period.
+    await cluster.quick("delete", "deployments,replicasets,pods", "--all", "--force", "--grace-period=0");
+    await cluster.quick("delete", "namespace", cluster.namespace, "--timeout=5m");
+    return outputs;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,101 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { IS_UP, StartedFlotillaContainer } from "@flotilla/testcontainers";
+import { freePorts } from "@flotilla/testing";
+import * as clients from "@flotilla/testing/clients.ts";
+import { DockerComposeEnvironment, Wait } from "testcontainers";
+import { parse, stringify } from "yaml";
+import type { Visited } from "../cluster/suites/live-page-browser.ts";
+import { keepLogs } from "../../support/logs.ts";
+import { ok, ROOT, run } from "../../support/run.ts";
+
+/** The name of the Compose project. Its volumes begin with it. */
+export const PROJECT = "flotilla-e2e-compose";
+/** The image of its containers. */
+export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/machine:dev";
+/** On a busy machine, the cluster may need so long to start. */
+export const STARTS_MS = 600_000;
+/** For files that tests make. */
+export const folder = mkdtempSync(join(tmpdir(), "flotilla-compose-"));
+/** `startCluster` adds the ports. */
+const env = {
+  KUBECONFIG: join(folder, "kubeconfig.yaml"),
+  FLOTILLA_FAILOVER: "fast",
+  FLOTILLA_IMAGE: IMAGE,
+  FLOTILLA_VOLUME: PROJECT,
+  COMPOSE_PROJECT_NAME: PROJECT,
+  // How long Docker may take for an answer, in seconds. By default that is a minute.
+  COMPOSE_HTTP_TIMEOUT: "600",
+};
+
+/** Runs Docker Compose with the repository's docker-compose.yml. */
+export const compose = (...args: string[]) => ok("docker-compose", args, { env });
+/** Runs the kubectl of this machine, which reaches the cluster by its published port. */
+export const kubectl = (...args: string[]) =>
+  ok(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { ...env, ...clients.SHORT_GO_COMMAND } });
+
+/** Whether so many nodes are Ready, and no others. Without a number: whether all are. */
+export async function areReady(count?: number): Promise<boolean> {
+  const rows = (await kubectl("get", "nodes", "--no-headers")).trim().split("\n");
+  return rows.filter((row) => /\sReady\s/.test(row)).length === (count ?? rows.length);
+}
+
+/**
+ * Builds the image, unless FLOTILLA_IMAGE names one that exists, and starts the cluster as the tests of others do with Testcontainers.
+ * Resolves when its six nodes are Ready.
+ */
+export async function startCluster(): Promise<StartedFlotillaContainer> {
+  const ports = await freePorts(3);
+  for (const [index, name] of ["API", "PAGE", "SERVICES"].entries())
+    Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
+  if (!process.env["FLOTILLA_IMAGE"]) await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl() } });
+  const project = new DockerComposeEnvironment(ROOT, "docker-compose.yml")
+    .withProjectName(PROJECT)
+    .withEnvironment(env)
+    .withClientOptions({ executable: { standalone: true, executablePath: "docker-compose" } })
+    .withAutoCleanup(false) // that would need a container from Docker Hub
+    .withWaitStrategy(`${PROJECT}_flotilla_1`, Wait.forLogMessage(IS_UP))
+    .withStartupTimeout(STARTS_MS);
+  const cluster = new StartedFlotillaContainer((await project.up()).getContainer(`${PROJECT}_flotilla_1`));
+  writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
+  return cluster;
+}
+
+/** Removes the cluster. Resolves to the containers and volumes that are left. */
+export async function removeCluster(): Promise<string> {
+  await keepLogs((program, args) => run("docker", ["exec", `${PROJECT}_flotilla_1`, program, ...args]));
+  await run("docker-compose", ["down", "-v", "--timeout", "20"], { env });
+  rmSync(folder, { recursive: true, force: true });
+  const label = `label=com.docker.compose.project=${PROJECT}`;
+  return (await ok("docker", ["ps", "-aq", "--filter", label])) + (await ok("docker", ["volume", "ls", "-q", "--filter", label]));
+}
+
+/** Gives the tests of the live page what they need of this cluster. */
+export function visited(started: () => StartedFlotillaContainer): Visited {
+  const tryFlotilla = async (args: string[]) => {
+    const { exitCode, stdout, stderr } = await started().exec(["flotilla", ...args]);
+    return { code: exitCode, stdout, stderr };
+  };
+  return { home: folder, tryFlotilla, flotilla: (args) => started().flotilla(...args) };
+}
+
+/**
+ * Copies one of the experiments that come with Flotilla, with limits for a machine that is busy with other tests.
+ * @returns the copy's path in the container
+ */
+export async function patientExperiment(cluster: StartedFlotillaContainer, name: string): Promise<string> {
+  const experiment = parse(readFileSync(join(ROOT, `examples/chaos/${name}.yaml`), "utf8")) as PatientParts;
+  const { load = [{ name: "writes", api: { verb: "write" } }], expect } = experiment.spec;
+  experiment.spec.load = load.map((each) => ({ ...each, timeout: "10s" }));
+  const isDuration = (value: unknown) => /^\d+[sm]$/.test(String(value));
+  const patient = Object.entries(expect ?? {}).map(([limit, value]) => [limit, isDuration(value) ? "5m" : value]);
+  experiment.spec.expect = { ...Object.fromEntries(patient), recovery: "5m" };
+  const target = `/tmp/${name}.yaml`;
+  await cluster.copyContentToContainer([{ target, content: stringify(experiment) }]);
+  return target;
+}
+
+interface PatientParts {
+  spec: { load?: object[]; expect?: Record<string, unknown> };
+}

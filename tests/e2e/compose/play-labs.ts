@@ -1,0 +1,24 @@
+// Usage: npm run labs -- --in-docker [LAB …]. Plays the solutions of all labs, or of those named, in a cluster in one container.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { FlotillaContainer } from "@flotilla/testcontainers";
+import * as clients from "@flotilla/testing/clients.ts";
+import { ok } from "../../support/run.ts";
+
+/** FLOTILLA_IMAGE names an image that exists. Otherwise a new one is made from this machine's programs. */
+const given = process.env["FLOTILLA_IMAGE"];
+const image = given ?? "flotilla/machine:labs";
+if (!given) await ok("sh", ["deploy/build-image.sh", image], { env: { KUBECTL: clients.kubectl() } });
+
+process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true"; // the container that would clean up comes from Docker Hub
+const cluster = await new FlotillaContainer(image).withControlPlanes(3).withWorkers(2).withOptions("--failover=fast").start();
+// Ctrl-C ends the labs, and then the cluster is removed.
+process.on("SIGINT", () => {});
+try {
+  const labs = ["exec", cluster.getId(), "flotilla", "lab", "test", ...process.argv.slice(2)];
+  const [code] = await once(spawn("docker", labs, { stdio: "inherit" }), "exit");
+  process.exitCode = code ?? 1;
+} finally {
+  await cluster.stop();
+  if (!given) await ok("docker", ["rmi", image]);
+}

@@ -1,0 +1,62 @@
+// Tests the cluster of docker-compose.yml: it is broken with Docker's own commands, and by Flotilla's, and leaves nothing behind.
+// `npm test -- --suite compose` runs thorough.test.ts, which takes longer.
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
+import { eventually } from "@flotilla/testing";
+import { killingByClick } from "../cluster/suites/live-page-browser.ts";
+import { ok } from "../../support/run.ts";
+import { areReady, compose, kubectl, PROJECT, patientExperiment, removeCluster, STARTS_MS, startCluster, visited } from "./cluster.ts";
+
+let cluster: StartedFlotillaContainer;
+const stateOf = async (machine: string) => {
+  const { machines } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as { machines: { name: string; state: string }[] };
+  return machines.find(({ name }) => name === machine)?.state;
+};
+
+describe("a cluster in Docker", { concurrency: 1 }, () => {
+  before(async () => void (cluster = await startCluster()));
+  after(removeCluster);
+
+  test("it has neither Docker's socket nor the host's processes, and no container is privileged", async () => {
+    const ids = (await compose("ps", "-q")).trim().split("\n");
+    const containers = JSON.parse(await ok("docker", ["inspect", ...ids])) as {
+      HostConfig: { Privileged: boolean; PidMode: string; NetworkMode: string };
+      Mounts: { Type: string; Name: string }[];
+    }[];
+    assert.equal(containers.length, 7);
+    for (const { HostConfig, Mounts } of containers) {
+      assert.equal(HostConfig.Privileged, false);
+      assert.equal(HostConfig.PidMode, "");
+      assert.notEqual(HostConfig.NetworkMode, "host");
+      assert.deepEqual(new Set(Mounts.map(({ Type }) => Type)), new Set(["volume"]), "nothing of the host's files is needed");
+      for (const { Name } of Mounts) assert.ok(Name.startsWith(PROJECT), "docker-compose down would leave a volume without a name");
+    }
+  });
+
+  killingByClick(visited(() => cluster));
+
+  test("Docker's commands switch a machine off, freeze it, and bring it back", async () => {
+    await compose("kill", "cp2");
+    await eventually("cp2 is dead", async () => (await stateOf("cp2")) === "dead");
+    // An attempt whose answer came too late may have written the object.
+    const write = () => kubectl("create", "configmap", "meanwhile").catch((error) => /AlreadyExists/.test(error.message));
+    await eventually("kubectl still writes", write);
+    await compose("pause", "worker2");
+    await eventually("worker2 is paused", async () => (await stateOf("worker2")) === "paused");
+    await eventually("two nodes are not Ready", () => areReady(4), STARTS_MS);
+    await compose("unpause", "worker2");
+    await compose("up", "-d");
+    await eventually("six nodes are Ready again", () => areReady(6), STARTS_MS);
+  });
+
+  test("an experiment judges how the cluster recovers", async () => {
+    const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, "etcd-leader"), "--runs", "1");
+    assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
+    assert.match(printed, /PASSED/);
+  });
+
+  test("down leaves nothing behind", async () => {
+    assert.equal(await removeCluster(), "");
+  });
+});

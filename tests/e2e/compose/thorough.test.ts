@@ -1,0 +1,78 @@
+// Runs all experiments, five labs and a lab on the live page in a cluster in Docker: `npm test -- --suite compose`.
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
+import { eventually } from "@flotilla/testing";
+import { labOnThePage } from "../cluster/suites/live-page-browser.ts";
+import { ok, ROOT } from "../../support/run.ts";
+import {
+  areReady,
+  compose,
+  folder,
+  IMAGE,
+  kubectl,
+  patientExperiment,
+  removeCluster,
+  STARTS_MS,
+  startCluster,
+  visited,
+} from "./cluster.ts";
+
+let cluster: StartedFlotillaContainer;
+
+describe("everything that a cluster in Docker offers", { concurrency: 1 }, () => {
+  before(async () => void (cluster = await startCluster()));
+  after(removeCluster);
+
+  labOnThePage(visited(() => cluster));
+
+  // They ask Services, make images, look into machines, kill leaders and run a store in pods.
+  for (const lab of ["parts", "dockercoins", "settings", "who-leads", "missed-event"]) {
+    test(`the lab ${lab} can be solved`, async () => {
+      assert.match(await cluster.flotilla("lab", "test", lab, "--timeout", "300"), new RegExp(`✓ ${lab}`));
+    });
+  }
+
+  test("a pod runs an image that was loaded from a file", async () => {
+    const archive = join(folder, "image.tar");
+    await ok("docker", ["save", "--output", archive, IMAGE]);
+    await cluster.copyFilesToContainer([{ source: archive, target: "/tmp/image.tar" }]);
+    assert.ok((await cluster.flotilla("image", "load", "/tmp/image.tar")).includes(IMAGE));
+    const command = ["--command", "--", "node", "--print", "6*7"];
+    await kubectl("run", "loaded", `--image=${IMAGE}`, "--image-pull-policy=Never", "--restart=Never", ...command);
+    await eventually("it has run", async () => (await kubectl("logs", "loaded")) === "42\n");
+  });
+
+  test("nothing gets from one machine to the other while their link is cut", async () => {
+    const address = await kubectl("get", "node", "worker2", '--output=jsonpath={.status.addresses[?(@.type=="InternalIP")].address}');
+    const ask = () => cluster.flotilla("ssh", "worker1", "curl", "--insecure", "--silent", "--max-time", "5", `https://${address}:10250`);
+    await ask();
+    const fault = await cluster.cut("worker1", "worker2");
+    await assert.rejects(ask());
+    await fault.heal();
+    await eventually("the link works again", () => ask().then(() => true));
+  });
+
+  test("after docker-compose restart, the cluster has its data", async () => {
+    await kubectl("create", "configmap", "kept");
+    await compose("restart", "-t", "20");
+    await eventually("the data is there", () => kubectl("get", "configmap", "kept"), STARTS_MS);
+    await eventually("six nodes are Ready again", () => areReady(6), STARTS_MS);
+  });
+
+  test("two more workers come while it runs", async () => {
+    await cluster.flotilla("up", "--workers", "5", "--timeout", "600");
+    assert.ok(await areReady(8));
+  });
+
+  for (const file of readdirSync(join(ROOT, "examples/chaos")).filter((name) => name.endsWith(".yaml"))) {
+    const name = file.replace(".yaml", "");
+    test(`the experiment ${name} passes`, async () => {
+      const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, name), "--runs", "1");
+      assert.match(printed, /PASSED/);
+      await eventually("the next one finds a cluster that works", () => areReady(), STARTS_MS);
+    });
+  }
+});

@@ -1,0 +1,100 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+import { eventually } from "@flotilla/testing";
+import { ok, ROOT, type RunOptions, run } from "../../support/run.ts";
+
+const PROGRAMS = ["dockerd", "docker", "docker-compose", "unshare", "nsenter", "ip", "chromium", "busybox"];
+const FORWARD = join(ROOT, "tests/e2e/engine/forward.ts");
+const CGROUPS = "/sys/fs/cgroup";
+
+/** Says why no second engine can be started here, if so. */
+export function whyNot(): string | undefined {
+  if (process.getuid?.() !== 0) return "a Docker engine of its own needs root";
+  const folders = (process.env["PATH"] ?? "").split(":");
+  const missing = PROGRAMS.filter((name) => !folders.some((folder) => existsSync(join(folder, name))));
+  return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
+}
+
+/**
+ * A Docker engine as Docker Desktop has it: in a place of its own, which has other files, processes and networks than the client. The
+ * client has Docker's socket and the published ports at 127.0.0.1. It has no route to anything else.
+ */
+export class Engine {
+  readonly folder = mkdtempSync(join(tmpdir(), "flotilla-engine-"));
+  private readonly cgroup = `flotilla-engine-${process.pid}`;
+  /** The value of DOCKER_HOST with which this engine is used. */
+  readonly host = `unix://${join(this.folder, "docker.sock")}`;
+  private readonly children: ChildProcess[] = [];
+  private client: ChildProcess | undefined;
+
+  async start(ports: readonly string[]): Promise<void> {
+    const data = join(this.folder, "data");
+    mkdirSync(data);
+    // The engine must not find files of the client. /run has the socket of this machine's own engine.
+    const hidden = ["/run", ROOT, homedir()].map((path) => `mount -t tmpfs none '${path}'`);
+    const flags = [
+      `--host=${this.host}`,
+      `--data-root=${data}`,
+      "--exec-root=/run/engine",
+      "--pidfile=/run/engine.pid",
+      "--log-level=error",
+    ];
+    const cgroups = [`--cgroup-parent=/${this.cgroup}`, "--exec-opt=native.cgroupdriver=cgroupfs"];
+    const script = ["cd /", "ip link set lo up", ...hidden, `exec dockerd ${[...flags, ...cgroups].join(" ")}`].join(" && ");
+    const engine = this.spawn(["unshare", "--mount", "--net", "--pid", "--kill-child", "--mount-proc", "sh", "-c", script]);
+    this.client = this.spawn(["unshare", "--net", "sh", "-c", "ip link set lo up && exec sleep infinity"]);
+    await eventually("the engine answers", () => this.run("docker", ["version"]));
+    const forward = (child: ChildProcess, side: string) =>
+      this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.folder, ...ports]);
+    forward(engine, "connect");
+    forward(this.client, "listen");
+  }
+
+  /** Runs a command where the client is. @throws Error if it fails */
+  run(command: string, args: string[], options: RunOptions = {}): Promise<string> {
+    const env = { DOCKER_HOST: this.host, HOME: this.folder, ...options.env };
+    const [program, ...words] = inNetworkOf(this.client!);
+    return ok(program!, [...words, command, ...args], { ...options, env });
+  }
+
+  /** Writes a program that starts another one where the client is. */
+  wrapper(program: string): string {
+    const file = join(this.folder, "wrapper");
+    writeFileSync(file, `#!/bin/sh\nexec ${inNetworkOf(this.client!).join(" ")} ${program} "$@"\n`, { mode: 0o755 });
+    return file;
+  }
+
+  /** Ends everything, and removes its files. */
+  async stop(): Promise<void> {
+    await Promise.all(
+      this.children.map((child) => {
+        const ended = new Promise((resolve) => child.once("close", resolve));
+        return child.kill("SIGKILL") && ended;
+      }),
+    );
+    for (const hierarchy of [CGROUPS, ...readdirSync(CGROUPS).map((name) => join(CGROUPS, name))])
+      removeCgroup(join(hierarchy, this.cgroup));
+    // Mounts of the engine end a moment after its processes.
+    await eventually("its files can be removed", async () => (await run("rm", ["-rf", this.folder])).code === 0);
+  }
+
+  private spawn([program, ...args]: string[]): ChildProcess {
+    const child = spawn(program!, args, { stdio: ["ignore", "ignore", "inherit"] });
+    this.children.push(child);
+    return child;
+  }
+}
+
+const inNetworkOf = ({ pid }: ChildProcess): string[] => ["nsenter", `--net=/proc/${pid}/ns/net`];
+
+function removeCgroup(path: string): void {
+  if (!existsSync(path)) return;
+  for (const entry of readdirSync(path, { withFileTypes: true })) if (entry.isDirectory()) removeCgroup(join(path, entry.name));
+  try {
+    rmdirSync(path);
+  } catch {
+    // a process in it hasn't quite ended; the empty cgroup is harmless
+  }
+}

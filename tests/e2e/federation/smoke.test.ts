@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { TestCluster } from "../../support/cluster.ts";
+import { upSingleNode } from "../../support/single-node.ts";
+
+const POLICY = `apiVersion: policy.karmada.io/v1alpha1
+kind: PropagationPolicy
+metadata: {name: settings}
+spec:
+  resourceSelectors: [{apiVersion: v1, kind: ConfigMap, name: settings}]
+  placement: {clusterAffinity: {clusterNames: [smoke-member]}}
+`;
+
+test("a federation propagates an object to a member, and unjoin only removes that", {
+  skip: process.getuid?.() !== 0 && "not root",
+}, async (t) => {
+  const fleet = new TestCluster("smoke-fleet");
+  const member = fleet.sibling("smoke-member");
+  t.after(async () => {
+    await member.tryFlotilla(["down"]);
+    await fleet.destroy();
+  });
+  await upSingleNode(member);
+  await fleet.flotilla(["up", "--federation", "--runtime", "process"]);
+  await member.quick("create", "configmap", "local");
+  await fleet.flotilla(["federation", "join", member.name]);
+  await fleet.quick("create", "configmap", "settings", "--from-literal=color=green");
+  await fleet.apply(POLICY);
+  await member.quick("wait", "--for=create", "configmap/settings", "--timeout=5m");
+  assert.deepEqual((await member.json("get", "configmap", "settings")).data, { color: "green" });
+
+  await fleet.flotilla(["federation", "unjoin", member.name]);
+  await member.quick("wait", "--for=delete", "configmap/settings", "--timeout=5m");
+  await member.quick("get", "configmap", "local");
+});

@@ -1,0 +1,114 @@
+// Breaks a cluster of three control planes on hosts of their own in three ways, while somebody writes to it all the time. Nothing that an API
+// server has confirmed may be lost, and the cluster must say what to do. `npm test -- --suite hosts` runs it. It needs root, and takes ten minutes.
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import { kubectl } from "@flotilla/testing/clients.ts";
+import { failure, type Result } from "../../support/run.ts";
+import { expire } from "./expire.ts";
+import { type Host, Lan } from "./lan.ts";
+
+const ENDPOINT = "cluster.test";
+/** How long the link between two hosts is cut. */
+const CUT_S = Number(process.env["CUT_SECONDS"] ?? 300);
+const RECOVERY_MS = 300_000;
+
+describe("what a cluster over several hosts has confirmed", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+  const lan = new Lan();
+  const hosts = new Map<string, Host>();
+  const confirmed = new Set<string>();
+  let writing = true;
+  let writers: Promise<void>[] = [];
+  const at = (name: string) => hosts.get(name)!;
+
+  const success = (result: Result): string => {
+    if (result.code !== 0) throw failure("command", [], result);
+    return result.stdout;
+  };
+  const switchOn = async (name: string) => {
+    hosts.set(name, await lan.addHost(name));
+    await at(name).sh(`echo ${at("berlin").address} ${ENDPOINT} >>/etc/hosts`);
+  };
+  /** Asks the API server of this host itself. */
+  const kube = (name: string, ...args: string[]): Promise<Result> => {
+    const server = `--server=https://${at(name).address}:6443`;
+    return at(name).try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", server, "--request-timeout=10s", ...args]);
+  };
+  /** Creates one object after the other, and notes which of them were confirmed. */
+  const write = async (name: string) => {
+    for (let n = 0; writing; n++) {
+      const object = `${name}-${n}`;
+      const { code } = await kube(name, "create", "configmap", object, "--namespace=written").catch(() => ({ code: 1 }));
+      if (code === 0) confirmed.add(object);
+      else await new Promise((resolve) => setTimeout(resolve, 500));
+    }
+  };
+  const missingOn = async (name: string): Promise<string[]> => {
+    const before = [...confirmed];
+    const found = new Set(
+      success(await kube(name, "get", "configmaps", "--namespace=written", "-o", "name"))
+        .trim()
+        .split("\n"),
+    );
+    return before.filter((object) => !found.has(`configmap/${object}`));
+  };
+  const allThere = async () => {
+    const before = confirmed.size;
+    await eventually("further writes are confirmed", () => confirmed.size > before + 5, RECOVERY_MS);
+    for (const name of hosts.keys()) {
+      const missing = await eventually(`the API server of ${name} answers`, () => missingOn(name), RECOVERY_MS);
+      assert.deepEqual(missing, [], `${name} lacks confirmed objects`);
+    }
+  };
+
+  before(async () => {
+    for (const name of ["berlin", "madrid", "paris"]) await switchOn(name);
+    const printed = success(await at("berlin").flotilla("init", "--control-plane-endpoint", ENDPOINT, "--upload-certs"));
+    const command = /^ *flotilla (join (?:.*\\\n)*.*--certificate-key \S+)/m.exec(printed)![1]!.replaceAll("\\\n", "").split(/\s+/);
+    for (const name of ["madrid", "paris"]) success(await at(name).flotilla(...command));
+    success(await kube("berlin", "create", "namespace", "written"));
+    writers = [...hosts.keys()].map(write);
+  });
+  after(async () => {
+    writing = false;
+    await lan.destroy();
+    await Promise.all(writers);
+  });
+
+  test(`stays while two hosts don't reach each other for ${CUT_S} s`, async () => {
+    success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${CUT_S}s`));
+    const before = confirmed.size;
+    await eventually("writes go on", () => confirmed.size > before + 5);
+    await eventually(
+      "the link works again",
+      () => at("berlin").sh(`busybox ping -c 1 -W 2 ${at("madrid").address}`),
+      CUT_S * 1000 + RECOVERY_MS,
+    );
+    await allThere();
+  });
+
+  test("stays when a host dies", async () => {
+    at("paris").powerOff();
+    const before = confirmed.size;
+    await eventually("writes go on", () => confirmed.size > before + 5, RECOVERY_MS);
+    await eventually(
+      "status names the host",
+      async () => /^Warning: paris has stopped reporting/m.test(success(await at("berlin").flotilla("status"))),
+      RECOVERY_MS,
+    );
+  });
+
+  test("is complete on a host that comes back with certificates that have expired, as soon as somebody does what it says", async () => {
+    await switchOn("paris");
+    const paris = at("paris");
+    for (const name of ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "etcd/server", "etcd/peer"])
+      await expire(paris, name);
+    await paris.sh("nohup /var/lib/flotilla/program/bin/node /var/lib/flotilla/program/dist/host.mjs run >/dev/null 2>&1 </dev/null &");
+    const advice = await eventually("the host says what to do", async () => {
+      const { stdout, stderr } = await paris.flotilla("certs", "check-expiration");
+      return /Renew them, and restart what uses them: flotilla (.*)$/m.exec(stdout + stderr)?.[1];
+    });
+    success(await paris.flotilla(...advice.split(" ")));
+    await allThere();
+  });
+});

@@ -1,0 +1,71 @@
+// Tests that `flotilla hosts`, `init` and `reset` leave alone what isn't theirs. It needs root.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, type TestContext, test } from "node:test";
+import { ROOT, run } from "../../support/run.ts";
+import { Lan } from "./lan.ts";
+
+const hosts = (directory: string, ...args: string[]) =>
+  run("sh", [join(ROOT, "examples/hosts/hosts.sh"), ...args], { env: { HOSTS_DIR: directory } });
+
+function temporaryDirectory(t: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), "flotilla it's-"));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+describe("ownership on hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+  test("hosts off and down spare a process that has reused a pid", async (t) => {
+    const directory = temporaryDirectory(t);
+    const bystander = spawn("sleep", ["1000"]);
+    const exited = once(bystander, "exit");
+    t.after(() => bystander.kill());
+    mkdirSync(join(directory, "berlin"));
+    const files = { ".flotilla-hosts": "", "berlin/number": "1", "berlin/pid": `${bystander.pid}`, "berlin/started": "another-boot 1" };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+    assert.equal((await hosts(directory, "off", "berlin")).code, 0);
+    assert.equal((await hosts(directory, "down")).code, 0);
+    bystander.kill("SIGTERM");
+    assert.deepEqual(await exited, [null, "SIGTERM"], "hosts.sh would have sent SIGKILL");
+    assert.equal(existsSync(directory), false);
+  });
+
+  test("hosts up and down refuse a directory with other files", async (t) => {
+    const directory = temporaryDirectory(t);
+    writeFileSync(join(directory, "thesis.txt"), "");
+    for (const args of [["down"], ["up", "berlin"]]) {
+      assert.match((await hosts(directory, ...args)).stderr, /wasn't created by 'flotilla hosts up'/);
+    }
+    assert.deepEqual(readdirSync(directory), ["thesis.txt"]);
+  });
+
+  test("the directory of the hosts may have any name", async (t) => {
+    const directory = temporaryDirectory(t);
+    const up = await hosts(directory, "up", "oslo");
+    const entered = await hosts(directory, "enter", "oslo", "cat", "/etc/hostname");
+    await hosts(directory, "down");
+    assert.equal(entered.stdout, "oslo\n", up.stderr);
+    assert.equal(existsSync(directory), false);
+  });
+
+  test("init refuses a host of another Kubernetes, and reset leaves it as it is", async (t) => {
+    const lan = new Lan();
+    t.after(() => lan.destroy());
+    const host = await lan.addHost("lisbon");
+    await host.sh(`for file in /var/lib/etcd/member/db /var/lib/kubelet/pods/k3s/data /etc/kubernetes/pki/ca.key /var/lib/flotilla/dev/cluster.json; do
+  mkdir -p $(dirname $file); echo mine >$file
+done
+ip link add cni0 type bridge; nft add table ip kube-proxy`);
+    const before = await host.traces();
+    const { stderr } = await host.flotilla("init");
+    for (const check of ["DirAvailable--var-lib-kubelet-pods", "LinkAvailable-cni0", "FileAvailable--etc-kubernetes-pki-ca.key"]) {
+      assert.ok(stderr.includes(`[ERROR ${check}]`), stderr);
+    }
+    assert.match((await host.flotilla("reset", "--force")).stdout, /Nothing was changed/);
+    assert.deepEqual(await host.traces(), before);
+  });
+});

@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { kubectl } from "@flotilla/testing/clients.ts";
+import { FLOTILLA } from "../../support/run.ts";
+import { Lan } from "./lan.ts";
+
+test("a host joins a cluster that init has created, and reset leaves nothing on it", {
+  skip: process.getuid?.() !== 0 && "not root",
+}, async (t) => {
+  const lan = new Lan();
+  t.after(() => lan.destroy());
+  const control = await lan.addHost("berlin");
+  const worker = await lan.addHost("madrid");
+  const before = await worker.traces();
+
+  await control.sh(`${FLOTILLA} init`);
+  const join = await control.sh(`${FLOTILLA} token create --print-join-command`);
+  await worker.sh(`${FLOTILLA} ${join.slice(join.indexOf("join "))}`);
+  const wait = `${kubectl()} --kubeconfig=/etc/kubernetes/admin.conf wait --timeout=5m node/madrid`;
+  await control.sh(`${wait} --for=create && ${wait} --for=condition=Ready`);
+
+  await worker.sh(`${FLOTILLA} reset --force`);
+  assert.deepEqual(await worker.traces(), before);
+});

@@ -1,0 +1,124 @@
+// What a host has on which people run kubeadm: containerd, the CNI plug-ins, and a kubelet that an init system keeps running.
+import { spawn } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { copyProgram } from "@flotilla/oci/copy-program.ts";
+import { type FolderImage, packImages } from "@flotilla/oci/pack-folder.ts";
+import { eventually } from "@flotilla/testing";
+import { busyboxRootfs } from "../../support/images.ts";
+import { failure, type Result } from "../../support/run.ts";
+import type { Host } from "./lan.ts";
+
+/** The folder with upstream's kubeadm, kubelet and the other programs of Kubernetes 1.36. */
+export const UPSTREAM = process.env["KUBERNETES_BIN"] ?? "";
+/** The folder with the CNI plug-ins bridge, host-local, loopback and portmap. */
+const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";
+
+/** Why the tests with upstream's programs are skipped, or false. */
+export function missingPrograms(...programs: string[]): string | false {
+  if (process.getuid?.() !== 0) return "not root";
+  if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a folder with kubeadm and kubelet";
+  const files = [
+    ...["kubeadm", "kubelet", ...programs].map((name) => join(UPSTREAM, name)),
+    ...["bridge", "host-local", "loopback", "portmap"].map((name) => join(CNI_BIN, name)),
+    ...["containerd", "containerd-shim-runc-v2", "ctr"].map((name) => `/usr/bin/${name}`),
+  ];
+  const missing = files.filter((file) => !existsSync(file));
+  return missing.length > 0 && `${missing.join(", ")} missing (KUBERNETES_BIN and CNI_BIN name the folders)`;
+}
+
+const SOCKET = "/run/containerd/containerd.sock";
+const PAUSE = "registry.k8s.io/pause:3.10.2";
+/** Upstream's kubelets put the cgroups of their pods below this one. All hosts share this machine's cgroups. */
+const cgroupOf = ({ name }: Host): string => `flotilla-host-${name}-pods`;
+const CONTROLLERS = ["cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "blkio", "pids", "systemd", "unified"];
+
+/** Starts what kubeadm expects on a host. Everything ends when the host is switched off. */
+export async function prepareUpstreamNode(host: Host): Promise<void> {
+  await host.sh(`rm -rf /etc/cni/net.d
+mkdir -p /etc/containerd /etc/cni/net.d /var/lib/kubelet /run/containerd
+cat > /etc/containerd/config.toml <<'END'
+version = 2
+disabled_plugins = ["io.containerd.internal.v1.opt"]
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "${PAUSE}"
+tolerate_missing_hugetlb_controller = true
+restrict_oom_score_adj = true
+[plugins."io.containerd.grpc.v1.cri".cni]
+bin_dir = "${CNI_BIN}"
+END
+for controller in ${CONTROLLERS.join(" ")}; do
+  folder=/sys/fs/cgroup/$controller/${cgroupOf(host)}
+  [ -d /sys/fs/cgroup/$controller ] && mkdir -p $folder
+  [ $controller = cpuset ] && for file in cpuset.cpus cpuset.mems; do cat /sys/fs/cgroup/cpuset/$file > $folder/$file; done
+done
+[ -e /sys/fs/cgroup/cgroup.controllers ] && mkdir -p /sys/fs/cgroup/${cgroupOf(host)}
+true`);
+  background(host, "containerd", "exec containerd");
+  await eventually("containerd answers", () => host.sh("ctr version"));
+  // As in kubeadm's unit of the kubelet.
+  background(
+    host,
+    "kubelet",
+    `while :; do
+  if [ -e /var/lib/kubelet/config.yaml ]; then
+    KUBELET_KUBEADM_ARGS=; . /var/lib/kubelet/kubeadm-flags.env
+    ${UPSTREAM}/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf \\
+      --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
+  fi
+  sleep 1
+done`,
+  );
+  const rootfs = busyboxRootfs();
+  try {
+    await importImages(host, rootfs, [{ name: PAUSE, cmd: ["/bin/sleep", "2147483647"], env: { PATH: "/bin" } }]);
+  } finally {
+    rmSync(rootfs, { recursive: true, force: true });
+  }
+}
+
+/** Starts a program on the host, whose output is in /var/log. */
+function background(host: Host, name: string, script: string): void {
+  const log = openSync(join(host.logs, `${name}.log`), "a");
+  spawn("nsenter", [`--target=${host.pid}`, "--mount", "--net", "--uts", "--pid", "--", "sh", "-c", script], {
+    stdio: ["ignore", log, log],
+    env: { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` },
+  });
+}
+
+/** Gives the host's containerd images with the contents of a folder. */
+export async function importImages(host: Host, rootfs: string, images: readonly FolderImage[]): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-image-"));
+  try {
+    const archive = join(folder, "images.tar");
+    await packImages(rootfs, images, archive, process.arch);
+    await host.sh(`ctr --namespace k8s.io images import --snapshotter overlayfs ${archive}`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Makes a folder with some of upstream's programs and others of this machine. */
+export async function folderWith(programs: readonly string[]): Promise<string> {
+  const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
+  for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) mkdirSync(join(root, name));
+  for (const program of programs) await copyProgram(root, program);
+  return root;
+}
+
+/** Runs kubeadm on a host. These machines have no systemd, so cgroups are those of the file system. */
+export async function kubeadm(host: Host, ...args: string[]): Promise<Result> {
+  const patches = "/etc/kubeadm-patches";
+  const cgroups = { cgroupDriver: "cgroupfs", cgroupRoot: `/${cgroupOf(host)}`, failCgroupV1: false };
+  // Pods see changes of their ConfigMaps after this time, by default a minute.
+  const kubelet = { ...cgroups, failSwapOn: false, syncFrequency: "10s" };
+  await host.sh(`mkdir -p ${patches} && cat > ${patches}/kubeletconfiguration+merge.json`, { stdin: JSON.stringify(kubelet) });
+  const own = [`--patches=${patches}`, `--cri-socket=unix://${SOCKET}`, "--ignore-preflight-errors=SystemVerification,Swap,NumCPU,Mem"];
+  return host.try(join(UPSTREAM, "kubeadm"), [...args, ...own], { env: { PATH: `${UPSTREAM}:${process.env["PATH"]}:/usr/sbin:/sbin` } });
+}
+
+export function success(result: Result, what = "kubeadm"): string {
+  if (result.code !== 0) throw failure(what, [], result);
+  return result.stdout;
+}

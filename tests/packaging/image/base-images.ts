@@ -1,0 +1,49 @@
+import { copyFileSync, cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ok, run } from "../../support/run.ts";
+
+const PROGRAMS = ["docker", "mmdebstrap"];
+/** Where Debian and most others have the certificates of public authorities. */
+const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
+
+/** Says why the images can't be made here, if so. */
+export function whyNot(): string | undefined {
+  if (process.getuid?.() !== 0) return "making a Debian system needs root";
+  const folders = (process.env["PATH"] ?? "").split(":");
+  const missing = PROGRAMS.filter((name) => !folders.some((folder) => existsSync(join(folder, name))));
+  return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
+}
+
+/** Docker Hub's image has none of these either. */
+const LEFT_OUT = ["/usr/share/doc/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/man/*"];
+
+/** Makes an image from Debian's packages that has the same ones as `debian:bookworm-slim` on Docker Hub, unless an earlier run has. */
+export async function debianImage(name: string, folder: string): Promise<void> {
+  if ((await run("docker", ["image", "inspect", name])).code === 0) return;
+  const archive = join(folder, "debian.tar");
+  await ok("mmdebstrap", [
+    "--quiet",
+    "--variant=minbase",
+    ...LEFT_OUT.map((path) => `--dpkgopt=path-exclude=${path}`),
+    "bookworm",
+    archive,
+  ]);
+  await ok("docker", ["import", archive, name]);
+}
+
+/** Makes an image that has Node and npm at the same places as `node:24-bookworm-slim` on Docker Hub. */
+export async function nodeImage(name: string, base: string, folder: string): Promise<void> {
+  const context = join(folder, "node");
+  const modules = join(context, "usr/local/lib/node_modules");
+  const programs = join(context, "usr/local/bin");
+  mkdirSync(programs, { recursive: true });
+  copyFileSync(process.execPath, join(programs, "node"));
+  cpSync(join((await ok("npm", ["root", "--global"])).trim(), "npm"), join(modules, "npm"), { recursive: true });
+  symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(programs, "npm"));
+  // A company's proxy may have a certificate that only this machine knows.
+  mkdirSync(join(context, "etc"));
+  copyFileSync(CERTIFICATES, join(context, "etc/authorities.pem"));
+  const lines = [`FROM ${base}`, "COPY usr /usr", "COPY etc /etc", "ENV NODE_EXTRA_CA_CERTS=/etc/authorities.pem"];
+  writeFileSync(join(context, "Dockerfile"), lines.join("\n"));
+  await ok("docker", ["build", "--quiet", `--tag=${name}`, context]);
+}

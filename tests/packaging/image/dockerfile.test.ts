@@ -1,0 +1,68 @@
+// Builds deploy/Dockerfile without Docker Hub, and uses its image: `npm test -- --suite image`. The base images are made from Debian's packages.
+// With KEEP=1, all images stay, and the next run is faster.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createReadStream, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { FlotillaContainer } from "@flotilla/testcontainers";
+import { kubectl } from "@flotilla/testing/clients.ts";
+import { ok, ROOT } from "../../support/run.ts";
+import { debianImage, nodeImage, whyNot } from "./base-images.ts";
+
+const NAME = "flotilla-image-test";
+const DEBIAN = `${NAME}/debian`;
+const NODE = `${NAME}/node`;
+const IMAGE = `${NAME}/machine`;
+
+describe("the image of deploy/Dockerfile", { concurrency: 1, skip: whyNot() }, () => {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-image-"));
+  /** Has the one file that the Dockerfile downloads, at the path of the original. */
+  const downloads = createServer((request, response) => {
+    if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) createReadStream(kubectl()).pipe(response);
+    else response.writeHead(404).end();
+  });
+
+  before(async () => {
+    await debianImage(DEBIAN, folder);
+    await nodeImage(NODE, DEBIAN, folder);
+    await once(downloads.listen(0, "127.0.0.1"), "listening");
+  });
+  after(async () => {
+    downloads.close();
+    rmSync(folder, { recursive: true, force: true });
+    if (process.env["KEEP"]) return;
+    const images = (await ok("docker", ["images", "--format={{.Repository}}", `${NAME}/*`])).trim().split("\n");
+    await ok("docker", ["rmi", "--force", ...images]);
+  });
+
+  test("it can be built", async (t) => {
+    const { port } = downloads.address() as AddressInfo;
+    const given = { NODE_IMAGE: NODE, BASE_IMAGE: DEBIAN, KUBECTL_URL: `http://127.0.0.1:${port}` };
+    const args = Object.entries(given).map(([name, value]) => `--build-arg=${name}=${value}`);
+    // Each stage gets a name, so that nothing without a name is left.
+    const stages = [...readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8").matchAll(/^FROM .* AS (\w+)$/gm)].map(([, stage]) => stage!);
+    const targets = [...stages.map((stage) => [`--target=${stage}`, `--tag=${NAME}/${stage}`]), [`--tag=${IMAGE}`]];
+    for (const target of targets) {
+      await ok("docker", ["build", "--network=host", ...args, ...target, "--file=deploy/Dockerfile", "."]);
+    }
+    const size = Number(await ok("docker", ["image", "inspect", "--format={{.Size}}", IMAGE]));
+    t.diagnostic(`it has ${Math.round(size / 1e6)} MB`);
+  });
+
+  test("it runs a cluster, in which labs find the programs that they need", async () => {
+    process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true"; // the container that would clean up comes from Docker Hub
+    const cluster = await new FlotillaContainer(IMAGE).start();
+    try {
+      const { stdout } = await cluster.exec(["kubectl", "get", "nodes"]);
+      assert.match(stdout, /worker1 +Ready/);
+      const played = await cluster.flotilla("lab", "test", "dockercoins", "settings");
+      assert.match(played, /✓ dockercoins.*✓ settings/s);
+    } finally {
+      await cluster.stop();
+    }
+  });
+});

@@ -1,0 +1,37 @@
+// The Dockerfile builds the bundles from the files that .dockerignore allows, without development dependencies. This repeats that stage
+// outside of Docker, because making its base images takes minutes.
+import assert from "node:assert/strict";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join, matchesGlob, relative } from "node:path";
+import { test } from "node:test";
+import { ok, ROOT } from "../../support/run.ts";
+
+const linesOf = (path: string) => readFileSync(join(ROOT, path), "utf8").split("\n");
+
+/** Copies the build context: .dockerignore excludes everything, allows some paths, and then excludes patterns inside of those. */
+function copyBuildContext(target: string): void {
+  const rules = linesOf(".dockerignore").filter((line) => !["", "*"].includes(line) && !line.startsWith("#"));
+  const allowed = rules.filter((rule) => rule.startsWith("!")).map((rule) => rule.slice(1));
+  const excluded = rules.filter((rule) => !rule.startsWith("!"));
+  const filter = (path: string) => !excluded.some((pattern) => matchesGlob(relative(ROOT, path), pattern));
+  for (const path of allowed.filter((path) => existsSync(join(ROOT, path)))) {
+    cpSync(join(ROOT, path), join(target, path), { recursive: true, filter });
+  }
+}
+
+test("the Dockerfile's build stage produces a CLI and a dashboard", async (t) => {
+  const context = mkdtempSync(join(tmpdir(), "flotilla-image-smoke-"));
+  t.after(() => rmSync(context, { recursive: true, force: true }));
+  copyBuildContext(context);
+  const stage = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8")
+    .split(/^FROM /m)
+    .find((text) => /^\S+ AS bundles$/m.test(text));
+  const commands = stage?.match(/(?<=^RUN ).*/gm) ?? [];
+  assert.ok(commands.length > 0, "the stage has commands");
+
+  const env = { PATH: [dirname(process.execPath), process.env["PATH"]].join(delimiter), npm_config_prefer_offline: "true" };
+  for (const command of commands) await ok("sh", ["-c", command], { cwd: context, env });
+  assert.match(await ok(process.execPath, ["dist/cli.mjs", "--help"], { cwd: context }), /Usage: /);
+  assert.ok(existsSync(join(context, "dist/dashboard/index.html")));
+});

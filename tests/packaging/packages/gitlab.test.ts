@@ -1,0 +1,53 @@
+// Runs the example for GitLab CI as its runner does with Docker: `npm test -- --suite packages`.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { test } from "node:test";
+import { parse } from "yaml";
+import { debianImage, nodeImage, whyNot } from "../image/base-images.ts";
+import { CLUSTER_PRIVILEGES } from "../../support/docker.ts";
+import { ok, ROOT, run } from "../../support/run.ts";
+
+const IMAGES = { debian: "flotilla-gitlab-test/debian", node: "flotilla-gitlab-test/node" };
+/** Where a runner puts the repository. */
+const PROJECT = "/builds/example/project";
+
+interface Job {
+  readonly variables: Record<string, string>;
+  readonly before_script: string[];
+  readonly script: string[];
+  readonly after_script: string[];
+}
+
+test("the job for GitLab CI has a cluster, and removes it", { skip: whyNot() }, async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-gitlab-"));
+  let container = "";
+  t.after(async () => {
+    if (container) await run("docker", ["rm", "--force", "--volumes", container]);
+    await run("docker", ["rmi", "--force", IMAGES.node, IMAGES.debian]);
+    rmSync(folder, { recursive: true, force: true });
+  });
+  await debianImage(IMAGES.debian, folder);
+  await nodeImage(IMAGES.node, IMAGES.debian, folder);
+  const packed = await ok(process.execPath, [join(ROOT, "tools/package.mjs"), "--to", folder, "flotilla"], { timeout_ms: 300_000 });
+  const file = basename(packed.trim());
+  const scripts = { test: "kubectl create configmap colours --from-literal=apple=green" };
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true, scripts }));
+
+  const job: Job = parse(readFileSync(join(ROOT, "examples/in-your-tests/gitlab-ci.yml"), "utf8"))["integration-tests"];
+  const variables = Object.entries(job.variables).map(([name, value]) => `--env=${name}=${value.replace("$CI_PROJECT_DIR", PROJECT)}`);
+  container = (
+    await ok("docker", ["run", "--detach", ...CLUSTER_PRIVILEGES, `--workdir=${PROJECT}`, ...variables, IMAGES.node, "sleep", "infinity"])
+  ).trim();
+  for (const name of ["package.json", file]) await ok("docker", ["cp", join(folder, name), `${container}:${PROJECT}/${name}`]);
+  /** The lines of a script share a shell, which ends at the first one that fails. */
+  const play = (lines: string[]) => {
+    const text = lines.join("\n").replace("--global flotilla", `--global ./${file}`); // the package isn't published yet
+    return ok("docker", ["exec", container, "bash", "-eo", "pipefail", "-c", `exec 2>&1\n${text}`]);
+  };
+  const printed = await play([...job.before_script, ...job.script]);
+  assert.match(printed, /worker2 +Ready/);
+  assert.match(printed, /configmap\/colours created/);
+  assert.match(await play(job.after_script), /Cluster "flotilla" deleted/);
+});

@@ -1,0 +1,199 @@
+// Starts API servers for benchmarks, ours or upstream's, with one store and their own certificates.
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { Agent, request } from "node:https";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { createClusterAuthorities, issueAdmin, issueControlPlane } from "@flotilla/pki";
+import { systemRandom } from "@flotilla/process";
+import { freePorts } from "@flotilla/testing";
+import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { componentEnv, nodeCommand } from "../../../cluster/flotillad/src/install.ts";
+import type { Identity } from "./api-client.ts";
+
+const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+/**
+ * BENCH_DIST is a folder with the bundles of another build, BENCH_NODE_ARGS contains flags for the API servers' Node such as
+ * --cpu-prof, and KUBE_APISERVER is the path of upstream's program if that is not on the PATH.
+ */
+const { BENCH_DIST = join(ROOT, "dist"), BENCH_NODE_ARGS = "", KUBE_APISERVER = "kube-apiserver" } = process.env;
+const STOP_MS_MAX = 5_000;
+/** How much of a server's log an error message shows. */
+const LOG_LINES = 5;
+const READY_MS_MAX = 120_000;
+
+/** Our API server, or upstream's kube-apiserver if it is installed. */
+export type Program = "ours" | "upstream";
+
+/** Returns the version of upstream's kube-apiserver, or undefined if it is not installed. */
+export const upstreamVersion = (): string | undefined => spawnSync(KUBE_APISERVER, ["--version"], { encoding: "utf8" }).stdout?.trim();
+
+interface Replica {
+  port: number;
+  grpcPort: number;
+  log: string;
+  process: ChildProcess;
+}
+
+export interface BenchOptions {
+  program?: Program;
+  store?: Kind;
+  replicas?: number;
+  /** Additional flags for the API servers. */
+  flags?: readonly string[];
+  /** How long the API servers may take until they are ready. */
+  limit_ms?: number;
+}
+
+export class BenchApiServer {
+  readonly ready_ms: number;
+  readonly folder: string;
+  readonly identity: Identity;
+  private readonly store: StoreCluster;
+  private readonly replicas: Replica[];
+
+  private constructor(store: StoreCluster, replicas: Replica[], ready_ms: number) {
+    const file = (name: string) => readFileSync(join(store.folder, name));
+    this.store = store;
+    this.folder = store.folder;
+    this.replicas = replicas;
+    this.ready_ms = ready_ms;
+    this.identity = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
+  }
+
+  /** @throws Error with the end of a server's log if it isn't ready in time. Nothing goes on running then */
+  static async start(options: BenchOptions = {}): Promise<BenchApiServer> {
+    const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], limit_ms = READY_MS_MAX } = options;
+    const store = await StoreCluster.start(kind, 1);
+    const replicas: Replica[] = [];
+    try {
+      writeCertificates(store.folder);
+      const started = performance.now();
+      for (let i = 0; i < count; i++) replicas.push(await startReplica(store, i, program, flags));
+      await Promise.all(replicas.map((replica) => untilReady(replica, limit_ms)));
+      return new BenchApiServer(store, replicas, performance.now() - started);
+    } catch (error) {
+      await stopAll(replicas, store);
+      throw error;
+    }
+  }
+
+  get ports(): number[] {
+    return this.replicas.map(({ port }) => port);
+  }
+
+  /** Ports of the gRPC API, which only our API server has. */
+  get grpcPorts(): number[] {
+    return this.replicas.map(({ grpcPort }) => grpcPort);
+  }
+
+  get pids(): number[] {
+    return this.replicas.map(({ process }) => process.pid!);
+  }
+
+  get storePids(): number[] {
+    return this.store.members.flatMap(({ process }) => process?.pid ?? []);
+  }
+
+  stop(): Promise<void> {
+    return stopAll(this.replicas, this.store);
+  }
+}
+
+/** Stops the servers with SIGTERM first, so that Node can write a requested profile. */
+async function stopAll(replicas: readonly Replica[], store: StoreCluster): Promise<void> {
+  await Promise.all(
+    replicas.map(({ process: child }) => {
+      if (hasEnded(child)) return undefined;
+      const ended = new Promise((resolve) => child.once("exit", resolve));
+      const limit = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
+      child.kill("SIGTERM");
+      return ended.finally(() => clearTimeout(limit));
+    }),
+  );
+  await store.destroy();
+}
+
+const hasEnded = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitCode !== null || signalCode !== null || pid === undefined;
+
+async function startReplica(store: StoreCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
+  const [port, grpcPort] = (await freePorts(2)) as [number, number];
+  const file = (name: string) => join(store.folder, name);
+  const log = file(`apiserver-${index}.log`);
+  const output = openSync(log, "a");
+  const [command, ...args] = program === "ours" ? [...ownCommand(), `--grpc-port=${grpcPort}`] : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
+  const flags = [
+    `--etcd-servers=${store.members.map((member) => member.clientUrl).join(",")}`,
+    "--bind-address=127.0.0.1",
+    `--advertise-address=127.0.0.${index + 1}`,
+    `--secure-port=${port}`,
+    `--client-ca-file=${file("ca.crt")}`,
+    `--tls-cert-file=${file("apiserver.crt")}`,
+    `--tls-private-key-file=${file("apiserver.key")}`,
+    `--service-account-key-file=${file("sa.pub")}`,
+    `--service-account-signing-key-file=${file("sa.key")}`,
+    "--authorization-mode=Node,RBAC",
+  ];
+  const env = { ...process.env, ...componentEnv(INSTALL, "kube-apiserver") };
+  const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: store.folder, env });
+  closeSync(output);
+  child.on("error", () => {}); // the program doesn't exist, which `untilReady` reports
+  return { port, grpcPort, log, process: child };
+}
+
+const INSTALL = { node: process.execPath, dist: BENCH_DIST, path: process.env["PATH"] ?? "" };
+
+/** Flags that upstream's API server requires but ours has defaults for. */
+const UPSTREAM_FLAGS = [
+  "--service-account-issuer=https://kubernetes.default.svc",
+  "--service-cluster-ip-range=10.96.0.0/12",
+  "--endpoint-reconciler-type=none",
+];
+
+function ownCommand(): string[] {
+  const bundle = join(BENCH_DIST, "apiserver.mjs");
+  const nodeArgs = BENCH_NODE_ARGS.split(" ").filter((arg) => arg !== "");
+  return [process.execPath, ...nodeFlags(), ...nodeArgs, existsSync(bundle) ? bundle : join(ROOT, "services/apiserver/src/main.ts")];
+}
+
+/** Returns the flags for Node with which a cluster starts its API servers. */
+function nodeFlags(): string[] {
+  return nodeCommand(INSTALL, "kube-apiserver").filter((arg) => arg.startsWith("--"));
+}
+
+function writeCertificates(folder: string): void {
+  const env = { now_ms: Date.now(), random: systemRandom };
+  const authorities = createClusterAuthorities(env);
+  const { apiserver } = issueControlPlane(authorities, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
+  const admin = issueAdmin(authorities, env);
+  const files = {
+    "ca.crt": authorities.ca.cert,
+    "apiserver.crt": apiserver.cert,
+    "apiserver.key": apiserver.key,
+    "admin.crt": admin.cert,
+    "admin.key": admin.key,
+    "sa.pub": authorities.serviceAccount.publicPem,
+    "sa.key": authorities.serviceAccount.privatePem,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+}
+
+async function untilReady({ port, process: child, log }: Replica, limit_ms: number): Promise<void> {
+  const agent = new Agent({ rejectUnauthorized: false });
+  for (const end = performance.now() + limit_ms; ; ) {
+    const code = await new Promise<number>((resolve) => {
+      const probe = request({ host: "127.0.0.1", port, path: "/readyz", agent }, (response) => {
+        response.resume();
+        resolve(response.statusCode ?? 0);
+      });
+      probe.on("error", () => resolve(0));
+      probe.end();
+    });
+    if (code === 200) return agent.destroy();
+    if (hasEnded(child) || performance.now() > end) {
+      const why = hasEnded(child) ? "has ended" : `isn't ready after ${limit_ms} ms`;
+      throw new Error(`the API server ${why}:\n${readFileSync(log, "utf8").trimEnd().split("\n").slice(-LOG_LINES).join("\n")}`);
+    }
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
+}

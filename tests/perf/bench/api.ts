@@ -1,0 +1,179 @@
+// Measures the API server with 32 TLS connections, objects of 1 KB and a store with one member: the performance of one server,
+// how it scales to three, and the cost of 5,000 idle watches. If upstream's kube-apiserver is installed (or named by
+// KUBE_APISERVER), it is measured in the same run on a real etcd. The goal is three times its rate for every kind of request.
+//   npm run bench -- api [etcd] [create get patch list labels delete alone scale idle]
+import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
+import { type Identity, Pool } from "./api-client.ts";
+import { figures, type Load, load, type Measured, memory_mb } from "./api-load.ts";
+import { BenchApiServer, type BenchOptions, type Program, upstreamVersion } from "./api-server.ts";
+import { idleConnections, idleStreams, watchDelays } from "./api-watchers.ts";
+import { medians, percentile, round } from "./measure.ts";
+
+const CONNECTIONS = 32;
+const WATCHERS = 20;
+const SECONDS = 3;
+/** Both servers are measured so often, in turn. Each figure is the median of these runs. */
+const RUNS = 3;
+const LISTED = 500;
+/** Among the first 2,000 objects, every twentieth has the label that the requests select. */
+const LABELLED_AMONG = 2_000;
+const LABELLED_EVERY = 20;
+const IDLE_WATCHES = 5_000;
+const STREAMS_PER_CONNECTION = 100;
+/** Lists are large, so few parallel callers are used to measure the time of a single one. */
+const LISTERS_FEW = 4;
+const REPLICAS = 3;
+const NAMESPACE = "/api/v1/namespaces/default/configmaps";
+/** Where objects are created for the second time. It is empty before, so watchers there get nothing but the new objects. */
+const AGAIN = "/api/v1/namespaces/kube-node-lease/configmaps";
+const DATA = { payload: "x".repeat(900) };
+const MERGE = "application/merge-patch+json";
+const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2_mb: "<= 200" };
+
+export default async function api(args: string[] = []): Promise<Record<string, unknown>> {
+  const store = args[0] === "etcd" ? "etcd" : "bundle";
+  const phases = args.filter((arg) => arg !== "etcd");
+  const wanted = (phase: string) => phases.length === 0 || phases.includes(phase);
+  const single = ["create", "get", "patch", "list", "labels", "delete", "alone"].some(wanted);
+  const version = upstreamVersion();
+  const runs: Record<Program, Figures[]> = { ours: [], upstream: [] };
+  for (let run = 0; single && run < RUNS; run++) {
+    runs.ours.push(await oneServer({ store }, wanted));
+    if (version) runs.upstream.push(await oneServer({ program: "upstream", store: "etcd" }, wanted));
+  }
+  const ours = single ? medians(runs.ours) : {};
+  const upstream = runs.upstream.length > 0 ? medians(runs.upstream) : undefined;
+  return {
+    ...ours,
+    ...(upstream ? { reference: { version, etcd: realEtcdVersion(), ...upstream }, ratios: ratios(ours, upstream) } : {}),
+    ...(wanted("scale") ? { scale: await scale(store) } : {}),
+    ...(wanted("idle") ? { idleWatches: await idle(store) } : {}),
+    goals: GOALS,
+  };
+}
+
+type Figures = { [name: string]: unknown };
+
+/** Returns how much better our figures are than upstream's. Above 1, we do more per second or need less time or memory. */
+function ratios(ours: Figures, upstream: Figures): Figures {
+  const out: Figures = {};
+  for (const [name, own] of Object.entries(ours)) {
+    const other = upstream[name];
+    if (typeof own === "object") out[name] = ratios(own as Figures, other as Figures);
+    else if (name.endsWith("_per_s") || name === "per_s") out[name] = round(Number(own) / Number(other));
+    else if (name.endsWith("_ms") || name.endsWith("_mb")) out[name] = round(Number(other) / Number(own));
+  }
+  return out;
+}
+
+const object = (name: string, labels?: Record<string, string>) => ({
+  metadata: { name, ...(labels ? { labels } : {}), annotations: { sent: String(performance.now()) } },
+  data: DATA,
+});
+
+async function oneServer(which: BenchOptions, wanted: (phase: string) => boolean): Promise<Record<string, unknown>> {
+  const server = await BenchApiServer.start(which);
+  const { ports, pids, identity } = server;
+  const options: Load = { workers: CONNECTIONS, seconds: SECONDS, pids };
+  const out: Record<string, unknown> = { ready_ms: round(server.ready_ms, 0) };
+  const pool = await Pool.open(ports, identity, CONNECTIONS);
+  try {
+    if (wanted("list")) {
+      for (let i = 0; i < LISTED; i++) await pool.send("POST", NAMESPACE, object(`listed-${i}`));
+      const list = () => pool.send("GET", `${NAMESPACE}?limit=${LISTED}`);
+      out["list500"] = figures(await load(list, options));
+      out["list500by4"] = figures(await load(list, { ...options, workers: LISTERS_FEW }));
+    }
+    if (wanted("labels")) out["labels"] = figures(await listByLabel(pool, options));
+    const created = await createAndWatch(pool, ports, identity, options);
+    out["create"] = figures(created.measured);
+    out["watchDelay"] = created.delay;
+    const name = (n: number) => `${NAMESPACE}/o-${n % created.measured.count}`;
+    if (wanted("get")) out["get"] = figures(await load((n) => pool.send("GET", name(n)), options));
+    if (wanted("patch")) out["patch"] = figures(await load((n) => pool.send("PATCH", name(n), { data: { n: String(n) } }, MERGE), options));
+    // A new server is slow until V8 has compiled what a create needs. Here it has, because many clients have created objects before.
+    if (wanted("alone"))
+      out["createAlone"] = figures(
+        await load((n) => pool.send("POST", NAMESPACE, object(`alone-${n}`)), { ...options, workers: 1, seconds: 2 }),
+      );
+    if (wanted("delete"))
+      out["delete"] = figures(await load((n) => pool.send("DELETE", name(n)), { ...options, calls: created.measured.count }));
+    out["memory_mb"] = round(memory_mb(pids[0]!), 0);
+    // During the first creates, V8 still compiles. This is the rate of a server that has run for a while.
+    if (wanted("create")) out["createAgain"] = figures((await createAndWatch(pool, ports, identity, options, AGAIN)).measured);
+    return out;
+  } finally {
+    pool.close();
+    await server.stop();
+  }
+}
+
+async function listByLabel(pool: Pool, options: Load): Promise<Measured> {
+  const folder = "/api/v1/namespaces/kube-public/configmaps";
+  const create = (n: number) => pool.send("POST", folder, object(`l-${n}`, { part: n % LABELLED_EVERY === 0 ? "asked" : "other" }));
+  await load(create, { ...options, seconds: 60, calls: LABELLED_AMONG });
+  return load(() => pool.send("GET", `${folder}?labelSelector=part%3Dasked`), options);
+}
+
+async function createAndWatch(pool: Pool, ports: readonly number[], identity: Identity, options: Load, collection = NAMESPACE) {
+  const watchers = await watchDelays(ports, identity, `${collection}?watch=true&resourceVersion=0`, WATCHERS);
+  const measured = await load((n) => pool.send("POST", collection, object(`o-${n}`)), options);
+  await new Promise((resolve) => setTimeout(resolve, 200));
+  watchers.stop();
+  const { delays_ms } = watchers;
+  const delay = {
+    events: delays_ms.length,
+    missed: measured.count * WATCHERS - delays_ms.length,
+    p50_ms: round(percentile([...delays_ms], 0.5)),
+    p99_ms: round(percentile([...delays_ms], 0.99)),
+  };
+  return { measured, delay };
+}
+
+/**
+ * Measures the same reads and writes with one server and with three. On a machine with few cores, only the processor time is
+ * meaningful.
+ */
+async function scale(store: "etcd" | "bundle"): Promise<Record<string, unknown>> {
+  const out: Record<string, unknown> = {};
+  for (const replicas of [1, REPLICAS]) {
+    const server = await BenchApiServer.start({ store, replicas });
+    const pool = await Pool.open(server.ports, server.identity, CONNECTIONS);
+    const options: Load = { workers: CONNECTIONS, seconds: SECONDS, pids: server.pids };
+    try {
+      const create = await load((n) => pool.send("POST", NAMESPACE, object(`o-${n}`)), options);
+      const get = await load((n) => pool.send("GET", `${NAMESPACE}/o-${n % create.count}`), options);
+      out[`servers${replicas}`] = { create: figures(create), get: figures(get) };
+    } finally {
+      pool.close();
+      await server.stop();
+    }
+  }
+  return out;
+}
+
+/**
+ * Measures how much idle watches increase the server's memory, with many watches per connection and with one connection for each.
+ */
+async function idle(store: "etcd" | "bundle"): Promise<Record<string, unknown>> {
+  const path = `${NAMESPACE}?watch=true`;
+  return {
+    watches: IDLE_WATCHES,
+    http2_mb: await growth(store, ({ ports, identity }) => idleStreams(ports[0]!, identity, path, IDLE_WATCHES, STREAMS_PER_CONNECTION)),
+    connections_mb: await growth(store, ({ ports, identity }) => idleConnections(ports[0]!, identity, path, IDLE_WATCHES)),
+  };
+}
+
+async function growth(store: "etcd" | "bundle", open: (server: BenchApiServer) => Promise<() => void>): Promise<number> {
+  const server = await BenchApiServer.start({ store });
+  try {
+    const before_mb = memory_mb(server.pids[0]!);
+    const close = await open(server);
+    await new Promise((resolve) => setTimeout(resolve, 2_000));
+    const after_mb = memory_mb(server.pids[0]!);
+    close();
+    return round(after_mb - before_mb, 0);
+  } finally {
+    await server.stop();
+  }
+}

@@ -1,0 +1,137 @@
+// Measures how soon faults begin and end, and the processor time of an experiment that only watches.
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { TestCluster } from "../../support/cluster.ts";
+import { busyboxRootfs } from "../../support/images.ts";
+import { median, round } from "./measure.ts";
+import { clusterUsage, total, type Usage } from "./usage.ts";
+
+const PODS = `
+apiVersion: v1
+kind: Pod
+metadata: {name: server, labels: {app: server}}
+spec:
+  containers: [{name: c, image: "busybox:1", command: [httpd, -f, -p, "80", -h, /etc]}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: server}
+spec: {selector: {app: server}, ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: asker, labels: {app: asker}}
+spec:
+  containers: [{name: c, image: "busybox:1", command: [sh, -c, "while true; do wget -qO /dev/null http://server/hosts; sleep 0.2; done"]}]
+`;
+
+const pod = (app: string) => ({ mode: "all", selector: { namespaces: ["default"], labelSelectors: { app } } });
+const component = (name: string) => ({ mode: "one", selector: { namespaces: ["kube-system"], labelSelectors: { component: name } } });
+const between = { ...pod("asker"), target: pod("server") };
+
+/** A fault of each kind. */
+const FAULTS: Record<string, { templateType: string; [field: string]: unknown }> = {
+  kill: { templateType: "PodChaos", podChaos: { action: "pod-kill", ...component("kube-scheduler") } },
+  freeze: { templateType: "PodChaos", podChaos: { action: "pod-pause", ...pod("server") } },
+  partition: {
+    templateType: "PhysicalMachineChaos",
+    physicalmachineChaos: {
+      action: "network-partition",
+      mode: "one",
+      address: ["worker1"],
+      "network-partition": { address: ["worker2"] },
+    },
+  },
+  delay: { templateType: "NetworkChaos", networkChaos: { action: "delay", delay: { latency: "100ms" }, ...between } },
+  http: { templateType: "HTTPChaos", httpChaos: { target: "Request", port: 80, delay: "100ms", ...pod("server") } },
+  dns: { templateType: "DNSChaos", dnsChaos: { action: "error", ...pod("asker") } },
+  load: { templateType: "StressChaos", stressChaos: { stressors: { cpu: { workers: 1, load: 10 } }, ...pod("server") } },
+  clock: { templateType: "TimeChaos", timeChaos: { timeOffset: "-10m", ...pod("server") } },
+  disk: { templateType: "IOChaos", ioChaos: { action: "latency", delay: "10ms", volumePath: "/var/lib/etcd", ...component("etcd") } },
+  "stale-reads": {
+    templateType: "PhysicalMachineChaos",
+    physicalmachineChaos: { action: "stale-reads", mode: "one", address: ["cp1"] },
+  },
+};
+const LASTING_S = 2;
+/** An experiment watches nothing but the cluster after this time, also on a busy machine. */
+const START_S = 20;
+
+export default async function chaos(args: string[]): Promise<Record<string, unknown>> {
+  const [rounds, watched_s] = [Number(args[0] ?? 3), Number(args[1] ?? 30)];
+  const cluster = new TestCluster("bench-chaos");
+  const rootfs = busyboxRootfs();
+  try {
+    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"]);
+    await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
+    await cluster.apply(PODS);
+    await cluster.kubectl("wait", "--for=condition=Ready", "pod/server", "pod/asker", "--timeout=60s");
+    const usage = await watching(cluster, watched_s);
+    const delays: Record<string, Delay>[] = [];
+    for (let i = 0; i < rounds; i++) delays.push(await delaysOf(cluster));
+    const medians = (of: "delay_ms" | "heal_ms") =>
+      Object.fromEntries(Object.keys(FAULTS).map((name) => [name, round(median(delays.map((each) => each[name]![of] ?? 0)), 0)]));
+    return { on_ms: medians("delay_ms"), off_ms: medians("heal_ms"), goal_ms: 200, ...usage, goal_cores: 0.03 };
+  } finally {
+    await cluster.destroy();
+    rmSync(rootfs, { recursive: true });
+  }
+}
+
+/** Runs an experiment without loads and probes. Resolves to its report. */
+async function run(cluster: TestCluster, name: string, templates: readonly object[]): Promise<Report> {
+  const entry = { name: "all", templateType: "Serial", children: templates.map((_, i) => `step-${i}`) };
+  const faults = { entry: "all", templates: [entry, ...templates.map((template, i) => ({ name: `step-${i}`, ...template }))] };
+  const experiment = {
+    apiVersion: "flotilla.dev/v1alpha1",
+    kind: "Experiment",
+    metadata: { name },
+    spec: { steadyState: [], load: [], faults },
+  };
+  const file = join(cluster.home, `${name}.yaml`);
+  writeFileSync(file, JSON.stringify(experiment));
+  const result = await cluster.tryFlotilla(["chaos", "run", file, "--report", cluster.home], { timeout_ms: 300_000 });
+  const report = readdirSync(cluster.home).findLast((file) => file.startsWith(name) && file.endsWith(".json"));
+  if (!report) throw new Error(result.stdout + result.stderr);
+  return JSON.parse(readFileSync(join(cluster.home, report), "utf8"));
+}
+
+interface Report {
+  reasons: string[];
+  runs: { proofs: Delay[] }[];
+}
+
+interface Delay {
+  delay_ms: number;
+  heal_ms?: number;
+}
+
+async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
+  const steps = Object.values(FAULTS).map((fault) => (fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${LASTING_S}s` }));
+  const { runs, reasons } = await run(cluster, "faults", steps);
+  if (runs[0]!.proofs.length < steps.length) throw new Error(reasons.join("; "));
+  return Object.fromEntries(Object.keys(FAULTS).map((name, i) => [name, runs[0]!.proofs[i]!]));
+}
+
+/** The processor time of an experiment that only waits, and what it causes in the cluster. */
+async function watching(cluster: TestCluster, seconds: number): Promise<Record<string, unknown>> {
+  const idle = await usageFor(cluster, seconds);
+  const running = run(cluster, "watching", [{ templateType: "Suspend", deadline: `${seconds + START_S}s` }]);
+  await pause(START_S);
+  const busy = await usageFor(cluster, seconds);
+  await running;
+  const engine = (usages: readonly Usage[]) => usages.filter(({ component }) => ["chaos", "fault-agent"].includes(component));
+  const others = (usages: readonly Usage[]) => total(usages, "cpu_s") - total(engine(usages), "cpu_s");
+  return {
+    engine_cores: round(total(engine(busy), "cpu_s") / seconds, 4),
+    caused_cores: round((others(busy) - others(idle)) / seconds, 4),
+  };
+}
+
+async function usageFor(cluster: TestCluster, seconds: number): Promise<Usage[]> {
+  const before = new Map(clusterUsage(cluster.home).map(({ pid, cpu_s }) => [pid, cpu_s]));
+  await pause(seconds);
+  return clusterUsage(cluster.home).map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.get(usage.pid) ?? 0) }));
+}
+
+const pause = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));

@@ -1,0 +1,188 @@
+// Measures how long a cluster needs for many pods that are created at the same moment, compared to the same pods created one after
+// another, and what users notice meanwhile. The arguments are the runtime, the number of pods, and how many other clusters start the
+// same number of pods beside this one. All further ones are passed on to `flotilla up`:
+//   npm run bench -- herd process 300
+//   npm run bench -- herd docker 100 1 --kubelet-flag parallel-starts=8
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { eventually } from "@flotilla/testing";
+import { TestCluster } from "../../support/cluster.ts";
+import { BUSYBOX, buildBusybox, busyboxRootfs } from "../../support/images.ts";
+import { ok } from "../../support/run.ts";
+import { ApiAccess } from "./api-access.ts";
+import { HerdWatch, type Seen } from "./herd-watch.ts";
+import { round } from "./measure.ts";
+import { clusterUsage } from "./usage.ts";
+
+const RUNTIMES = ["process", "docker", "containerd"];
+const PODS = "/api/v1/namespaces/default/pods";
+const LIMIT_MS = 1_800_000;
+const WARM_UP = 6;
+
+/** Each pod serves HTTP and has a liveness probe with the default times, so that a probe that is late would restart it. */
+const pod = (name: string) => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name, labels: { bench: "herd" } },
+  spec: {
+    terminationGracePeriodSeconds: 1,
+    containers: [
+      {
+        name: "c",
+        image: BUSYBOX,
+        command: ["httpd", "-f", "-p", "80", "-h", "/www"],
+        livenessProbe: { tcpSocket: { port: 80 } },
+      },
+    ],
+  },
+});
+
+/** Starts pods and waits until all of them are Running. */
+class Herd {
+  private readonly api: ApiAccess;
+  private readonly cluster: TestCluster;
+
+  constructor(cluster: TestCluster) {
+    this.cluster = cluster;
+    this.api = new ApiAccess(cluster.kubeconfig);
+  }
+
+  async oneByOne(count: number): Promise<number> {
+    return this.timed(async () => {
+      for (let i = 0; i < count; i++) {
+        await this.create(`one-${i}`);
+        await eventually(`one-${i} runs`, async () => (await this.running(`&fieldSelector=metadata.name%3Done-${i}`)) === 1, LIMIT_MS, 20);
+      }
+    });
+  }
+
+  async atOnce(count: number): Promise<number> {
+    return this.timed(async () => {
+      for (let i = 0; i < count; i++) await this.create(`herd-${i}`);
+      await eventually("all run", () => this.allRun(), LIMIT_MS, 250);
+    });
+  }
+
+  /** Deletes the pods, and waits until they are gone. */
+  async clear(): Promise<number> {
+    return this.timed(async () => {
+      await this.call("DELETE", `${PODS}?labelSelector=bench%3Dherd`);
+      const left = async () => (await this.call("GET", `${PODS}?labelSelector=bench%3Dherd`)).items.length;
+      await eventually("all are gone", async () => (await left()) === 0, LIMIT_MS, 250);
+    });
+  }
+
+  async restarts(): Promise<number> {
+    const { items } = await this.call("GET", PODS);
+    const counts = items.flatMap((item: any) => item.status?.containerStatuses ?? []).map((status: any) => status.restartCount as number);
+    return counts.reduce((sum: number, count: number) => sum + count, 0);
+  }
+
+  close(): void {
+    this.api.close();
+  }
+
+  private async timed(run: () => Promise<void>): Promise<number> {
+    const at = performance.now();
+    await run();
+    return (performance.now() - at) / 1000;
+  }
+
+  /** Asks only for one pod that doesn't run yet. A list of all pods four times a second would be a load of its own. */
+  private async allRun(): Promise<boolean> {
+    const { items } = await this.call("GET", `${PODS}?labelSelector=bench%3Dherd&fieldSelector=status.phase%21%3DRunning&limit=1`);
+    return items.length === 0;
+  }
+
+  private async running(more = ""): Promise<number> {
+    const { items } = await this.call("GET", `${PODS}?labelSelector=bench%3Dherd${more}`);
+    return items.filter((item: any) => item.status?.phase === "Running").length;
+  }
+
+  private async create(name: string): Promise<void> {
+    await this.call("POST", PODS, pod(name));
+  }
+
+  /** Repeats calls that get no answer, since the machine may be very busy. */
+  private async call(method: string, path: string, body?: unknown): Promise<any> {
+    for (let tries = 0; ; tries++) {
+      const reply = await this.api.call(method, path, body).catch((error: Error) => error);
+      if (!(reply instanceof Error) && (reply.status < 300 || reply.status === 409)) return reply.body;
+      if (tries === 100) throw reply instanceof Error ? reply : new Error(JSON.stringify(reply.body));
+      await new Promise((resolve) => setTimeout(resolve, 200));
+    }
+  }
+
+  get name(): string {
+    return this.cluster.name;
+  }
+}
+
+async function up(cluster: TestCluster, runtime: string, archive: string, rootfs: string, more: string[]): Promise<void> {
+  await cluster.flotilla(["up", "--runtime", runtime, ...more], { timeout_ms: 300_000 });
+  if (runtime === "process") await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
+  if (runtime === "containerd") await cluster.flotilla(["image", "load", archive]);
+}
+
+/** Returns the processor time of a cluster's processes. That of a container runtime includes the programs that it runs. */
+function cpuByComponent(cluster: TestCluster): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const { component, cpu_s } of clusterUsage(cluster.home)) sums[component] = (sums[component] ?? 0) + cpu_s;
+  return sums;
+}
+
+export default async function bench([runtime = "process", count = "300", beside = "0", ...more]: string[]): Promise<
+  Record<string, unknown>
+> {
+  if (!RUNTIMES.includes(runtime)) throw new Error(`the runtimes are ${RUNTIMES.join(", ")}`);
+  const pods = Number(count);
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-herd-"));
+  const archive = join(folder, "busybox.tar");
+  const rootfs = busyboxRootfs();
+  const clusters: TestCluster[] = [];
+  try {
+    if (runtime !== "process") await buildBusybox();
+    if (runtime === "containerd") await ok("docker", ["save", "-o", archive, BUSYBOX]);
+    for (let i = 0; i <= Number(beside); i++) {
+      clusters.push(new TestCluster(`bench-herd${i}`));
+      await up(clusters[i]!, runtime, archive, rootfs, more);
+    }
+    const [herd, ...others] = clusters.map((cluster) => new Herd(cluster));
+    await herd!.oneByOne(WARM_UP);
+    await herd!.clear();
+
+    // `kubectl get` takes a part of the processor time, so it runs in both cases.
+    const calm = await HerdWatch.start(clusters[0]!);
+    const one_s = await herd!.oneByOne(pods);
+    await calm.end();
+    const oneCleared_s = await herd!.clear();
+
+    const watch = await HerdWatch.start(clusters[0]!);
+    const before = cpuByComponent(clusters[0]!);
+    const besides = others.map((other) => other.atOnce(pods));
+    const once_s = await herd!.atOnce(pods);
+    const after = cpuByComponent(clusters[0]!);
+    const besides_s = await Promise.all(besides);
+    const seen: Seen = await watch.end();
+    const restarts = await herd!.restarts();
+    const cleared_s = await herd!.clear();
+    for (const each of [herd!, ...others]) each.close();
+    return {
+      runtime,
+      pods,
+      one_after_another_s: round(one_s, 1),
+      at_once_s: round(once_s, 1),
+      ratio: round(once_s / one_s),
+      ...(others.length > 0 ? { beside_s: besides_s.map((s) => round(s, 1)) } : {}),
+      ...seen,
+      restarts,
+      cpu_s: Object.fromEntries(Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)])),
+      delete_s: [round(oneCleared_s, 1), round(cleared_s, 1)],
+      goals: { ratio: 1.2, kubectl_get_max_ms: 1000, leader_changes: 0, not_ready: 0, restarts: 0 },
+    };
+  } finally {
+    for (const cluster of clusters) await cluster.destroy();
+    for (const path of [folder, rootfs]) rmSync(path, { recursive: true, force: true });
+  }
+}

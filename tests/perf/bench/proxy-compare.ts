@@ -1,0 +1,126 @@
+// Compares both modes of kube-proxy with HAProxy (mode tcp, one thread) for HTTP traffic, and prints the figures as JSON. It runs in a network
+// namespace of its own, without the rules that other programs have given this machine's kernel.
+import { type ChildProcess, spawn } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
+import { EndpointNumbers } from "../../../services/kube-proxy/src/kernel-mode/endpoint-numbers.ts";
+import { render } from "../../../services/kube-proxy/src/kernel-mode/render.ts";
+import { replaceAll } from "../../../services/kube-proxy/src/nft/script.ts";
+import { ok } from "../../support/run.ts";
+import { median, round } from "./measure.ts";
+
+const CONNECTIONS = 50;
+const SECONDS = 3;
+
+const backendConfig = (backend: number) => `
+global
+  maxconn 4000
+  nbthread 1
+defaults
+  timeout connect 5s
+  timeout client 60s
+  timeout server 60s
+frontend web
+  mode http
+  bind 127.0.0.1:${backend}
+  http-request return status 200 content-type text/plain string "hello"
+`;
+
+const relayConfig = (backend: number, front: number) => `
+global
+  maxconn 4000
+  nbthread 1
+defaults
+  mode tcp
+  timeout connect 5s
+  timeout client 60s
+  timeout server 60s
+listen relay
+  bind 127.0.0.1:${front}
+  server web 127.0.0.1:${backend}
+`;
+
+async function answers(port: number): Promise<void> {
+  for (let i = 0; i < 100; i++) {
+    const reply = await fetch(`http://127.0.0.1:${port}/`, { signal: AbortSignal.timeout(1_000) }).catch(() => undefined);
+    if (reply?.ok) return;
+    await delay(50);
+  }
+  throw new Error(`nothing answers on port ${port}`);
+}
+
+/** Returns the requests per second. @throws Error if any request fails */
+async function load(port: number, keepAlive: boolean): Promise<number> {
+  const header = keepAlive ? [] : ["-H", "Connection: close"];
+  const text = await ok("wrk", ["-t1", `-c${CONNECTIONS}`, `-d${SECONDS}s`, ...header, `http://127.0.0.1:${port}/`]);
+  // wrk counts the closing of a connection as a read error only if the reply is incomplete.
+  if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text)) throw new Error(`requests failed:\n${text}`);
+  return Number(/Requests\/sec:\s+([\d.]+)/.exec(text)![1]);
+}
+
+/** Measures HAProxy and kube-proxy alternately. Resolves to the median requests per second of each. */
+async function compare(haproxy: number, ours: number, runs: number, keepAlive: boolean): Promise<{ haproxy: number; ours: number }> {
+  const figures = { haproxy: [] as number[], ours: [] as number[] };
+  for (let i = 0; i < runs; i++) {
+    figures.haproxy.push(await load(haproxy, keepAlive));
+    figures.ours.push(await load(ours, keepAlive));
+  }
+  return { haproxy: median(figures.haproxy), ours: median(figures.ours) };
+}
+
+const runs = Number(process.argv[2]);
+const folder = mkdtempSync(join(tmpdir(), "flotilla-proxy-"));
+const children: ChildProcess[] = [];
+const start = (command: string, ...words: string[]) => children.push(spawn(command, words, { stdio: ["ignore", "ignore", "inherit"] }));
+try {
+  await ip("", "link set lo up");
+  const [backend, haproxy, ours, kernel] = [8080, 8081, 8082, 8083];
+  writeFileSync(join(folder, "backend.cfg"), backendConfig(backend));
+  writeFileSync(join(folder, "relay.cfg"), relayConfig(backend, haproxy));
+  start("haproxy", "-db", "-q", "-f", join(folder, "backend.cfg"));
+  start("haproxy", "-db", "-q", "-f", join(folder, "relay.cfg"));
+  start(process.execPath, fileURLToPath(new URL("./proxy-child.ts", import.meta.url)), String(ours), `127.0.0.1:${backend}`);
+  for (const port of [backend, haproxy, ours]) await answers(port);
+  const userspace = { keepAlive: await compare(haproxy, ours, runs, true), connections: await compare(haproxy, ours, runs, false) };
+  // This comes last, since the kernel tracks all connections from now on, which would slow the others down.
+  await forwardByKernel(kernel, `127.0.0.1:${backend}`);
+  await answers(kernel);
+  const nftables = { keepAlive: await load(kernel, true), connections: await load(kernel, false) };
+  const ratio = (ours: number, haproxy: number) => round(ours / haproxy);
+  process.stdout.write(
+    JSON.stringify({
+      runs,
+      clients: CONNECTIONS,
+      keepAlive_rps: round(userspace.keepAlive.ours, 0),
+      haproxyKeepAlive_rps: round(userspace.keepAlive.haproxy, 0),
+      keepAliveRatio: ratio(userspace.keepAlive.ours, userspace.keepAlive.haproxy),
+      connections_rps: round(userspace.connections.ours, 0),
+      haproxyConnections_rps: round(userspace.connections.haproxy, 0),
+      connectionsRatio: ratio(userspace.connections.ours, userspace.connections.haproxy),
+      nftablesKeepAliveRatio: ratio(nftables.keepAlive, userspace.keepAlive.haproxy),
+      nftablesConnectionsRatio: ratio(nftables.connections, userspace.connections.haproxy),
+    }),
+  );
+} finally {
+  for (const child of children) child.kill("SIGTERM");
+  rmSync(folder, { recursive: true, force: true });
+}
+
+/** Lets the kernel forward connections as kube-proxy does with --proxy-mode=nftables. */
+async function forwardByKernel(port: number, backend: string): Promise<void> {
+  const surroundings = { podRanges: [], serviceRanges: [], unseen: [], families: ["IPv4"] as const };
+  const rule = {
+    key: "",
+    protocol: "TCP",
+    address: "127.0.0.1",
+    port,
+    service: "bench",
+    backends: [backend],
+    visible: ["0.0.0.0/0"],
+  } as const;
+  await runNft(replaceAll(render([rule], new EndpointNumbers(), surroundings)));
+}

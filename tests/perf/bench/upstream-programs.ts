@@ -1,0 +1,70 @@
+// Builds upstream's programs for a cluster with one node, from Debian's source package of Kubernetes 1.20.
+import { existsSync, mkdirSync, symlinkSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { ok, run } from "../../support/run.ts";
+import { unpackSource } from "./debian-source.ts";
+
+const VERSION = "v1.20.2";
+/** Maps each program to its Go package below k8s.io/kubernetes. */
+const PACKAGES = {
+  kubeadm: "cmd/kubeadm",
+  "kube-apiserver": "cmd/kube-apiserver",
+  "kube-controller-manager": "cmd/kube-controller-manager",
+  "kube-scheduler": "cmd/kube-scheduler",
+  kubelet: "cmd/kubelet",
+  "kube-proxy": "cmd/kube-proxy",
+};
+const GO = "/usr/lib/go-1.19/bin";
+
+type Say = (text: string) => void;
+
+export const hasClusterPrograms = (folder: string): boolean => Object.keys(PACKAGES).every((name) => existsSync(join(folder, name)));
+
+/** Builds those programs that are missing in the folder. On a small machine this takes ten minutes or more. */
+export async function makeClusterPrograms(folder: string, say: Say): Promise<void> {
+  const missing = Object.keys(PACKAGES).filter((name) => !existsSync(join(folder, name)));
+  if (missing.length === 0) return;
+  const path = [GO, process.env["PATH"]].join(delimiter);
+  const go = await run("go", ["version"], { env: { PATH: path } }).catch(() => undefined);
+  if (go?.code !== 0) {
+    throw new Error(`${folder} has no ${missing.join(", ")}, and there is no Go here to build them with: apt-get install golang-1.19-go`);
+  }
+  say(`building ${missing.join(", ")} in ${folder} (${go.stdout.trim()})`);
+  mkdirSync(folder, { recursive: true });
+  const work = join(folder, "source");
+  const source = existsSync(join(work, "kubernetes/go.mod")) ? join(work, "kubernetes") : await unpackSource("kubernetes", work);
+  const gopath = join(work, "go");
+  mkdirSync(join(gopath, "src/k8s.io"), { recursive: true });
+  const cwd = join(gopath, "src/k8s.io/kubernetes");
+  if (!existsSync(cwd)) symlinkSync(source, cwd);
+  const env = { PATH: path, PWD: cwd, GOPATH: gopath, GO111MODULE: "off", CGO_ENABLED: "0", GOFLAGS: "" };
+  const build = (...args: string[]) => ok("go", args, { cwd, env, timeout_ms: 3_600_000 });
+
+  const version = "k8s.io/kubernetes/vendor/k8s.io/component-base/version";
+  const variables = { gitVersion: VERSION, gitMajor: "1", gitMinor: "20" };
+  const flags = Object.entries(variables).map(([name, value]) => `-X ${version}.${name}=${value}`);
+  for (const [name, pkg] of Object.entries(PACKAGES)) {
+    if (!missing.includes(name)) continue;
+    say(`building ${name}`);
+    if (name === "kube-apiserver") await describeTypes(cwd, gopath, build);
+    await build("build", "-ldflags", flags.join(" "), "-o", join(folder, name), `k8s.io/kubernetes/${pkg}`);
+  }
+}
+
+/** Generates the Go source with the OpenAPI schemas of all types, as upstream's makefile does. */
+async function describeTypes(cwd: string, gopath: string, build: (...args: string[]) => Promise<string>): Promise<void> {
+  const output = "k8s.io/kubernetes/pkg/generated/openapi";
+  if (existsSync(join(gopath, "src", output, "zz_generated.openapi.go"))) return;
+  const tool = join(gopath, "bin/openapi-gen");
+  await build("build", "-o", tool, "k8s.io/kubernetes/vendor/k8s.io/kube-openapi/cmd/openapi-gen");
+  const marked = (await ok("grep", ["-rl", "--include=*.go", "+k8s:openapi-gen=", "staging/src/k8s.io"], { cwd })).trim().split("\n");
+  const folders = new Set(marked.map((file) => dirname(file).replace(/^staging\/src/, "k8s.io/kubernetes/vendor")));
+  const inputs = [...folders].filter((folder) => !/code-generator|sample-|\/examples/.test(folder)).join();
+  const header = "vendor/k8s.io/code-generator/hack/boilerplate.go.txt";
+  const report = join(gopath, "openapi-violations");
+  await ok(tool, ["-i", inputs, "-p", output, "-O", "zz_generated.openapi", "-h", header, "-r", report, "-o", join(gopath, "src")], {
+    cwd,
+    env: { PWD: cwd, PATH: [GO, process.env["PATH"]].join(delimiter), GOPATH: gopath, GO111MODULE: "off" },
+    timeout_ms: 900_000,
+  });
+}

@@ -1,0 +1,142 @@
+import { type Dirent, lstatSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { ok, run } from "../../../support/run.ts";
+import type { HeapFigures } from "./collections.ts";
+import type { Reading, Unit } from "./growth.ts";
+import { type ClusterProcess, processesOf } from "./processes.ts";
+
+const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
+/** Folders down to this depth are counted on their own, such as `machines/worker1/var/lib/kubelet/pods`. */
+const DEPTH_MAX = 6;
+const BLOCK_BYTES = 512;
+
+export interface Census {
+  readings: Reading[];
+  /** The objects of each component. */
+  heaps: Map<string, HeapFigures>;
+}
+
+/**
+ * Counts everything that could grow with a cluster's history.
+ * @param folders in which files are counted. The first look adds them. What is in a folder that was made later counts for its parent.
+ * @param withCollections whether to list the large collections in the memory of each process, too
+ */
+export async function takeCensus(home: string, folders: Set<string>, withCollections: boolean): Promise<Census> {
+  const readings: Reading[] = [];
+  const note = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
+  const heaps = await heapsOf(processesOf(home), withCollections);
+  // Commands that ended meanwhile, such as those of the CLI, are left out.
+  const all = processesOf(home).map((one) => (heaps.has(one.pid) ? one : { ...one, name: undefined }));
+  // A restarted component is another process, which begins anew.
+  const nameOf = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
+  for (const one of all) {
+    const heap = heaps.get(one.pid);
+    if (!heap) continue;
+    note(nameOf(one), "heap", heap.heap_bytes);
+    note(nameOf(one), "buffers", heap.buffer_bytes);
+    note(nameOf(one), "resident memory", one.resident_bytes);
+    if (!isApiServer(one)) note(nameOf(one), "descriptors", one.descriptors);
+    note(nameOf(one), "threads", one.threads);
+  }
+  // A client that reconnects may reach another API server, so only their sum says whether connections are left behind.
+  const ofApiServers = all.filter(isApiServer).map(({ descriptors }) => descriptors);
+  note(
+    "all API servers",
+    "descriptors",
+    ofApiServers.reduce((sum, count) => sum + count, 0),
+  );
+  note("cluster", "processes", all.length);
+  note("cluster", "network namespaces", new Set(all.map(({ network }) => network)).size);
+  for (const [machine, one] of byNamespace(all, "network")) {
+    for (const [unit, count] of await kernelObjects(one.pid)) note(machine, unit, count);
+  }
+  for (const [machine, one] of byNamespace(all, "mounts")) note(machine, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
+  note("cluster", "cgroups", countFolders("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
+  for (const [folder, { files, bytes }] of filesOf(home, folders)) {
+    note(folder, "files", files);
+    note(folder, "disk space", bytes);
+  }
+  const named = all.filter(({ pid }) => heaps.has(pid)).map((one) => [nameOf(one), heaps.get(one.pid)!] as const);
+  return { readings, heaps: new Map(named) };
+}
+
+const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("apiserver@") ?? false;
+
+/** Asks all Node processes of the cluster. Those of the same network namespace are asked one after another by one helper. */
+async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean): Promise<Map<number, HeapFigures>> {
+  const components = all.filter(({ name }) => name);
+  const groups = [...Map.groupBy(components, ({ network }) => network).values()];
+  const options = withCollections ? ["--collections"] : [];
+  const answers = await Promise.all(
+    groups.map(async (group) => {
+      const pids = group.map(({ pid }) => String(pid));
+      const child = ["-t", pids[0]!, "-n", process.execPath, HEAP_CHILD, ...options, ...pids];
+      return (await run("nsenter", child, { timeout_ms: 300_000 })).stdout;
+    }),
+  );
+  const lines = answers.join("").split("\n").filter(Boolean);
+  return new Map(lines.map((line) => JSON.parse(line) as HeapFigures).map((figures) => [figures.pid, figures]));
+}
+
+/** Returns a component of each namespace, by its machine. The namespaces of pods come and go. */
+function byNamespace(all: readonly ClusterProcess[], kind: "network" | "mounts"): [string, ClusterProcess][] {
+  const groups = Map.groupBy(
+    all.filter(({ name }) => name),
+    (one) => one[kind],
+  );
+  return [...groups.values()].map(([first]) => [`${first!.name!.split("@")[1] ?? "host"} (${first!.name})`, first!]);
+}
+
+const COUNTS = [
+  ["links", "ip -o link | wc -l"],
+  ["routes", "ip route show table all | wc -l"],
+  ["routing rules", "ip rule | wc -l"],
+  // Rules and the elements of sets are separated by lines or commas.
+  ["packet filter rules", "nft list ruleset | tr ',' '\\n' | wc -l"],
+] as const satisfies [Unit, string][];
+
+async function kernelObjects(pid: number): Promise<[Unit, number][]> {
+  const text = await ok("nsenter", ["-t", String(pid), "-n", "sh", "-c", COUNTS.map(([, command]) => command).join("; ")]);
+  return text
+    .trim()
+    .split("\n")
+    .map((line, i) => [COUNTS[i]![0], Number(line)]);
+}
+
+const linesOf = (file: string): number => readFileSync(file, "utf8").split("\n").length - 1;
+
+/** Counts the folders at any depth whose name begins like this, and all folders in them. */
+const countFolders = (path: string, beginning: string): number =>
+  entriesOf(path)
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => (name.startsWith(beginning) ? 1 + countFolders(join(path, name), "") : countFolders(join(path, name), beginning)))
+    .reduce((sum, count) => sum + count, 0);
+
+/** Counts the files and folders in the cluster's state, and the space that they take, by the folder to which they belong. */
+function filesOf(home: string, folders: Set<string>): Map<string, { files: number; bytes: number }> {
+  const counts = new Map<string, { files: number; bytes: number }>();
+  const isFirst = folders.size === 0;
+  const walk = (folder: string, depth: number, above: string) => {
+    const path = relative(home, folder) || ".";
+    if (isFirst && depth <= DEPTH_MAX) folders.add(path);
+    const owner = folders.has(path) ? path : above;
+    const count = counts.get(owner) ?? { files: 0, bytes: 0 };
+    counts.set(owner, count);
+    for (const entry of entriesOf(folder)) {
+      count.files += 1;
+      if (entry.isDirectory()) walk(join(folder, entry.name), depth + 1, owner);
+      else count.bytes += (lstatSync(join(folder, entry.name), { throwIfNoEntry: false })?.blocks ?? 0) * BLOCK_BYTES;
+    }
+  };
+  walk(home, 0, ".");
+  return counts;
+}
+
+function entriesOf(folder: string): Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return []; // it was removed meanwhile
+  }
+}

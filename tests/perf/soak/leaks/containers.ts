@@ -1,0 +1,55 @@
+import { eventually } from "@flotilla/testing";
+import type { ApiAccess } from "../../bench/api-access.ts";
+import { BUSYBOX } from "../../../support/images.ts";
+import { send } from "./simulated-nodes.ts";
+
+const LIMIT_MS = 300_000;
+const LOOK_MS = 200;
+
+/** Half of the pods end by themselves. The others serve a page until they are deleted. */
+const COMMANDS = [["true"], ["httpd", "-f", "-p", "80", "-h", "/www"]];
+
+/** What a pod has that leaves something on its machine if the clean-up forgets it: volumes of several kinds, a token, and a probe. */
+const podOf = (name: string, i: number) => ({
+  metadata: { name, labels: { soak: "container" } },
+  spec: {
+    restartPolicy: "Never",
+    terminationGracePeriodSeconds: 1,
+    volumes: [
+      { name: "settings", configMap: { name: "settings" } },
+      { name: "work", emptyDir: {} },
+      { name: "memory", emptyDir: { medium: "Memory" } },
+    ],
+    containers: [
+      {
+        name: "c",
+        image: BUSYBOX,
+        command: COMMANDS[i % 2],
+        env: [{ name: "NODE", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],
+        volumeMounts: [
+          { name: "settings", mountPath: "/etc/settings" },
+          { name: "work", mountPath: "/data" },
+          { name: "memory", mountPath: "/tmp" },
+        ],
+        ...(i % 2 === 1 ? { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 } } : {}),
+      },
+    ],
+  },
+});
+
+/** Runs pods with real containers, waits until each of them is ready or has ended, and deletes them. */
+export async function runContainers(api: ApiAccess, namespace: string, prefix: string, count: number): Promise<void> {
+  const pods = `/api/v1/namespaces/${namespace}/pods`;
+  const list = async (): Promise<any[]> => (await send(api, "GET", `${pods}?labelSelector=soak%3Dcontainer`)).items;
+  for (let i = 0; i < count; i++) await send(api, "POST", pods, podOf(`${prefix}-${i}`, i));
+  const isDone = ({ status }: any) => status.phase === "Succeeded" || status.containerStatuses?.[0]?.ready === true;
+  const started = async () => {
+    const all = await list();
+    const failed = all.find(({ status }) => status.phase === "Failed");
+    if (failed) console.error(`${failed.metadata.name} has failed: ${JSON.stringify(failed.status.containerStatuses)}`);
+    return all.every((pod) => isDone(pod) || pod === failed);
+  };
+  await eventually(`${count} pods with containers run`, started, LIMIT_MS, LOOK_MS);
+  await send(api, "DELETE", `${pods}?labelSelector=soak%3Dcontainer`);
+  await eventually(`${count} pods with containers are gone`, async () => (await list()).length === 0, LIMIT_MS, LOOK_MS);
+}

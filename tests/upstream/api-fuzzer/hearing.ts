@@ -1,0 +1,112 @@
+// Makes seeded requests for published objects, and groups the answers that differ.
+import { writeFileSync } from "node:fs";
+import { type Case, type CreatedObject, KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
+import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
+import { forAll } from "./at-once.ts";
+import type { CaseMaker, NamedCase } from "./case-maker.ts";
+import type { Court } from "./court.ts";
+import { shrink, signature } from "./shrink.ts";
+import { Summary } from "./summary.ts";
+import { Testimony, transcript } from "./transcript.ts";
+
+const GROUPS_SHOWN_MAX = 60;
+/** Shrinking a case takes some hundred requests. */
+const SHRINKING_MS_MAX = 300_000;
+
+interface Group {
+  count: number;
+  example: Case;
+  verdict: Verdict;
+}
+
+export class Hearing {
+  private readonly court: Court;
+  private readonly resources: ReadonlyMap<string, Resource>;
+  private readonly groups = new Map<string, Group>();
+  private readonly summary = new Summary();
+
+  constructor(court: Court, resources: ReadonlyMap<string, Resource>) {
+    this.court = court;
+    this.resources = resources;
+  }
+
+  /** @param goesOn whether more requests follow after so many */
+  run(maker: CaseMaker, goesOn: (asked: number) => boolean): Promise<void> {
+    return this.tryAll(maker.cases(() => goesOn(this.court.requests)));
+  }
+
+  async tryAll(cases: Iterable<NamedCase>): Promise<void> {
+    await forAll(cases, async (tried) => this.countAll(tried, await this.court.tryPatiently(tried, this.resourceOf(tried.create))));
+  }
+
+  /** Compares our answers with those in a file of `transcribe`. */
+  async replay(file: string, goesOn: (asked: number) => boolean): Promise<void> {
+    await forAll(transcript(file), async ({ tried, name, answers }) => {
+      if (!goesOn(this.court.requests)) return;
+      this.countAll(tried, await this.court.try(tried, this.resourceOf(tried.create), name, new Testimony(answers)));
+    });
+  }
+
+  private countAll(tried: NamedCase, verdicts: readonly Verdict[]): void {
+    for (const [index, verdict] of verdicts.entries()) this.count(verdict, { ...tried, changes: tried.changes.slice(0, index) });
+  }
+
+  private count(verdict: Verdict, example: NamedCase): void {
+    this.summary.add(verdict);
+    if (verdict.kind === undefined) return;
+    const { method = "POST", type = "" } = example.changes.at(-1) ?? {};
+    const key = `${signature(verdict)} ${example.create.kind} ${method} ${example.field ?? type}`;
+    const group = this.groups.get(key);
+    if (group) group.count++;
+    else this.groups.set(key, { count: 1, example, verdict });
+  }
+
+  private resourceOf({ apiVersion, kind }: CreatedObject): Resource {
+    return this.resources.get(`${apiVersion}/${kind}`)!;
+  }
+
+  /** The groups, the worst kinds of difference first. */
+  private get sorted(): [string, Group][] {
+    const rank = (key: string) => KINDS.findIndex((kind) => key.startsWith(kind));
+    return [...this.groups].sort(([a, x], [b, y]) => rank(a) - rank(b) || y.count - x.count);
+  }
+
+  /** Names the differences that were found. */
+  get found(): ReadonlySet<string> {
+    return new Set(this.groups.keys());
+  }
+
+  print(): void {
+    for (const line of this.summary.lines) console.log(line);
+    for (const [key, { count }] of this.sorted.slice(0, GROUPS_SHOWN_MAX))
+      console.log(`${String(count).padStart(6)}  ${key.slice(0, 180)}`);
+  }
+
+  /** Shrinks an example of each group, as long as there is time, and writes all of them to the file. */
+  async writeCases(file: string, shrinks: boolean): Promise<void> {
+    const cases = new Map<string, object>();
+    const end = performance.now() + (shrinks ? SHRINKING_MS_MAX : 0);
+    for (const [group, { count, example, verdict }] of this.sorted) {
+      const isLate = performance.now() >= end;
+      const first = { small: example, verdict };
+      const shrunk = isLate ? first : await shrink(this.court, example, this.resourceOf(example.create));
+      if (!shrunk) console.log(`did not happen again, so it probably depends on the time: ${group}`);
+      const found = shrunk ?? first;
+      const { kind: difference, differences, upstream, flotilla } = found.verdict;
+      const answers = { upstream: shown(upstream), flotilla: shown(flotilla), differences };
+      cases.set(JSON.stringify(found.small), {
+        difference,
+        count,
+        group,
+        ...(shrunk ? {} : { happenedAgain: false }),
+        ...found.small,
+        ...answers,
+      });
+    }
+    writeFileSync(file, `[\n${[...cases.values()].map((each) => JSON.stringify(each)).join(",\n")}\n]\n`);
+    console.log(`${cases.size} cases of ${this.groups.size} groups are in ${file}`);
+  }
+}
+
+const shown = ({ status, body }: Verdict["upstream"]): string =>
+  status < 400 ? String(status) : `${status} ${(body as { message?: string } | undefined)?.message ?? ""}`;

@@ -1,0 +1,137 @@
+// Sends the same requests to upstream's kube-apiserver and to ours. It either makes seeded requests and reports what differs, or
+// repeats known cases and records upstream's answers.
+import { parseArgs } from "node:util";
+import { ALLOWED, DESCRIPTIONS } from "../../../services/apiserver/src/integration/differential/allowed.ts";
+import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
+import { upstreamServer } from "../../../services/apiserver/src/integration/differential/reference.ts";
+import { discover } from "../../../services/apiserver/src/integration/differential/resources.ts";
+import { CaseMaker } from "./case-maker.ts";
+import { Court } from "./court.ts";
+import { Hearing } from "./hearing.ts";
+import { PLANTS, planted } from "./plants.ts";
+import { record } from "./record.ts";
+import { objectsOf, Servers } from "./servers.ts";
+import { transcribe } from "./transcript.ts";
+
+const USAGE = `usage: npm run referee -- [flags] [FOLDER …]         compare the answers to seeded requests
+       npm run referee -- --sweep [FOLDER …]        try every field of every built-in kind with each of its test values
+       npm run referee -- --transcribe FILE [flags] [FOLDER …]
+                                                    only keep upstream's answers in this file
+       npm run referee -- --replay FILE [FOLDER …]  compare ours with them, without upstream's program
+       npm run referee -- --record FILE …           record upstream's answers to the cases in these files
+       npm run referee -- --plants                  prove that the referee finds faults
+
+KUBE_APISERVER names upstream's kube-apiserver, unless it is on the PATH. etcd is needed, too.
+The folders have YAML and JSON files with Kubernetes objects. By default, these are the repository's own examples.
+
+  --requests N     how many requests are compared (default 5000, or all in the file)
+  --minutes N      end after so many minutes, with what was compared until then
+  --seed N         another seed gives other requests (default 1)
+  --kind KIND      only objects of this kind
+  --output FILE    where a case of each difference is written (default referee.json)
+  --strict         report allowed differences, too, except for descriptions of table columns
+  --no-shrink      write the cases as they were found, which is faster`;
+
+const OPTIONS = {
+  requests: { type: "string" },
+  minutes: { type: "string", default: "Infinity" },
+  seed: { type: "string", default: "1" },
+  kind: { type: "string" },
+  output: { type: "string", default: "referee.json" },
+  strict: { type: "boolean", default: false },
+  "no-shrink": { type: "boolean", default: false },
+  transcribe: { type: "string" },
+  replay: { type: "string" },
+  record: { type: "boolean", default: false },
+  sweep: { type: "boolean", default: false },
+  plants: { type: "boolean", default: false },
+  help: { type: "boolean", short: "h", default: false },
+} as const;
+
+const NOT_WITH_SWEEP = /^--(requests|minutes|seed|transcribe|replay|record|plants)\b/;
+
+const REQUESTS = 5_000;
+/** In so many requests, each planted fault must show. */
+const PLANT_REQUESTS = 1_000;
+
+const OWN_OBJECTS = ["examples", "services/apiserver/src/integration/kinds.yaml", "tests/upstream/api-fuzzer/objects.yaml"];
+
+export default async function referee(args: string[]): Promise<number> {
+  const { values, positionals } = parseArgs({ args, allowPositionals: true, options: OPTIONS });
+  const unfit = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
+  if (unfit) throw new Error(`--sweep always sends the same requests to both servers, so it can't be used with ${unfit}`);
+  const program = upstreamServer();
+  if (values.help || (!program && !values.replay)) {
+    console.error(values.help ? USAGE : `upstream's kube-apiserver is missing\n\n${USAGE}`);
+    return values.help ? 0 : 2;
+  }
+  const objects = objectsOf(values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS);
+  const servers = new Servers();
+  const interrupted = () => {
+    servers.stop();
+    process.exit(130);
+  };
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, interrupted);
+  const end = performance.now() + Number(values.minutes) * 60_000;
+  const goesOn = (asked: number) => asked < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) && performance.now() < end;
+  const allowances = values.strict ? ALLOWED.filter(({ name }) => name === DESCRIPTIONS) : ALLOWED;
+  try {
+    if (values.replay) {
+      const flotilla = await servers.startFlotilla(objects);
+      const hearing = new Hearing(new Court(undefined, flotilla, allowances), await discover(flotilla));
+      await hearing.replay(values.replay, goesOn);
+      hearing.print();
+      await hearing.writeCases(values.output, false);
+      return 0;
+    }
+    const upstream = await servers.startUpstream(program!, objects);
+    const resources = await discover(upstream);
+    const chosen = objects.filter(({ kind }) => !values.kind || values.kind === kind);
+    const maker = () => new CaseMaker(resources, chosen, Number(values.seed));
+    if (values.transcribe) {
+      await transcribe(upstream, resources, maker(), goesOn, values.transcribe);
+      return 0;
+    }
+    const flotilla = await servers.startFlotilla(objects);
+    const court = new Court(upstream, flotilla, allowances);
+    if (values.record) return await record(court, resources, positionals);
+    if (values.plants) return await findPlants(upstream, flotilla, resources, maker);
+    const hearing = new Hearing(court, resources);
+    await (values.sweep ? hearing.tryAll(maker().sweep()) : hearing.run(maker(), goesOn));
+    const requests = values.sweep ? "every field" : `seed ${values.seed}`;
+    console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${maker().description}`);
+    hearing.print();
+    await hearing.writeCases(values.output, !values["no-shrink"]);
+    return 0;
+  } finally {
+    servers.stop();
+  }
+}
+
+/** Plants one fault after the other. Returns 1 if the answers to the same requests don't show one of them. */
+async function findPlants(
+  upstream: Client,
+  flotilla: Client,
+  resources: Awaited<ReturnType<typeof discover>>,
+  maker: () => CaseMaker,
+): Promise<number> {
+  const foundBy = async (court: Court) => {
+    const hearing = new Hearing(court, resources);
+    await hearing.run(maker(), (asked) => asked < PLANT_REQUESTS);
+    return hearing.found;
+  };
+  const known = await foundBy(new Court(upstream, flotilla));
+  let missed = 0;
+  for (const [name, change] of Object.entries(PLANTS)) {
+    const found = await foundBy(new Court(upstream, planted(flotilla, change)));
+    const [first] = [...found].filter((group) => !known.has(group));
+    if (first === undefined) missed++;
+    console.log(`${first === undefined ? "MISSED" : "found "}  ${name}${first === undefined ? "" : `: ${first}`}`);
+  }
+  return missed === 0 ? 0 : 1;
+}
+
+async function versionOf(server: Client): Promise<string> {
+  const { body } = await server.ask({ method: "GET", path: "/version" });
+  return (body as { gitVersion: string }).gitVersion;
+}

@@ -1,0 +1,30 @@
+// Counts how many answers are the same, differ in an allowed way, or differ otherwise.
+import { ALLOWED, DESCRIPTIONS, UNSTEADY } from "../../../services/apiserver/src/integration/differential/allowed.ts";
+import { KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
+
+const SAME = "the same to the last letter";
+const onlyIn = (name: string) => (name === UNSTEADY ? `${name} (allowed)` : `only ${name} differ (allowed)`);
+/** An answer with several allowed differences counts for the last of them in this list. */
+const OUTCOMES = [SAME, ...ALLOWED.map(({ name }) => onlyIn(name)), ...[...KINDS].reverse()];
+
+export class Summary {
+  private readonly counts = new Map<string, number>(OUTCOMES.map((outcome) => [outcome, 0]));
+
+  add({ kind, allowed }: Pick<Verdict, "kind" | "allowed">): void {
+    const last = ALLOWED.findLast(({ name }) => allowed.includes(name));
+    const outcome = kind ?? (last ? onlyIn(last.name) : SAME);
+    this.counts.set(outcome, this.counts.get(outcome)! + 1);
+  }
+
+  /** Returns a line for each outcome, and the share of equal answers among those that don't have upstream's own texts in them. */
+  get lines(): string[] {
+    const total = [...this.counts.values()].reduce((sum, count) => sum + count, 0);
+    const others = total - this.counts.get(onlyIn(DESCRIPTIONS))!;
+    const percent = (count: number, of: number) => `${((100 * count) / Math.max(of, 1)).toFixed(2)} %`;
+    return [
+      `${total} answers:`,
+      ...[...this.counts].map(([outcome, count]) => `${String(count).padStart(7)}  ${percent(count, total).padStart(8)}  ${outcome}`),
+      `Without those that only differ in ${DESCRIPTIONS}, ${percent(this.counts.get(SAME)!, others)} of ${others} answers are ${SAME}.`,
+    ];
+  }
+}

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
+import { CaseMaker } from "./case-maker.ts";
+import { Court } from "./court.ts";
+import { Hearing } from "./hearing.ts";
+import { transcribe, transcript } from "./transcript.ts";
+
+const FILE = join(tmpdir(), `flotilla-transcript-${process.pid}.jsonl`);
+after(() => rmSync(FILE, { force: true }));
+
+const RESOURCES = new Map([["v1/ConfigMap", { path: "/api/v1/namespaces/referee/configmaps" }]]);
+const OBJECTS = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } }];
+
+/** Returns what was asked, but refuses patches. Their two causes come in another order each time. */
+function server(words = "wrong") {
+  const turns = new Map<string, number>();
+  return {
+    ask: async ({ method, path }: Step) => {
+      const turn = turns.get(path) ?? 0;
+      turns.set(path, turn + 1);
+      const causes = (turn % 2 === 0 ? ["a", "b"] : ["b", "a"]).map((field) => ({ field, message: words }));
+      const body = method === "PATCH" ? { details: { causes } } : { method, path };
+      return { status: method === "PATCH" ? 422 : 200, type: "application/json", warning: "", body };
+    },
+  };
+}
+
+const found = async (words: string) => {
+  const hearing = new Hearing(new Court(undefined, server(words)), RESOURCES);
+  await hearing.replay(FILE, () => true);
+  return hearing.found;
+};
+
+test("answers that were kept in a file are compared later, whichever of them a server gives", async () => {
+  const maker = new CaseMaker(RESOURCES, OBJECTS, 1);
+  await transcribe(server(), RESOURCES, maker, (asked) => asked < 200, FILE);
+  let varied = 0;
+  for await (const { answers } of transcript(FILE)) varied += answers.filter((all) => all.length === 2).length;
+  assert.ok(varied > 20);
+  assert.deepEqual([...(await found("wrong"))], []);
+  const groups = [...(await found("other")).keys()];
+  assert.deepEqual(
+    groups.filter((group) => !group.startsWith("other words: .body.details.causes[]")),
+    [],
+  );
+  assert.ok(groups.length > 0);
+});

@@ -1,0 +1,155 @@
+// Runs specs with the suite's own program, and reads its JSON reports.
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+import { ok, run } from "../../support/run.ts";
+import type { Programs } from "./programs.ts";
+
+export interface Spec {
+  name: string;
+  conformance: boolean;
+  /** Whether it can't run beside other specs. */
+  serial: boolean;
+}
+
+export interface Outcome {
+  state: "passed" | "failed" | "skipped";
+  /** Why the spec failed or was skipped. */
+  reason?: string;
+  seconds: number;
+}
+
+export interface Suite {
+  programs: Programs;
+  kubeconfig: string;
+  /** Additional environment variables for the suite. */
+  environment: Record<string, string>;
+  /** Folder for the log of each spec. */
+  logs: string;
+}
+
+/** The parts of Ginkgo's JSON report that are used here. */
+interface SpecReport {
+  ContainerHierarchyTexts: string[] | null;
+  ContainerHierarchyLabels: string[][] | null;
+  LeafNodeType: string;
+  LeafNodeText: string;
+  LeafNodeLabels: string[] | null;
+  State: string;
+  /** In nanoseconds. */
+  RunTime: number;
+  CapturedGinkgoWriterOutput?: string;
+  Failure?: { Message: string; Location?: { FileName: string; LineNumber: number; FullStackTrace?: string } };
+}
+
+const SUITE_NAME = "Kubernetes e2e suite";
+/** The longest specs watch the kubelets' use of resources for 20 minutes, after they have started 100 pods on each node. */
+const SPEC_MINUTES_MAX = 30;
+
+/** Returns all specs of the suite, sorted by name. The suite needs seconds to list them, so the folder `cache` keeps the list. */
+export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[]> {
+  const kept = join(cache, `specs-${Math.round(statSync(e2e).mtimeMs)}.json`);
+  if (existsSync(kept)) return JSON.parse(readFileSync(kept, "utf8"));
+  const flags = ["-kubeconfig=none", "-ginkgo.dry-run", "-ginkgo.silence-skips", "-ginkgo.succinct"];
+  const { specs } = await withReport((report) => ok(e2e, [...flags, report], { timeout_ms: 120_000 }));
+  const sorted = specs.map(specOf).sort((a, b) => (a.name < b.name ? -1 : 1));
+  mkdirSync(cache, { recursive: true });
+  writeFileSync(kept, JSON.stringify(sorted));
+  return sorted;
+}
+
+function specOf(report: SpecReport): Spec {
+  const labels = [...(report.ContainerHierarchyLabels ?? []), report.LeafNodeLabels ?? []].flat();
+  return { name: nameOf(report), conformance: labels.includes("Conformance"), serial: labels.includes("Serial") };
+}
+
+const nameOf = ({ ContainerHierarchyTexts, LeafNodeText }: SpecReport): string =>
+  [...(ContainerHierarchyTexts ?? []), LeafNodeText].join(" ");
+
+/** Returns a regular expression for the name. The suite compares it with a text in which several spaces are one. */
+const patternOf = (name: string): string => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s+");
+
+/** Runs some specs one after another in a single process, because each start of the program takes two seconds of processor time. */
+export async function runSpecs(suite: Suite, names: readonly string[]): Promise<Map<string, Outcome>> {
+  const { programs, kubeconfig, environment, logs } = suite;
+  const flags = {
+    provider: "skeleton",
+    kubeconfig,
+    "kubectl-path": programs.kubectl,
+    "non-blocking-taints": "node-role.kubernetes.io/control-plane",
+    "disable-log-dump": "true",
+    "ginkgo.no-color": "true",
+    "ginkgo.silence-skips": "true",
+    "ginkgo.timeout": `${names.length * SPEC_MINUTES_MAX}m`,
+    "ginkgo.focus": `^${SUITE_NAME} (?:${names.map(patternOf).join("|")})$`,
+  };
+  const args = Object.entries(flags).map(([flag, value]) => `-${flag}=${value}`);
+  const timeout_ms = (names.length * SPEC_MINUTES_MAX + 2) * 60_000;
+  const { specs, before, result } = await withReport((report) => run(programs.e2e, [...args, report], { timeout_ms, env: environment }));
+  const reports = new Map(specs.map((report) => [nameOf(report), report]));
+  const problem = before ?? `${result.stdout}${result.stderr}`.trim().split("\n").at(-1) ?? "";
+  mkdirSync(logs, { recursive: true });
+  return new Map(
+    names.map((name) => {
+      const report = reports.get(name);
+      const log = report ? logOf(report) : result.stdout + result.stderr;
+      writeFileSync(join(logs, logName(name)), log);
+      return [name, outcomeOf(report, problem)];
+    }),
+  );
+}
+
+/** Returns the name of a spec's log. Many specs begin alike, so of a long name the end is kept, too. */
+export const logName = (name: string): string => `${withoutMiddle(name.replace(/[^\w]+/g, "-").replace(/^-|-$/g, ""), 240, "--")}.log`;
+
+const withoutMiddle = (text: string, length_max: number, gap: string): string =>
+  text.length <= length_max ? text : text.slice(0, length_max / 3) + gap + text.slice((-2 * length_max) / 3);
+
+/** @param problem why the suite did not run the specs, if it ran none */
+export function outcomeOf(report: SpecReport | undefined, problem: string): Outcome {
+  const seconds = Math.round((report?.RunTime ?? 0) / 1e9);
+  if (report?.State === "passed") return { state: "passed", seconds };
+  const message = report?.Failure?.Message;
+  if (!report || !message) return { state: "failed", seconds, reason: `it did not run: ${problem}` };
+  return { state: report.State === "skipped" ? "skipped" : "failed", seconds, reason: reasonOf(message) };
+}
+
+/**
+ * Returns a failure's message as one line. Of an error of the API server, only its own message is shown.
+ * Results are published, so the user's home folder is written as ~.
+ */
+function reasonOf(message: string): string {
+  const [, refusal] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
+  const text = refusal ? `${message.trim().split("\n")[0]}: ${refusal.replace(/\\(.)/g, "$1")}` : message;
+  // The suite often prints a whole object, and then what is wrong with it.
+  return withoutMiddle(text.replaceAll(`${homedir()}/`, "~/").replace(/\s+/g, " ").trim(), 600, " … ");
+}
+
+function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport): string {
+  const where = Failure?.Location;
+  const failure = Failure ? `\n${Failure.Message}\n${where?.FileName}:${where?.LineNumber}\n${where?.FullStackTrace ?? ""}\n` : "";
+  return `${CapturedGinkgoWriterOutput}\n${State}\n${failure}`;
+}
+
+/** Calls the program with a flag for its JSON report, and reads that. A program that was killed leaves none. */
+async function withReport<T>(call: (flag: string) => Promise<T>): Promise<{ specs: SpecReport[]; before: string | undefined; result: T }> {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-conformance-"));
+  const file = join(folder, "report.json");
+  try {
+    const result = await call(`-ginkgo.json-report=${file}`);
+    const all = readReport(file);
+    const before = all.find(({ LeafNodeType, Failure }) => LeafNodeType === "SynchronizedBeforeSuite" && Failure);
+    return { specs: all.filter(({ LeafNodeType }) => LeafNodeType === "It"), before: before?.Failure?.Message, result };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function readReport(file: string): SpecReport[] {
+  try {
+    const [suite] = JSON.parse(readFileSync(file, "utf8")) as { SpecReports: SpecReport[] }[];
+    return suite?.SpecReports ?? [];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,148 @@
+// Compares upstream's kubelet with ours: the same pods on one node of each must get the same status and the same events.
+import { UPSTREAM, versionOf } from "../../../support/controllers.ts";
+import type { Json } from "../api.ts";
+import { difference } from "../state.ts";
+import { eventLines, statusLines } from "./describe.ts";
+import { NODE_OF, Nodes } from "./nodes.ts";
+import { CHANGES } from "./pods/changes.ts";
+import { PODS, PRESENT } from "./pods/index.ts";
+
+type Maker = keyof typeof NODE_OF;
+const MAKERS: readonly Maker[] = ["upstream", "ours"];
+
+/** Number of pods that exist at the same time on each node. */
+const AT_ONCE = 50;
+/** The same when pods that seemed to differ are compared again. */
+const AT_ONCE_AGAIN = 15;
+/** Statuses of crashing pods change all the time. So a difference only counts if it is there in each of this many looks. */
+const LOOKS = 10;
+const LOOK_EVERY_MS = 2_000;
+/** A kubelet has done what it can when its pods have had no new kind of event, and no other phase, for so many looks. */
+const CALM_LOOKS = 3;
+const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+class Comparison {
+  private readonly nodes: Nodes;
+
+  constructor(nodes: Nodes) {
+    this.nodes = nodes;
+  }
+
+  async prepare(): Promise<void> {
+    const metadata = { name: "present" };
+    for (const namespace of MAKERS) {
+      await this.nodes.cluster.kubectl("create", "namespace", namespace);
+      const secret = { apiVersion: "v1", kind: "Secret", metadata: { ...metadata, namespace }, stringData: PRESENT };
+      const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, namespace }, data: PRESENT };
+      await this.nodes.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items: [secret, configMap] }));
+    }
+  }
+
+  /** Yields the differences of each pod. */
+  async *inBatches(names: readonly string[], size: number): AsyncGenerator<[name: string, differences: string[]]> {
+    for (let i = 0; i < names.length; i += size) {
+      const chosen = names.slice(i, i + size);
+      const found = await this.run(chosen);
+      for (const name of chosen) yield [name, found.filter((line) => line.slice(2).startsWith(`${name}: `))];
+    }
+  }
+
+  /** Creates these pods on both nodes. Returns the differences between them, and between their ends. */
+  private async run(names: readonly string[]): Promise<string[]> {
+    // Upstream's kubelet starts all pods at once, which would leave ours no processor time. So they take turns.
+    for (const namespace of MAKERS.toReversed()) {
+      const items = names.map((name) => ({
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { name, namespace },
+        spec: { terminationGracePeriodSeconds: 5, ...PODS[name], nodeName: NODE_OF[namespace] },
+      }));
+      await this.nodes.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+      if (namespace === "ours") await this.calm();
+    }
+    const lasting = await this.lasting();
+    if (await this.change(names)) lasting.push(...(await this.lasting()).filter((line) => !lasting.includes(line)));
+    // What a kubelet says last about a pod is only seen in its last state, which a finalizer keeps.
+    await this.onAll(names, "patch", "--type=merge", `-p={"metadata":{"finalizers":["example.com/look"]}}`);
+    await this.onAll(names, "delete", "--wait=false");
+    const last = await this.lasting();
+    await this.onAll(names, "patch", "--type=merge", `-p={"metadata":{"finalizers":null}}`);
+    return [...lasting, ...last.filter((line) => !lasting.includes(line)).map((line) => `${line} (after its deletion)`)];
+  }
+
+  /** Makes the changes that belong to these pods. Returns whether there were any. */
+  private async change(names: readonly string[]): Promise<boolean> {
+    const changed = names.filter((name) => CHANGES.has(name));
+    for (const name of changed) {
+      const { subresource, patch } = CHANGES.get(name)!;
+      await this.onAll([name], "patch", `-p=${JSON.stringify(patch)}`, ...(subresource ? [`--subresource=${subresource}`] : []));
+    }
+    return changed.length > 0;
+  }
+
+  private async onAll(names: readonly string[], verb: string, ...flags: string[]): Promise<void> {
+    await Promise.all(MAKERS.map((namespace) => this.nodes.cluster.kubectl(verb, "pod", ...names, "-n", namespace, ...flags)));
+  }
+
+  private async calm(): Promise<void> {
+    const seen = new Set<string>();
+    for (let calmLooks = 0; calmLooks < CALM_LOOKS; ) {
+      await pause(LOOK_EVERY_MS);
+      const before = seen.size;
+      for (const maker of MAKERS) for (const line of await this.look(maker)) if (/: (event|phase)/.test(line)) seen.add(`${maker} ${line}`);
+      calmLooks = seen.size > before ? 0 : calmLooks + 1;
+    }
+  }
+
+  /** Waits until both kubelets are calm. Returns the differences that are then there in each of several looks. */
+  private async lasting(): Promise<string[]> {
+    await this.calm();
+    let found: string[] | undefined;
+    for (let i = 0; i < LOOKS && found?.length !== 0; i++) {
+      if (found) await pause(LOOK_EVERY_MS);
+      const [theirs, ours] = (await Promise.all(MAKERS.map((maker) => this.look(maker)))) as [string[], string[]];
+      const now = difference(theirs, ours);
+      found = found?.filter((line) => now.includes(line)) ?? now;
+    }
+    return found!;
+  }
+
+  private async look(namespace: Maker): Promise<string[]> {
+    const list = async (resource: string): Promise<Json[]> => (await this.nodes.cluster.json("get", resource, "-n", namespace)).items;
+    const [pods, events] = await Promise.all([list("pods"), list("events")]);
+    const present = new Set(pods.map(({ metadata }) => metadata.uid));
+    return [...pods.flatMap(statusLines), ...eventLines(events.filter(({ involvedObject }) => present.has(involvedObject.uid)))];
+  }
+}
+
+/** Compares the pods whose names contain one of `words`, or all. Returns the exit code. */
+export async function compareKubelets(words: readonly string[]): Promise<number> {
+  const program = UPSTREAM.kubelet;
+  if (!program) {
+    console.error("upstream's kubelet is not here. Put it on the PATH, or name it in KUBELET.");
+    return 2;
+  }
+  const names = Object.keys(PODS).filter((name) => words.length === 0 || words.some((word) => name.includes(word)));
+  console.log(`upstream's kubelet is of ${versionOf(program)}`);
+  const nodes = await Nodes.start(program);
+  const different = new Set<string>();
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => void nodes.stop().finally(() => process.exit(130)));
+  try {
+    const comparison = new Comparison(nodes);
+    await comparison.prepare();
+    const doubtful: string[] = [];
+    for await (const [name, lines] of comparison.inBatches(names, AT_ONCE)) {
+      if (lines.length === 0) console.log(`same      ${name}`);
+      else doubtful.push(name);
+    }
+    // With many pods at once, a kubelet may only have been late.
+    for await (const [name, lines] of comparison.inBatches(doubtful, AT_ONCE_AGAIN)) {
+      if (lines.length > 0) different.add(name);
+      console.log([`${lines.length > 0 ? "DIFFERENT" : "same     "} ${name}`, ...lines.map((line) => `    ${line}`)].join("\n"));
+    }
+  } finally {
+    await nodes.stop();
+  }
+  console.log(`${names.length - different.size} of ${names.length} pods are the same ("-": only upstream's, "+": only ours)`);
+  return different.size > 0 ? 1 : 0;
+}

@@ -1,0 +1,120 @@
+// A cluster of Flotilla with containerd, in which upstream's kubelet takes over one of the two workers.
+import { type ChildProcess, spawn } from "node:child_process";
+import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { silentLogger } from "@flotilla/base";
+import { eventually } from "@flotilla/testing";
+import { unmountAll } from "../../../../cluster/flotillad/src/machines/unmount.ts";
+import { TestCluster } from "../../../support/cluster.ts";
+import { BUSYBOX, buildBusybox } from "../../../support/images.ts";
+import { rememberKernel } from "../../../support/kernel-settings.ts";
+import { ok } from "../../../support/run.ts";
+
+/** The nodes of both kubelets. */
+export const NODE_OF = { ours: "worker1", upstream: "worker2" } as const;
+
+/** Port of upstream's kubelet. The paused one keeps the usual port. */
+const PORT = 10350;
+const READY_MS_MAX = 60_000;
+
+export class Nodes {
+  readonly cluster: TestCluster;
+  private kubelet: ChildProcess | undefined;
+  private readonly restoreKernel = rememberKernel();
+
+  private constructor(cluster: TestCluster) {
+    this.cluster = cluster;
+  }
+
+  static async start(program: string): Promise<Nodes> {
+    const nodes = new Nodes(new TestCluster("kubelets"));
+    try {
+      await nodes.boot(program);
+      return nodes;
+    } catch (error) {
+      await nodes.stop();
+      throw error;
+    }
+  }
+
+  private async boot(program: string): Promise<void> {
+    const { cluster } = this;
+    await buildBusybox();
+    const archive = join(cluster.home, "busybox.tar");
+    await ok("docker", ["save", BUSYBOX, "-o", archive]);
+    await cluster.flotilla(["up", "--runtime", "containerd", "--control-planes", "1", "--workers", "2"]);
+    await cluster.flotilla(["image", "load", archive]);
+    rmSync(archive);
+    await this.replace(NODE_OF.upstream, program);
+  }
+
+  /** Pauses the kubelet of a machine and starts upstream's in its place, with the same settings and rights. */
+  private async replace(machine: string, program: string): Promise<void> {
+    const { cluster } = this;
+    const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${machine}`)!.pid;
+    const words = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
+    const flag = (name: string) => words.find((word) => word.startsWith(`--${name}=`))!.slice(name.length + 3);
+    const folder = join(cluster.home, "upstream-kubelet");
+    mkdirSync(folder);
+    const config = join(folder, "config.json");
+    writeFileSync(config, JSON.stringify(configuration(folder, flag)));
+    await cluster.flotilla(["pause", `kubelet@${machine}`]);
+    // containerd stops working when somebody who has asked for its events doesn't read them. A new one doesn't know the paused kubelet.
+    await cluster.flotilla(["restart", `containerd@${machine}`]);
+    const containerd = await eventually("the new containerd", () => pidOf("containerd"));
+    const log = openSync(join(folder, "log"), "a");
+    const flags = ["kubeconfig", "hostname-override", "node-ip"].map((name) => `--${name}=${flag(name)}`);
+    // What the kubelet mounts must be visible to containerd, so both are in the same namespaces.
+    const inside = ["--target", String(containerd), "--net", "--uts", "--mount", "--"];
+    const args = [...inside, program, `--config=${config}`, `--root-dir=${join(folder, "root")}`, `--cert-dir=${folder}`, ...flags];
+    this.kubelet = spawn("nsenter", args, { stdio: ["ignore", log, log] });
+    await eventually(
+      "upstream's kubelet has registered its node",
+      async () => {
+        if (this.kubelet!.exitCode !== null)
+          throw new Error(`upstream's kubelet ended:\n${readFileSync(join(folder, "log"), "utf8").slice(-3_000)}`);
+        const { status } = await cluster.json("get", "node", machine);
+        const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
+        return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";
+      },
+      READY_MS_MAX,
+    );
+  }
+
+  async stop(): Promise<void> {
+    if (this.kubelet?.exitCode === null) {
+      const ended = new Promise((resolve) => this.kubelet!.once("exit", resolve));
+      this.kubelet.kill("SIGKILL");
+      await ended;
+    }
+    await this.cluster.flotilla(["down"]).catch((error: Error) => console.error(error.message));
+    // The volumes of upstream's pods are still mounted.
+    await unmountAll(this.cluster.home, silentLogger);
+    await this.cluster.destroy();
+    await this.restoreKernel();
+  }
+}
+
+/** Returns a configuration for upstream's kubelet with the values that ours has as flags. */
+function configuration(folder: string, flag: (name: string) => string): object {
+  return {
+    apiVersion: "kubelet.config.k8s.io/v1beta1",
+    kind: "KubeletConfiguration",
+    containerRuntimeEndpoint: flag("container-runtime-endpoint"),
+    cgroupDriver: "cgroupfs",
+    failCgroupV1: false,
+    failSwapOn: false,
+    volumePluginDir: `${folder}/plugins`,
+    enforceNodeAllocatable: [],
+    port: PORT,
+    healthzPort: PORT - 2,
+    authentication: { x509: { clientCAFile: flag("client-ca-file") } },
+    clusterDNS: [flag("cluster-dns")],
+    clusterDomain: flag("cluster-domain"),
+    resolvConf: flag("resolv-conf"),
+    podLogsDir: `${flag("pod-logs-dir")}-upstream`,
+    evictionHard: { "memory.available": "100Mi", "nodefs.available": "50Mi" },
+    imageGCHighThresholdPercent: 95,
+    imageGCLowThresholdPercent: 90,
+  };
+}

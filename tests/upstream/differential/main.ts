@@ -1,0 +1,118 @@
+// Compares upstream's kube-controller-manager and kube-scheduler with ours, each on its own API server and store of ours. The same
+// objects, created in the same order, must lead to the same state and the same events.
+import { NO_UPSTREAM, UPSTREAM, versionOf } from "../../support/controllers.ts";
+import { compareKubelets } from "./kubelets/main.ts";
+import { type Scenario, Stage } from "./scenario.ts";
+import { SCENARIOS } from "./scenarios/index.ts";
+import { Side } from "./side.ts";
+import { difference, Observer } from "./state.ts";
+
+/** The state must stay equal on both sides for this long, since events may arrive late. */
+const STABLE_MS = 1_500;
+const LIMIT_MS = 20_000;
+const PAUSE_MS = 250;
+/** Number of scenarios that run in parallel. Each one mostly waits. */
+const AT_ONCE = 6;
+
+const pause = () => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+
+/** Waits until both sides agree for a while. Returns the differences that remain, except those already reported. */
+async function settle(observers: readonly [Observer, Observer], told: ReadonlySet<string>): Promise<string[]> {
+  const end = performance.now() + LIMIT_MS;
+  for (let sameSince: number | undefined; ; await pause()) {
+    const [theirs, ours] = await Promise.all([observers[0].lines(), observers[1].lines()]);
+    const found = difference(theirs, ours).filter((line) => !told.has(line));
+    const now = performance.now();
+    if (found.length > 0) sameSince = undefined;
+    else sameSince ??= now;
+    if (sameSince !== undefined && now - sameSince >= STABLE_MS) return [];
+    if (now > end && found.length > 0) return found;
+  }
+}
+
+/** Runs a scenario and returns the differences after each step. A difference that remains is reported once. */
+async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<string[]> {
+  const namespace = scenario.name.toLowerCase().replace(/[^a-z0-9]+/g, "-");
+  const stages = sides.map((side) => new Stage(side, namespace));
+  const observers = stages.map((stage) => new Observer(stage, scenario)) as [Observer, Observer];
+  const report: string[] = [];
+  const told = new Set<string>();
+  try {
+    await Promise.all(
+      stages.map(async (stage) => {
+        await stage.api.post("api/v1/namespaces", { metadata: { name: namespace } });
+        await stage.until("the default service account", async () =>
+          Boolean(await stage.api.find(stage.path("serviceaccounts", "default"))),
+        );
+      }),
+    );
+    for (const [name, step] of Object.entries(scenario.steps)) {
+      await Promise.all(stages.map(step));
+      const found = await settle(observers, told);
+      for (const line of found) told.add(line);
+      if (found.length > 0) report.push(`  ${name}`, ...found.map((line) => `    ${line}`));
+    }
+  } catch (error) {
+    report.push(`  ${(error as Error).message}`);
+  }
+  await Promise.all(stages.map((stage) => clear(stage))).catch((error: Error) => report.push(`  ${error.message}`));
+  return report;
+}
+
+async function clear(stage: Stage): Promise<void> {
+  const { api, namespace } = stage;
+  for (const { metadata } of await stage.list("pods")) {
+    await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } }).catch(() => undefined);
+  }
+  if (await api.find(`api/v1/namespaces/${namespace}`)) await api.remove(`api/v1/namespaces/${namespace}`);
+  const gone = async () => !(await api.find(`api/v1/namespaces/${namespace}`));
+  await stage.until("the namespace is gone", gone).catch((error: Error) => console.error(error.message));
+}
+
+const USAGE = `usage: npm run compare -- [WORD …]               controllers and scheduler: all scenarios, or those with one of these words
+       npm run compare -- --kubelets [WORD …]    kubelets with containerd: all pods, or those with one of these words
+
+KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET name upstream's programs, unless they are on the PATH.`;
+
+export default async function compare(args: string[]): Promise<number> {
+  const words = args.filter((arg) => !arg.startsWith("-"));
+  const [flag, ...more] = args.filter((arg) => arg.startsWith("-"));
+  if (flag !== undefined && (flag !== "--kubelets" || more.length > 0)) {
+    console.error(USAGE);
+    return flag === "--help" ? 0 : 2;
+  }
+  return flag === undefined ? compareControllers(words) : compareKubelets(words);
+}
+
+/** Runs the scenarios whose names contain one of `words`, or all if there are none. Returns the exit code. */
+async function compareControllers(words: string[]): Promise<number> {
+  if (!UPSTREAM.manager || !UPSTREAM.scheduler) {
+    console.log(NO_UPSTREAM);
+    return 0;
+  }
+  const chosen = SCENARIOS.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
+  if (chosen.length === 0) {
+    console.error(`no scenario has such a name; there are:\n${SCENARIOS.map(({ name }) => `  ${name}`).join("\n")}`);
+    return 2;
+  }
+  console.log(`upstream's controllers are of ${versionOf(UPSTREAM.manager)}, its scheduler of ${versionOf(UPSTREAM.scheduler)}`);
+  const sides = await Promise.all([Side.start("upstream"), Side.start("ours")]);
+  let different = 0;
+  const run = async (scenario: Scenario) => {
+    const report = await play(scenario, sides);
+    if (report.length > 0) different++;
+    console.log([`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"));
+  };
+  try {
+    const together = chosen.filter(({ alone }) => !alone);
+    const worker = async () => {
+      for (let next = together.shift(); next; next = together.shift()) await run(next);
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, worker));
+    for (const scenario of chosen.filter(({ alone }) => alone)) await run(scenario);
+  } finally {
+    await Promise.all(sides.map((side) => side.stop()));
+  }
+  console.log(`${chosen.length - different} of ${chosen.length} scenarios end in the same state ("-": only upstream's, "+": only ours)`);
+  return different > 0 ? 1 : 0;
+}

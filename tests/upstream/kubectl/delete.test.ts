@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { quickKubectl } from "../../support/quick-kubectl.ts";
+
+const POD = { apiVersion: "v1", kind: "Pod", metadata: { name: "web", namespace: "default", uid: "1" } };
+const PODS = { resource: "pods", singularResource: "pod", scope: "Namespaced", responseKind: { kind: "Pod" }, verbs: ["delete", "list"] };
+const ANSWERS: Record<string, object> = {
+  "/api": { items: [{ metadata: {}, versions: [{ version: "v1", resources: [PODS] }] }] },
+  "/apis": { items: [] },
+  "/api/v1/namespaces/default/pods": { kind: "PodList", apiVersion: "v1", metadata: {}, items: [POD] },
+};
+
+test("delete --all ignores objects that others have deleted since they were listed", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "kubectl-delete-"));
+  const server = createServer((request, response) => {
+    const answer = request.method === "GET" ? ANSWERS[request.url!.replace(/\?.*/, "")] : undefined;
+    const missing = { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404, message: 'pods "web" not found' };
+    response.writeHead(answer ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(answer ?? missing));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.after(() => {
+    server.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const kubeconfig = join(folder, "kubeconfig");
+  const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const contexts = [{ name: "a", context: { cluster: "a", user: "a" } }];
+  writeFileSync(
+    kubeconfig,
+    JSON.stringify({ clusters: [{ name: "a", cluster }], contexts, users: [{ name: "a", user: {} }], "current-context": "a" }),
+  );
+  const codeOf = async (...args: string[]) => (await quickKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
+  assert.equal(await codeOf("--all"), 0);
+  assert.equal(await codeOf("--all", "--ignore-not-found=false"), 1);
+  assert.equal(await codeOf("web"), 1);
+});

@@ -1,0 +1,121 @@
+// Compiles the types of Kubernetes' API from packages/api/schema/*.txt into packages/api/src/schema/gen. Each group and version
+// becomes one module with a JSON string, which is parsed when one of its types is first used.
+// Usage: node tools/gen-schema.mjs [--check]. With --check it writes nothing, and fails if the modules are not up to date.
+//
+// Each text file first defines names for other types, then structs with their fields, as in Go with its protobuf tags:
+//
+//   Protocol = "TCP" | "UDP" | "SCTP"       a string, with the values that OpenAPI lists
+//   Verbs = message []string                a list that is a message of its own in protobuf: {repeated string items = 1}
+//   ConfigMapKeySelector atomic             server-side apply treats the struct as one value
+//     ...LocalObjectReference 1             in JSON its fields are inlined; in protobuf it is a message with the number 1
+//     key: string 2                         required; protobuf number 2
+//     optional?: *bool 3                    optional; * is a pointer, whose zero value is written
+//     names?: []string 4 written            optional for clients, but servers write it even if it is empty
+//     signal?: *string 5 off                known, but its feature is off by default: servers drop it when they read an object
+//
+// The number can be followed by options. These control how lists and maps are merged: patch=merge(KEY) in strategic merge
+// patches, list=map(KEYS) and map=atomic in server-side apply. default=JSON sets a default value. Types of other groups are
+// written as meta/v1.ObjectMeta.
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const input = new URL("../packages/api/schema/", import.meta.url).pathname;
+const output = new URL("../packages/api/src/schema/gen/", import.meta.url).pathname;
+
+/** Maps a package such as "core/v1" to {named: name → the type it stands for, structs: name → {atomic, fields: lines}}. */
+const packages = new Map(
+  readdirSync(input)
+    .sort()
+    .map((file) => [file.slice(0, -".txt".length).replace("-", "/"), parse(readFileSync(join(input, file), "utf8"))]),
+);
+
+function parse(text) {
+  const [named, structs] = [new Map(), new Map()];
+  let fields = [];
+  for (const line of text.split("\n").filter(Boolean)) {
+    const [name, mark, ...rest] = line.trim().split(" ");
+    if (line.startsWith("  ")) fields.push(line.trim());
+    else if (mark === "=") named.set(name, rest.join(" "));
+    else structs.set(name, { atomic: mark === "atomic", fields: (fields = []) });
+  }
+  return { named, structs };
+}
+
+/** Parses a type into {type, container, …}. For example, "[]Container" in core/v1 is a list ("[]") of core/v1.Container. */
+function typeOf(text, home) {
+  if (text.startsWith("*")) return { ...typeOf(text.slice(1), home), pointer: true };
+  if (text.startsWith("[]")) return { ...typeOf(text.slice(2), home), container: "[]" };
+  if (text.startsWith("map ")) {
+    const { type, container = "", ...value } = typeOf(text.slice("map ".length), home);
+    return { ...value, type: container + type, container: "{}" };
+  }
+  if (text === "types.UID") return { type: "string", alias: text };
+  if (/^[a-z]\w*$/.test(text)) return { type: text };
+  const full = text.includes("/") ? text : `${home}.${text}`;
+  const [place, name] = full.split(".");
+  const { named, structs } = packages.get(place) ?? {};
+  if (structs?.has(name)) return { type: full };
+  const base = named?.get(name);
+  if (base === undefined) throw new Error(`${home}: there is no type ${text}`);
+  if (base.startsWith('"')) return { type: "string", alias: full };
+  return { ...typeOf(base.replace("message ", ""), place), alias: full, message: base.startsWith("message ") };
+}
+
+const FIELD = /^(?:\.\.\.|(?<json>[^ ?]+?)(?<optional>\?)?: )(?<type>(?:map )?\S+)(?: (?<number>\d+))?(?<marks>.*)$/;
+
+function compileField(line, home) {
+  const { json = "", optional, type: text, number = "0", marks } = FIELD.exec(line).groups;
+  const { type, container = "", alias, pointer, message } = typeOf(text, home);
+  const mark = (name) => new RegExp(` ${name}=([^( ]*)(?:\\((\\S+)\\))?`).exec(marks) ?? [];
+  const [, patch, patchKey] = mark("patch");
+  const [, list, listKeys] = mark("list");
+  const extra = {
+    in: json === "" ? 1 : undefined,
+    o: optional && 1,
+    w: / written\b/.test(marks) ? 1 : undefined,
+    x: / off\b/.test(marks) ? 1 : undefined,
+    p: pointer && 1,
+    a: alias,
+    m: message ? 1 : undefined,
+    ps: patch,
+    pk: patchKey,
+    lt: list,
+    lk: listKeys?.split(","),
+    st: mark("map")[1],
+    d: / default=(.*)/.exec(marks)?.[1],
+  };
+  return [json, container + type, Number(number), ...(Object.values(extra).some((value) => value !== undefined) ? [extra] : [])];
+}
+
+function compile({ named, structs }, home) {
+  const types = {};
+  for (const [name, { fields }] of structs) types[name] = fields.map((line) => compileField(line, home));
+  const enums = {};
+  for (const [name, base] of named) if (base.startsWith('"')) enums[name] = base.split(" | ").map((value) => JSON.parse(value));
+  return { types, enums, atomic: [...structs].filter(([, { atomic }]) => atomic).map(([name]) => name) };
+}
+
+const HEAD = "// Generated by tools/gen-schema.mjs: do not edit.\n";
+const files = new Map();
+const imports = [];
+const entries = [];
+for (const [home, found] of packages) {
+  const file = `${home.replace("/", "-")}.ts`;
+  files.set(file, `${HEAD}export default ${JSON.stringify(JSON.stringify(compile(found, home)))};\n`);
+  imports.push(`import ${home.replace("/", "_")} from "./${file}";\n`);
+  entries.push(`  "${home}": ${home.replace("/", "_")},\n`);
+}
+files.set(
+  "index.ts",
+  `${HEAD}${imports.join("")}\n/** Package → JSON text of its types. */\nexport const PACKAGES: Record<string, string> = {\n${entries.join("")}};\n`,
+);
+
+if (process.argv.includes("--check")) {
+  const present = readdirSync(output);
+  const stale = present.length !== files.size || present.some((file) => files.get(file) !== readFileSync(join(output, file), "utf8"));
+  if (stale) throw new Error("packages/api/src/schema/gen differs from packages/api/schema: run node tools/gen-schema.mjs");
+} else {
+  rmSync(output, { recursive: true, force: true });
+  mkdirSync(output, { recursive: true });
+  for (const [file, text] of files) writeFileSync(join(output, file), text);
+}
