@@ -1,7 +1,7 @@
 // Bundles every component into dist/<component>.js, which dist/<component>.mjs runs. A process that loads a single file starts
 // ten times as fast as one that loads hundreds of sources.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,21 +11,44 @@ import { buildPage } from "./build-page.mjs";
 const begun = new Date();
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const only = process.argv.slice(2);
-const entries = {};
-/** `npm run site` bundles it for browsers. No machine runs it. */
-const IN_BROWSERS = "browser-cluster";
-for (const room of ["services", "apps"]) {
-  for (const name of readdirSync(join(root, room))) {
-    const main = join(root, room, name, "src/main.ts");
-    const inBrowser = name === IN_BROWSERS || existsSync(join(root, room, name, "src/index.html"));
-    if (existsSync(main) && !inBrowser && (only.length === 0 || only.includes(name))) entries[name] = main;
-  }
-}
-// Programs of their own, because they also run where there is nothing else of their room.
-for (const main of ["cluster/cli/src/etcdctl/main.ts", "cluster/cli/src/kubectl/main.ts", "cluster/flotillad/src/host/main.ts"]) {
-  const name = main.split("/").at(-2);
-  if (only.length === 0 || only.includes(name)) entries[name] = join(root, main);
-}
+/** The entry point of each program, by the name of its bundle. */
+const PROGRAMS = {
+  etcd: "services/etcd/src/main.ts",
+  apiserver: "services/apiserver/src/main.ts",
+  scheduler: "services/scheduler/src/main.ts",
+  "controller-manager": "services/controller-manager/src/main.ts",
+  kubelet: "services/kubelet/src/main.ts",
+  "kube-proxy": "services/kube-proxy/src/main.ts",
+  "container-runtime": "services/container-runtime/src/main.ts",
+  cni: "services/container-runtime/src/cni/main.ts",
+  dns: "services/dns/src/main.ts",
+  ingress: "services/ingress/src/main.ts",
+
+  cli: "cluster/cli/src/main.ts",
+  etcdctl: "cluster/cli/src/etcdctl/main.ts",
+  kubectl: "cluster/cli/src/kubectl/main.ts",
+  flotillad: "cluster/flotillad/src/main.ts",
+  watchdog: "cluster/flotillad/src/watchdog/main.ts",
+  relay: "cluster/flotillad/src/relay/main.ts",
+  host: "cluster/flotillad/src/host/main.ts",
+  overlay: "cluster/overlay/src/main.ts",
+
+  chaos: "chaos/runner/src/main.ts",
+  "fault-agent": "chaos/fault-agent/src/main.ts",
+  tutor: "learn/lab-runner/src/main.ts",
+
+  cloud: "extras/cloud/provider/src/main.ts",
+  "cloud-controller-manager": "extras/cloud/controller-manager/src/main.ts",
+  "cloud-disk": "extras/cloud/csi/src/main.ts",
+  "cluster-autoscaler": "extras/cloud/autoscaler/src/main.ts",
+  federation: "extras/federation/controller/src/main.ts",
+  classroom: "extras/classroom/src/main.ts",
+};
+const entries = Object.fromEntries(
+  Object.entries(PROGRAMS)
+    .filter(([name]) => only.length === 0 || only.includes(name))
+    .map(([name, main]) => [name, join(root, main)]),
+);
 // Libraries load these modules at their start, and most processes never use them. Together they would take 2.5 MB and 10 ms of each.
 const LAZY = new Set(["assert", "cluster", "dgram", "dns", "perf_hooks", "readline", "v8", "vm", "zlib"]);
 // Stands for a module, which is loaded when one of its exports is read.

@@ -3,9 +3,10 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
 import { ROOT } from "./prepare.mjs";
+import { workspaces } from "./workspaces.mjs";
 
-const ROOMS = ["packages", "services", "apps"];
-const roomOf = (path) => path.split("/").slice(0, 2).join("/");
+const DIRECTORIES = new Map(workspaces().map(({ directory, manifest }) => [manifest.name, directory]));
+const workspaceOf = (path) => [...DIRECTORIES.values()].find((directory) => path.startsWith(`${directory}/`));
 const git = (...args) => execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).split("\n").filter(Boolean);
 
 /** Returns the files that differ from where this branch has left `main`, whether they are committed or not. */
@@ -18,12 +19,8 @@ function changedFiles() {
 function importsOf(path) {
   const text = readFileSync(join(ROOT, path), "utf8").replace(/^(import|export) type [^;]*;/gm, "");
   return [...text.matchAll(/(?:from|import)\s*\(?\s*["']([^"']+)["']/g)].flatMap(([, specifier]) => {
-    const [, name, file = "index.ts"] = /^@flotilla\/([^/]+)(?:\/(.+))?$/.exec(specifier) ?? [];
-    const paths = name
-      ? ROOMS.map((room) => `${room}/${name}/src/${file}`)
-      : specifier.startsWith(".")
-        ? [join(dirname(path), specifier)]
-        : [];
+    const [, name, file = "index.ts"] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(specifier) ?? [];
+    const paths = name ? [`${DIRECTORIES.get(name)}/src/${file}`] : specifier.startsWith(".") ? [join(dirname(path), specifier)] : [];
     return paths.filter((found) => /\.(ts|tsx|mjs)$/.test(found) && existsSync(join(ROOT, found)));
   });
 }
@@ -31,7 +28,7 @@ function importsOf(path) {
 /** Returns all tests of the rooms that have changed, and the tests of other rooms that import a changed source. */
 export function changedTests(tests) {
   const changed = new Set(changedFiles());
-  const rooms = new Set([...changed].filter((path) => ROOMS.includes(path.split("/")[0])).map(roomOf));
+  const changedWorkspaces = new Set([...changed].flatMap((path) => workspaceOf(path) ?? []));
   const importers = new Map();
   const seen = new Set(tests);
   for (const path of seen) {
@@ -42,5 +39,5 @@ export function changedTests(tests) {
   }
   const concerned = new Set(changed);
   for (const path of concerned) for (const importer of importers.get(path) ?? []) concerned.add(importer);
-  return tests.filter((path) => rooms.has(roomOf(path)) || concerned.has(path));
+  return tests.filter((path) => changedWorkspaces.has(workspaceOf(path)) || concerned.has(path));
 }

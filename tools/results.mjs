@@ -3,7 +3,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { SUITES } from "./test-suites.mjs";
 
 /** So many of the test files that use the processors most are named, because they decide how long the whole run takes. */
 const NAMED = 15;
@@ -13,7 +12,7 @@ const ENDING_MS = 100;
 const KINDS = [
   ["simulations", /(^|\/)simulation\//],
   ["integration tests, with the servers that they start", /\/integration\//],
-  ["tests of clusters, with kubectl and other commands", new RegExp(`^tests/(e2e|${Object.keys(SUITES).join("|")})/`)],
+  ["tests of clusters, with kubectl and other commands", /^tests\/(e2e|packaging)\//],
   ["other tests", /^/],
 ];
 

@@ -67,7 +67,9 @@ function newestSource(folder) {
 }
 
 function build() {
-  const sources = ["packages", "services", "apps", "scripts"].map((folder) => newestSource(join(root, folder)));
+  const sources = ["packages", "services", "cluster", "chaos", "learn", "extras", "tools"].map((folder) =>
+    newestSource(join(root, folder)),
+  );
   if (mtime(join(root, "dist/.built")) > Math.max(...sources)) return;
   say(" • Building the components");
   const result = run(join(root, "node_modules/node/bin/node"), [join(root, "tools/build.mjs")]);

@@ -67,9 +67,13 @@ const inGroups = (list, size) => Array.from({ length: Math.ceil(list.length / si
 /** A test file of this kind may take so long. Simulations may have to wait for a processor for long. */
 const LIMITS_S = { tests: 1200, clusters: 1800, simulations: 3600 };
 /** These have the largest clusters. They take longest, so they begin first. */
-const LARGE = ["tests/e2e/cluster/docker-cluster.test.ts", "tests/e2e/cluster/transcripts.test.ts", "tests/e2e/cluster/process-cluster.test.ts"];
+const LARGE = [
+  "tests/e2e/cluster/docker-cluster.test.ts",
+  "tests/e2e/cluster/transcripts.test.ts",
+  "tests/e2e/cluster/process-cluster.test.ts",
+];
 /** These start no cluster, so they needn't wait until no other cluster runs. */
-const NO_CLUSTER = /^tests\/(e2e\/store-|(browsers|image|packages)\/smoke)/;
+const NO_CLUSTER = /^tests\/(e2e\/cluster\/store-|(e2e\/browsers|packaging\/(image|packages))\/smoke)/;
 
 /**
  * Returns the processes for test files, see `runJobs`, in the order in which they should start.

@@ -2,7 +2,7 @@
 import { installPackages, onPath } from "../cluster/cli/bin/system-packages.mjs";
 import { ensureDocker, installCommands, NODE, openTun, run, systemPackages } from "./prepare.mjs";
 
-const CLUSTER_TESTS = /^tests\/(?!architecture|bench|conformance|kubectl|referee|simulation|soak|support)/;
+const CLUSTER_TESTS = /^tests\/(e2e|packaging)\//;
 
 /**
  * Each need has the patterns of the test files that have it, and may have:
@@ -11,7 +11,13 @@ const CLUSTER_TESTS = /^tests\/(?!architecture|bench|conformance|kubectl|referee
  */
 const NEEDS = {
   network: {
-    files: [CLUSTER_TESTS, /^services\/(cni|container-runtime|fault-agent|flotillad|kube-proxy|kubelet|overlay)\//, /^packages\/cri\//],
+    files: [
+      CLUSTER_TESTS,
+      /^services\/(container-runtime|kube-proxy|kubelet)\//,
+      /^cluster\/(flotillad|bootstrap|overlay)\//,
+      /^chaos\/fault-agent\//,
+      /^packages\/cri\//,
+    ],
     packages: { slirp4netns: "slirp4netns" },
   },
   docker: {
@@ -19,7 +25,7 @@ const NEEDS = {
     packages: { dockerd: "docker.io", docker: "docker.io", "docker-compose": "docker-compose" },
   },
   kubectl: {
-    files: [CLUSTER_TESTS, /^services\/(apiserver|etcd)\/src\/integration\//, /^services\/tutor\//],
+    files: [CLUSTER_TESTS, /^services\/(apiserver|etcd)\/src\/integration\//, /^learn\/lab-runner\//],
     packages: { unzip: "unzip" },
   },
   etcd: {
@@ -27,12 +33,12 @@ const NEEDS = {
     packages: { etcdctl: "etcd-client", etcd: "etcd-server" },
   },
   browsers: {
-    files: [CLUSTER_TESTS, /^apps\/dashboard\/src\/(page|pictures)\.test/, /^apps\/browser-cluster\/src\/site\.test/],
+    files: [CLUSTER_TESTS, /^learn\/dashboard\/src\/(page|pictures)\.test/, /^learn\/playground\/src\/site\.test/],
     packages: { chromium: "chromium" },
     optional: { "chromium-headless-shell": "chromium-headless-shell", "firefox-esr": "firefox-esr" },
   },
   baseImages: {
-    files: [/^tests\/image\/dockerfile\.test/, /^tests\/packages\/gitlab\.test/],
+    files: [/^tests\/packaging\/image\/dockerfile\.test/, /^tests\/packaging\/packages\/gitlab\.test/],
     packages: { mmdebstrap: "mmdebstrap" },
   },
 };

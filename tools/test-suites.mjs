@@ -1,6 +1,6 @@
 // The suites that take too long for `npm test`, which only runs the smoke test of each. `npm test -- --suite NAME` runs the rest.
 
-/** Each suite is a directory of tests/. Its `smoke.test.ts` is part of `npm test`. Suites of what tests/e2e already exercises have none. */
+/** Each suite is a directory of tests/e2e or tests/packaging. Its `smoke.test.ts` is part of `npm test`. Suites of what tests/e2e/cluster exercises have none. */
 export const SUITES = {
   browsers: "the playground in Chromium and Firefox, with all of its labs",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
@@ -17,5 +17,8 @@ export const SUITES = {
   volumes: "every kind of volume across updates and restarts, with each runtime",
 };
 
-export const smokeTestOf = (suite) => `tests/${suite}/smoke.test.ts`;
-export const patternOf = (suite) => `tests/${suite}/**/*.test.ts`;
+const PACKAGING = ["helm", "image", "packages"];
+
+export const directoryOf = (suite) => `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
+export const smokeTestOf = (suite) => `${directoryOf(suite)}/smoke.test.ts`;
+export const patternOf = (suite) => `${directoryOf(suite)}/**/*.test.ts`;

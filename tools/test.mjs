@@ -10,17 +10,16 @@ import { processorTime, summary } from "./results.mjs";
 import { runJobs } from "./run-jobs.mjs";
 import { jobsOf, quickOnly } from "./test-jobs.mjs";
 import { prepareHost } from "./test-needs.mjs";
-import { patternOf, SUITES, smokeTestOf } from "./test-suites.mjs";
+import { directoryOf, patternOf, SUITES, smokeTestOf } from "./test-suites.mjs";
+import { workspaces } from "./workspaces.mjs";
 
 const TESTS = {
   architecture: ["tests/architecture/*.test.ts"],
   unit: [
-    "packages/*/src/**/*.test.ts",
-    "services/*/src/**/*.test.ts",
-    "apps/*/src/**/*.test.ts",
-    "tests/{bench,conformance,kubectl,referee,simulation,soak/leaks,soak/tab,support}/*.test.ts",
+    ...workspaces().map(({ directory }) => `${directory}/src/**/*.test.ts`),
+    "tests/{perf/{bench,soak/leaks,soak/tab},simulation,support,upstream/{api-fuzzer,conformance,kubectl}}/*.test.ts",
   ],
-  e2e: ["tests/e2e/*.test.ts", ...Object.keys(SUITES).map(smokeTestOf)],
+  e2e: ["tests/e2e/cluster/*.test.ts", ...Object.keys(SUITES).map(smokeTestOf)],
 };
 /** The programs of the stages without tests. */
 const CHECKS = {
@@ -101,7 +100,7 @@ function filesOfSuite(suite) {
 function choose() {
   const below = (path) => (file) => file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
   // A path inside a suite selects from all of its tests, not only its smoke test.
-  const inSuites = Object.keys(SUITES).filter((suite) => paths.some(below(`tests/${suite}`)));
+  const inSuites = Object.keys(SUITES).filter((suite) => paths.some(below(directoryOf(suite))));
   files.e2e = [...new Set([...files.e2e, ...inSuites.flatMap(filesOfSuite)])];
   for (const path of paths) if (!Object.values(files).flat().some(below(path))) stop(`there are no tests at ${path}`);
   for (const [stage, list] of Object.entries(files)) files[stage] = list.filter((file) => paths.some((path) => below(path)(file)));

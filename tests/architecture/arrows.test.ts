@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { imports, sources, TEST_FOLDER } from "./sources.ts";
+import { imports, sources, TEST_FOLDER, WORKSPACES } from "./sources.ts";
 
 /** For each room, the Flotilla rooms that it may import. docs/design/packages.md explains why. */
 const ARROWS: Record<string, string[]> = {
@@ -42,14 +42,11 @@ const ARROWS: Record<string, string[]> = {
   "extras/cloud/autoscaler": ["base", "api", "client", "controller", "process", "rpc"],
   "extras/classroom": ["base", "api", "client", "controller", "labs", "process", "streaming"],
   "services/dns": ["base", "api", "client", "process"],
-  "services/cni": ["cri"],
   "services/container-runtime": ["base", "cri", "rpc", "process", "oci"],
-  "services/relay": ["base", "forwarding", "process"],
-  "chaos/runner": ["base", "api", "cel", "client", "controller", "histories", "rpc", "process"],
+  "chaos/runner": ["base", "api", "cel", "client", "controller", "checkers", "rpc", "process"],
   "chaos/fault-agent": ["api", "base", "cri", "pki", "process", "rpc"],
   "learn/lab-runner": ["base", "api", "client", "labs", "oci", "process", "rpc"],
   "services/ingress": ["base", "api", "client", "controller", "pki", "process"],
-  "services/watchdog": ["base", "process"],
   "cluster/flotillad": [
     "base",
     "api",
@@ -68,7 +65,7 @@ const ARROWS: Record<string, string[]> = {
   "cluster/cli": ["base", "api", "client", "cloud-api", "federation-api", "explain", "kubectl", "rpc", "process"],
   "learn/playground": [
     ...["api", "base", "client", "explain", "kubectl", "labs", "mvcc", "oci", "process", "recording", "rpc", "streaming"],
-    ...["apiserver", "controller-manager", "dns", "etcd", "flotillad", "kube-proxy", "kubelet", "scheduler", "tutor"],
+    ...["apiserver", "controller-manager", "dns", "etcd", "flotillad", "kube-proxy", "kubelet", "scheduler", "lab-runner"],
     "cli",
   ],
   "learn/dashboard": ["base", "api", "labs", "recording"],
@@ -96,18 +93,31 @@ test("rooms import only the rooms that they may import", () => {
     for (const specifier of imports(source.text)) {
       const room = /^@flotilla\/([^/]+)/.exec(specifier)?.[1];
       if (room === undefined) continue;
-      const itself = source.room.endsWith(`/${room}`);
-      const testing = source.isTest && ["testing", "histories"].includes(room);
+      const itself = WORKSPACES.some(({ directory, manifest }) => directory === source.room && manifest.name === `@flotilla/${room}`);
+      const testing = source.isTest && ["testing", "checkers"].includes(room);
       if (!itself && !testing && !allowed.includes(room)) wrong.push(`${source.path} imports ${specifier}`);
     }
   }
   assert.deepEqual(wrong, []);
 });
 
+test("Kubernetes components and libraries depend on nothing that creates, breaks or teaches clusters", () => {
+  const isCore = (directory: string) => /^(services|packages)\//.test(directory);
+  const others = WORKSPACES.filter(({ directory }) => !isCore(directory)).map(({ manifest }) => manifest.name);
+  const wrong = sources()
+    .filter(({ room, isTest }) => isCore(room) && !isTest)
+    .flatMap(({ path, text }) =>
+      imports(text)
+        .filter((specifier) => others.includes(specifier.split("/", 2).join("/")))
+        .map((specifier) => `${path} imports ${specifier}`),
+    );
+  assert.deepEqual(wrong, []);
+});
+
 test("no source reaches into another room by a relative path", () => {
   const wrong: string[] = [];
   for (const source of sources()) {
-    const depth = source.path.split("/").length - 3;
+    const depth = source.path.split("/").length - source.room.split("/").length - 1;
     for (const specifier of imports(source.text)) {
       const ups = specifier.split("/").filter((part) => part === "..").length;
       if (specifier.startsWith(".") && ups > depth) wrong.push(`${source.path} imports ${specifier}`);

@@ -5,7 +5,7 @@ import { codeOnly, sources } from "./sources.ts";
 /** Only these rooms may use real time, random numbers and the environment. All others get them through ports. */
 const REAL_WORLD = ["packages/process"];
 /** Files that may do so, too: a main.ts creates the real ports, and browser.ts those of the two programs that run in a browser. */
-const MAY = [/\/src\/((etcdctl|kubectl|host)\/)?main\.ts$/, /^apps\/dashboard\/src\/browser\.ts$/];
+const MAY = [/\/src\/((etcdctl|kubectl|host|cni|relay|watchdog)\/)?main\.ts$/, /^learn\/dashboard\/src\/browser\.ts$/];
 
 const BANNED: [RegExp, string][] = [
   [/\bDate\.now\s*\(/, "Date.now: take a Clock"],
@@ -32,7 +32,7 @@ test("time, random numbers and the environment are taken from ports", () => {
 
 /** Rooms that read objects of the API, in which users store whole numbers of 64 bits. */
 const READS_OBJECTS =
-  /^(packages\/(api|cel|client|controller|explain|kube-cel|kubectl)|services\/(apiserver|controller-manager|scheduler))$/;
+  /^(packages\/(api|cel|client|controller|kube-cel)|learn\/(explain|kubectl)|services\/(apiserver|controller-manager|scheduler))$/;
 
 test("objects of the API are read by readJson, because JSON.parse rounds large numbers", () => {
   const rounding = sources().filter(

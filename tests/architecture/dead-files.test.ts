@@ -2,11 +2,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path/posix";
 import { test } from "node:test";
-import { allFiles, allSources, ROOT, sources } from "./sources.ts";
+import { allFiles, allSources, ROOT, WORKSPACES } from "./sources.ts";
 
 /** Files that are not imported but run or used from outside: programs, tests, and the index.ts of each library. */
-const ENTRY =
-  /\.test\.tsx?$|^(services|apps)\/[^/]+\/src\/(main|index)\.ts$|^packages\/[^/]+\/src\/index\.ts$|^scripts\/|\.config\.[mc]?[jt]s$/;
+const ENTRY = /\.test\.tsx?$|\/src\/(main|index)\.ts$|^tools\/|\.config\.[mc]?[jt]s$/;
 /** Tools find these files by themselves: git, GitHub, npm, Docker, Helm, the compiler and the linter. */
 const FOR_TOOLS =
   /^(deploy\/helm|\.github)\/|(^|\/)(\.[a-z]+ignore|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
@@ -14,13 +13,13 @@ const FOR_TOOLS =
 const SOURCE = /^(?!examples\/).*\.tsx?$/;
 const PICTURE = /\.(png|gif|ico|svg|woff2)$/;
 /** Scripts choose one of these files by the name that the user enters. */
-const CHOSEN_BY_NAME = /^tests\/(bench|soak)\/[^/]+\.ts$/;
+const CHOSEN_BY_NAME = /^tests\/perf\/(bench|soak)\/[^/]+\.ts$/;
 
 /** Returns the files to which a text refers, either by an import or by the path of a program to start. */
 function named(path: string, text: string, rooms: ReadonlyMap<string, string>): string[] {
   const literals = [...text.matchAll(/["'`]([^"'`\s]+)["'`]/g)].map((match) => match[1]!);
   return literals.flatMap((literal) => {
-    const [, name, rest = "index.ts"] = /^@flotilla\/([^/]+)(?:\/(.+))?$/.exec(literal) ?? [];
+    const [, name, rest = "index.ts"] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(literal) ?? [];
     if (name !== undefined) return [`${rooms.get(name)}/src/${rest}`];
     return /\.(ts|tsx|mjs)$/.test(literal) ? [join(dirname(path), literal), join(literal)] : [];
   });
@@ -28,7 +27,7 @@ function named(path: string, text: string, rooms: ReadonlyMap<string, string>): 
 
 test("every file is used by a program or a test", () => {
   const files = allSources();
-  const rooms = new Map(sources().map(({ room }) => [room.split("/")[1]!, room]));
+  const rooms = new Map(WORKSPACES.map(({ directory, manifest }) => [manifest.name, directory]));
   const reached = new Set([...files.keys()].filter((path) => ENTRY.test(path) || CHOSEN_BY_NAME.test(path)));
   for (const path of reached) for (const next of named(path, files.get(path)!, rooms)) if (files.has(next)) reached.add(next);
   assert.deepEqual(
@@ -48,12 +47,12 @@ test("every file that is no source is named by another file", () => {
   const isUsed = (path: string): boolean => {
     const folder = dirname(path);
     const name = basename(path, ".ts"); // build scripts name programs without their ending
-    const room = path.split("/").slice(0, 2).join("/");
+    const room = WORKSPACES.find(({ directory }) => path.startsWith(`${directory}/`))?.directory ?? path.split("/", 2).join("/");
     const segment = new RegExp(`["'\`/]${basename(folder)}["'\`/]`);
     return texts.some((other) => {
       if (other.path === path) return false;
       if (other.text.includes(name)) return true;
-      if (/^(docs|scripts)\/|\/src\/[^/]+$/.test(path) || !folder.includes("/")) return false;
+      if (/^(docs|tools)\/|\/src\/[^/]+$/.test(path) || !folder.includes("/")) return false;
       return other.text.includes(folder) || (other.path.startsWith(`${room}/`) && SOURCE.test(other.path) && segment.test(other.text));
     });
   };

@@ -33,7 +33,7 @@ test("each room has a README, to which ARCHITECTURE.md links, and which links to
   const overview = new Set(parts(documents.get("ARCHITECTURE.md")!).links);
   const missing = [...rooms].filter((room) => {
     const links = parts(documents.get(`${room}/README.md`) ?? "").links;
-    return !overview.has(`${room}/README.md`) || !links.some((link) => link.startsWith("../../docs/design/"));
+    return !overview.has(`${room}/README.md`) || !links.some((link) => link.includes("../docs/design/"));
   });
   assert.deepEqual(missing, []);
 });

@@ -2,7 +2,7 @@ import { dirname, join } from "node:path/posix";
 import { marked } from "marked";
 
 /** A path that starts with one of these folders is a path from the repository's root. */
-const FROM_ROOT = /^(packages|services|apps|tests|scripts|docs|examples|labs|proto|deploy)\//;
+const FROM_ROOT = /^(packages|services|cluster|chaos|learn|extras|tests|tools|docs|examples|labs|proto|deploy)\//;
 /** Kubernetes writes the versions of its API groups like paths, and `apps` is one of the groups. */
 const API_VERSION = /^\w+\/v\d/;
 /** Shorter paths of sources are known by their ending. */

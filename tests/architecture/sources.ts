@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -13,7 +14,19 @@ export interface Source {
   isTest: boolean;
 }
 
-const ROOM_FOLDERS = ["packages", "services", "apps"];
+export interface Workspace {
+  /** Relative to the repository root, such as "packages/raft". */
+  directory: string;
+  manifest: {
+    name: string;
+    exports?: Record<string, string>;
+    dependencies?: Record<string, string>;
+    devDependencies?: Record<string, string>;
+  };
+}
+
+export const WORKSPACES: Workspace[] = createRequire(import.meta.url)("../../tools/workspaces.mjs").workspaces();
+
 const SKIPPED = new Set(["node_modules", "dist", "gen", "testdata", "public"]);
 
 /** Folders that only tests import: simulations, test helpers, fakes and examples. Another test checks this. */
@@ -21,15 +34,17 @@ export const TEST_FOLDER = /\/(test|testing|fake|simulation|integration|examples
 
 /** Returns every TypeScript source of the rooms, except generated code. */
 export function sources(): Source[] {
-  return ROOM_FOLDERS.flatMap((folder) => [...walk(join(ROOT, folder))]).map((file) => {
-    const path = relative(ROOT, file).split(sep).join("/");
-    return {
-      path,
-      room: path.split("/").slice(0, 2).join("/"),
-      text: readFileSync(file, "utf8"),
-      isTest: /\.test\.tsx?$/.test(path) || TEST_FOLDER.test(path) || path.startsWith("packages/testing/"),
-    };
-  });
+  return WORKSPACES.flatMap(({ directory }) =>
+    [...walk(join(ROOT, directory))].map((file) => {
+      const path = relative(ROOT, file).split(sep).join("/");
+      return {
+        path,
+        room: directory,
+        text: readFileSync(file, "utf8"),
+        isTest: /\.test\.tsx?$/.test(path) || TEST_FOLDER.test(path) || path.startsWith("packages/testing/"),
+      };
+    }),
+  );
 }
 
 /**
@@ -38,7 +53,7 @@ export function sources(): Source[] {
  */
 export function allSources(): Map<string, string> {
   const files = new Map(sources().map(({ path, text }) => [path, text]));
-  for (const folder of ["tests", "scripts"]) {
+  for (const folder of ["tests", "tools"]) {
     for (const entry of readdirSync(join(ROOT, folder), { withFileTypes: true, recursive: true })) {
       const path = relative(ROOT, join(entry.parentPath, entry.name)).split(sep).join("/");
       if (entry.isFile() && /\.(ts|mjs)$/.test(path) && !path.includes("node_modules"))

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path/posix";
 import { test } from "node:test";
-import { imports, type Source, sources } from "./sources.ts";
+import { imports, type Source, sources, WORKSPACES } from "./sources.ts";
 
 /**
  * The layers of the API server, from top to bottom. Files of one layer may only import files of lower layers.
@@ -29,7 +29,7 @@ const API_SERVER: readonly string[][] = [
 
 /** The layers of flotillad, in the same way. The index of each folder says what it is for, and what others may use of it. */
 const FLOTILLAD: readonly string[][] = [
-  ["main.ts", "index.ts"],
+  ["main.ts", "index.ts", "relay", "watchdog"],
   ["assemble.ts"],
   ["switches", "host"],
   ["control"],
@@ -60,11 +60,11 @@ interface Arrow {
  * from `http` to `request` within `src`. Type imports count, too, since readers must know the other file to understand this one.
  */
 function arrowsOf({ path, room, text }: Source): Arrow[] {
-  const name = room.split("/")[1]!;
+  const name = WORKSPACES.find(({ directory }) => directory === room)?.manifest.name;
   return imports(text).flatMap((specifier) => {
-    const own = specifier.startsWith(`@flotilla/${name}/`);
+    const own = specifier.startsWith(`${name}/`);
     if (!own && !specifier.startsWith(".")) return [];
-    const target = own ? join(room, "src", specifier.slice(`@flotilla/${name}/`.length)) : join(dirname(path), specifier);
+    const target = own ? join(room, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
     const [a, b] = [path.split("/"), target.split("/")];
     const fork = a.findIndex((part, at) => part !== b[at]);
     if (fork < 0) return [];

@@ -1,14 +1,14 @@
 import type { Call } from "@flotilla/apiserver/request/call.ts";
-import { apiServer } from "@flotilla/browser-cluster/parts/api-server.ts";
-import { controllerManager } from "@flotilla/browser-cluster/parts/controller-manager.ts";
-import { hollowContents } from "@flotilla/browser-cluster/parts/kubelet/hollow-contents.ts";
-import { kubelet } from "@flotilla/browser-cluster/parts/kubelet/kubelet.ts";
-import { HollowRuntime, type Witness } from "@flotilla/browser-cluster/parts/kubelet/runtime.ts";
-import { scheduler } from "@flotilla/browser-cluster/parts/scheduler.ts";
-import { Machine } from "@flotilla/browser-cluster/world/machine.ts";
 import { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { apiServer } from "@flotilla/playground/parts/api-server.ts";
+import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
+import { hollowContents } from "@flotilla/playground/parts/kubelet/hollow-contents.ts";
+import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
+import { HollowRuntime, type Witness } from "@flotilla/playground/parts/kubelet/runtime.ts";
+import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
+import { Machine } from "@flotilla/playground/world/machine.ts";
 import type { PlantedBug } from "./plants.ts";
 
 export interface ClusterOptions {

@@ -1,8 +1,8 @@
-import type { HollowRuntime } from "@flotilla/browser-cluster/parts/kubelet/runtime.ts";
-import type { Machine } from "@flotilla/browser-cluster/world/machine.ts";
 import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { QUIET, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { HollowRuntime } from "@flotilla/playground/parts/kubelet/runtime.ts";
+import type { Machine } from "@flotilla/playground/world/machine.ts";
 
 /** What can be broken. */
 export interface Targets {

@@ -1,8 +1,9 @@
 // Makes npm packages of the libraries: JavaScript and type declarations of their own instead of TypeScript sources, so that they work in
-// any project. A folder of packages/ or services/ is such a library if its package.json has `publishConfig`.
+// any project. A workspace is such a library if its package.json has `publishConfig`.
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { NODE, ROOT, run } from "../prepare.mjs";
+import { workspaces } from "../workspaces.mjs";
 import { kubernetesTypes } from "./kubernetes-types.mjs";
 
 /** Returns the files in a folder and in the folders below it, with their paths from there. */
@@ -17,9 +18,8 @@ const FOR_TESTS = /^\.\/(testing\/.*|\*\.ts)$/;
 
 /** Returns the libraries, each with its folder, its package.json, and the sources that others can import. */
 export function libraries() {
-  return ["packages", "services"]
-    .flatMap((folder) => readdirSync(join(ROOT, folder)).map((name) => `${folder}/${name}`))
-    .map((room) => ({ room, own: readJson(`${room}/package.json`) }))
+  return workspaces()
+    .map(({ directory, manifest }) => ({ room: directory, own: manifest }))
     .filter(({ own }) => own.publishConfig)
     .map(({ room, own }) => ({ room, own, exports: Object.entries(own.exports).filter(([path]) => !FOR_TESTS.test(path)) }));
 }

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../prepare.mjs";
+import { workspaces } from "../workspaces.mjs";
 
 const PROGRAM = "packages/base/src/version.ts";
 const LOCK = "package-lock.json";
@@ -13,8 +14,7 @@ const filesBelow = (folder, isWanted) =>
 
 /** Each place with a pattern whose first group stands before the version. */
 function places() {
-  const rooms = ["packages", "services", "apps"].flatMap((folder) => filesBelow(folder, () => true));
-  const manifests = ["package.json", "tests/package.json", ...rooms.map((room) => `${room}/package.json`)];
+  const manifests = ["package.json", "tests/package.json", ...workspaces().map(({ directory }) => `${directory}/package.json`)];
   return [
     ...manifests.map((path) => ({ path, pattern: /^( {2}"version": ")([^"]+)/gm })),
     { path: PROGRAM, pattern: /(FLOTILLA_VERSION = ")([^"]+)/g },

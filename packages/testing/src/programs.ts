@@ -17,7 +17,7 @@ export function programOf(component: string): string {
 }
 
 const run = (script: string, ...args: string[]) =>
-  execFileSync(process.execPath, [join(ROOT, "scripts", script), ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+  execFileSync(process.execPath, [join(ROOT, "tools", script), ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 
 /** Builds the site, whose cluster runs in the browser, into a folder. */
 export const buildSite = (folder: string): string => run("build-site.mjs", "--for-tests", folder);

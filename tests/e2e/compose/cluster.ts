@@ -6,9 +6,9 @@ import { freePorts } from "@flotilla/testing";
 import * as clients from "@flotilla/testing/clients.ts";
 import { DockerComposeEnvironment, Wait } from "testcontainers";
 import { parse, stringify } from "yaml";
-import type { Visited } from "../cluster/suites/live-page-browser.ts";
 import { keepLogs } from "../../support/logs.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
+import type { Visited } from "../cluster/suites/live-page-browser.ts";
 
 /** The name of the Compose project. Its volumes begin with it. */
 export const PROJECT = "flotilla-e2e-compose";

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
-import { killingByClick } from "../cluster/suites/live-page-browser.ts";
 import { ok } from "../../support/run.ts";
+import { killingByClick } from "../cluster/suites/live-page-browser.ts";
 import { areReady, compose, kubectl, PROJECT, patientExperiment, removeCluster, STARTS_MS, startCluster, visited } from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;

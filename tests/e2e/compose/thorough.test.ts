@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
-import { labOnThePage } from "../cluster/suites/live-page-browser.ts";
 import { ok, ROOT } from "../../support/run.ts";
+import { labOnThePage } from "../cluster/suites/live-page-browser.ts";
 import {
   areReady,
   compose,

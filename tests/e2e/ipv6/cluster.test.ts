@@ -4,11 +4,11 @@ import { chmodSync, rmSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
+import { TestCluster } from "../../support/cluster.ts";
+import { busyboxRootfs } from "../../support/images.ts";
 import { ingressSuite } from "../cluster/suites/ingress.ts";
 import { networkSuite } from "../cluster/suites/network.ts";
 import { reachSuite } from "../cluster/suites/reach.ts";
-import { TestCluster } from "../../support/cluster.ts";
-import { busyboxRootfs } from "../../support/images.ts";
 
 const FILE = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ipv6}\n";
 

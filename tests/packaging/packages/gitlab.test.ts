@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { debianImage, nodeImage, whyNot } from "../image/base-images.ts";
 import { CLUSTER_PRIVILEGES } from "../../support/docker.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
+import { debianImage, nodeImage, whyNot } from "../image/base-images.ts";
 
 const IMAGES = { debian: "flotilla-gitlab-test/debian", node: "flotilla-gitlab-test/node" };
 /** Where a runner puts the repository. */

@@ -2,16 +2,15 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { createClusterAuthorities, issueAdmin, issueControlPlane } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts } from "@flotilla/testing";
-import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
 import { componentEnv, nodeCommand } from "../../../cluster/flotillad/src/install.ts";
+import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
 import type { Identity } from "./api-client.ts";
 
-const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const ROOT = join(import.meta.dirname, "../../..");
 /**
  * BENCH_DIST is a folder with the bundles of another build, BENCH_NODE_ARGS contains flags for the API servers' Node such as
  * --cpu-prof, and KUBE_APISERVER is the path of upstream's program if that is not on the PATH.

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import type { Witness } from "@flotilla/browser-cluster/parts/kubelet/runtime.ts";
+import type { Witness } from "@flotilla/playground/parts/kubelet/runtime.ts";
 import { Violation } from "@flotilla/raft/testing/checker.ts";
 
 interface Place {

@@ -1,8 +1,8 @@
 import type { KubeObject } from "@flotilla/api";
+import type { WatchedEvent } from "@flotilla/checkers";
 import { Oracle } from "@flotilla/etcd/simulation/oracle.ts";
 import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import type { WatchedEvent } from "@flotilla/histories";
 
 const REGISTRY = "/registry/";
 /** Changes of these kinds are shown in the trace. */

@@ -1,15 +1,15 @@
 import { createServer, type Server } from "node:http";
 import { Front } from "@flotilla/apiserver/http/front.ts";
-import { apiServer } from "@flotilla/browser-cluster/parts/api-server.ts";
-import { controllerManager } from "@flotilla/browser-cluster/parts/controller-manager.ts";
-import { hollowContents } from "@flotilla/browser-cluster/parts/kubelet/hollow-contents.ts";
-import { kubelet } from "@flotilla/browser-cluster/parts/kubelet/kubelet.ts";
-import { HollowRuntime } from "@flotilla/browser-cluster/parts/kubelet/runtime.ts";
-import { scheduler } from "@flotilla/browser-cluster/parts/scheduler.ts";
-import { Machine, type Program } from "@flotilla/browser-cluster/world/machine.ts";
 import { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import { allTurns, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
+import { apiServer } from "@flotilla/playground/parts/api-server.ts";
+import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
+import { hollowContents } from "@flotilla/playground/parts/kubelet/hollow-contents.ts";
+import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
+import { HollowRuntime } from "@flotilla/playground/parts/kubelet/runtime.ts";
+import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
+import { Machine, type Program } from "@flotilla/playground/world/machine.ts";
 
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
 /** How much virtual time passes between two looks at the commands. */

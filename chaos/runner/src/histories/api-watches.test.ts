@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { WatchStream } from "@flotilla/histories";
+import type { WatchStream } from "@flotilla/checkers";
 import { haveCaughtUp } from "./api-watches.ts";
 
 /** A watch that has shown a change at each of these revisions, and then a bookmark. */

@@ -1,7 +1,7 @@
 import { ConfigMaps, isExpired } from "@flotilla/api";
 import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
+import { checkWatch, execute, Recording, StoreWatcher, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
-import { checkWatch, execute, Recording, StoreWatcher, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/histories";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { EXPERIMENT_LABEL, NAMESPACE } from "../watch/loads.ts";
 import type { StoreMembers } from "./store-members.ts";

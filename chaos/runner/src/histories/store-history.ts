@@ -8,7 +8,7 @@ import {
   OperationChooser,
   Recording,
   StoreWatcher,
-} from "@flotilla/histories";
+} from "@flotilla/checkers";
 import { DeleteRangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
 import type { Load } from "../experiment/types.ts";
 import type { HistoryResult } from "../measure/verdict.ts";

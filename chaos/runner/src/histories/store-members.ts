@@ -1,4 +1,4 @@
-import { MemberClient } from "@flotilla/histories";
+import { MemberClient } from "@flotilla/checkers";
 import type { StoreAccessReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 
 /** Connects to the members of the store as a client. */

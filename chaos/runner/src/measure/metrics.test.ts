@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { judgeHistory } from "@flotilla/histories";
+import { judgeHistory } from "@flotilla/checkers";
 import { measure, type Observations } from "./metrics.ts";
 import { firstGood, longestGap, recovery, type Sample } from "./samples.ts";
 import { judge, overall, type RunResult } from "./verdict.ts";

@@ -1,4 +1,4 @@
-import type { HistoryVerdict } from "@flotilla/histories";
+import type { HistoryVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText, parseDuration } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";

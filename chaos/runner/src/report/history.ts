@@ -1,4 +1,4 @@
-import type { ShortHistory } from "@flotilla/histories";
+import type { ShortHistory } from "@flotilla/checkers";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { escapeXml as e } from "./machine.ts";
 import { list } from "./page.ts";

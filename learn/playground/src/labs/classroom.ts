@@ -1,4 +1,4 @@
-import type { Current } from "@flotilla/tutor/lab/desk.ts";
+import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
 import type { Site } from "../page/site.ts";
 import type { Shelf } from "./shelf.ts";
 

@@ -1,6 +1,6 @@
+import { TutorError } from "@flotilla/lab-runner/errors.ts";
+import { Follower } from "@flotilla/lab-runner/run/follower.ts";
 import type { ClassroomNews, Wish } from "@flotilla/labs";
-import { TutorError } from "@flotilla/tutor/errors.ts";
-import { Follower } from "@flotilla/tutor/run/follower.ts";
 import type { PageSocket } from "../page/messages.ts";
 import type { Site } from "../page/site.ts";
 import { Classroom, type LabFiles } from "./classroom.ts";

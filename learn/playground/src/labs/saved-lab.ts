@@ -1,6 +1,6 @@
 import { uuid } from "@flotilla/base";
+import { journalAt } from "@flotilla/lab-runner/lab/prepare.ts";
 import type { Entry } from "@flotilla/labs";
-import { journalAt } from "@flotilla/tutor/lab/prepare.ts";
 import type { SavedLab } from "../page/saved.ts";
 import type { TabDesk } from "./tab-desk.ts";
 

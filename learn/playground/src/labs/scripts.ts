@@ -1,4 +1,4 @@
-import type { Scripts } from "@flotilla/tutor/lab/scripts.ts";
+import type { Scripts } from "@flotilla/lab-runner/lab/scripts.ts";
 import { flotillaProgram } from "../page/control/flotilla.ts";
 import { webPrograms } from "../page/control/inside-machine.ts";
 import type { Site } from "../page/site.ts";

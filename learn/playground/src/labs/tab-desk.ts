@@ -1,12 +1,12 @@
 import { silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { type FoundLab, inOrder, readFolder } from "@flotilla/lab-runner/lab/catalog.ts";
+import { type Control, controlOver } from "@flotilla/lab-runner/lab/control.ts";
+import type { Current, Desk, DeskPorts } from "@flotilla/lab-runner/lab/desk.ts";
+import type { Scripts } from "@flotilla/lab-runner/lab/scripts.ts";
+import type { Signer } from "@flotilla/lab-runner/record/signature.ts";
 import type { Language } from "@flotilla/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import { type FoundLab, inOrder, readFolder } from "@flotilla/tutor/lab/catalog.ts";
-import { type Control, controlOver } from "@flotilla/tutor/lab/control.ts";
-import type { Current, Desk, DeskPorts } from "@flotilla/tutor/lab/desk.ts";
-import type { Scripts } from "@flotilla/tutor/lab/scripts.ts";
-import type { Signer } from "@flotilla/tutor/record/signature.ts";
 import { controlOf } from "../page/control/connect.ts";
 import { visit } from "../page/control/visit.ts";
 import { kubeconfigFor, namespaceOf } from "../terminal/kubeconfig.ts";

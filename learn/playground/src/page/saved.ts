@@ -1,8 +1,8 @@
 import type { FaultLeases } from "@flotilla/flotillad/faults/leases.ts";
+import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
 import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import type { Current } from "@flotilla/tutor/lab/desk.ts";
 import type { SavedMachines } from "../machines/saved.ts";
 import type { SavedFolder } from "../shell/saved-folder.ts";
 import type { SavedFiles } from "./memory-files.ts";

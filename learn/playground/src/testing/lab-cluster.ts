@@ -1,5 +1,5 @@
-import { findFolder } from "@flotilla/tutor/lab/catalog.ts";
-import { play } from "@flotilla/tutor/run/play.ts";
+import { findFolder } from "@flotilla/lab-runner/lab/catalog.ts";
+import { play } from "@flotilla/lab-runner/run/play.ts";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
 import { FORGETFUL, Shelf } from "../labs/shelf.ts";
 import { TabDesk } from "../labs/tab-desk.ts";

@@ -1,4 +1,4 @@
-import { Recording } from "@flotilla/histories";
+import { Recording } from "@flotilla/checkers";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
 export interface Mark {

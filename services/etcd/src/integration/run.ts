@@ -1,5 +1,5 @@
 import { randomInt, seededRandom } from "@flotilla/base";
-import { execute, judgeHistory, StoreWatcher } from "@flotilla/histories";
+import { execute, judgeHistory, StoreWatcher } from "@flotilla/checkers";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import { StoreClient, waitForLeader } from "../testing/client.ts";
 import { StoreCluster } from "../testing/processes.ts";

@@ -1,5 +1,5 @@
 import { type Random, randomInt } from "@flotilla/base";
-import { execute, OperationChooser } from "@flotilla/histories";
+import { execute, OperationChooser } from "@flotilla/checkers";
 import { StoreClient } from "../testing/client.ts";
 import type { Recorder } from "./recorder.ts";
 

@@ -1,4 +1,4 @@
-import { execute, type KvInput, type KvOutput, type Operation, type WatchedEvent, type WatchStream } from "@flotilla/histories";
+import { execute, type KvInput, type KvOutput, type Operation, type WatchedEvent, type WatchStream } from "@flotilla/checkers";
 import { callHeaders, callOnce, startCall } from "@flotilla/rpc/client/call.ts";
 import type { Event } from "@flotilla/rpc/gen/etcd/kv.ts";
 import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";

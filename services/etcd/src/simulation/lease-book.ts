@@ -1,4 +1,4 @@
-import type { WatchedEvent } from "@flotilla/histories";
+import type { WatchedEvent } from "@flotilla/checkers";
 import { CLOCK_RATE_MAX } from "./nemesis.ts";
 
 /** What a client knows about a lease that it has held, with times in virtual milliseconds. */

@@ -1,4 +1,4 @@
-import type { WatchedEvent } from "@flotilla/histories";
+import type { WatchedEvent } from "@flotilla/checkers";
 import { callOnce } from "@flotilla/rpc/client/call.ts";
 import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
 import type { SimNetwork } from "../virtual/network.ts";

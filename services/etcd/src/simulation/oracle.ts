@@ -1,4 +1,4 @@
-import type { WatchedEvent } from "@flotilla/histories";
+import type { WatchedEvent } from "@flotilla/checkers";
 import { isTombstone, type Store, type Version } from "@flotilla/mvcc";
 import { Violation } from "@flotilla/raft/testing/checker.ts";
 import type { Simulator } from "../virtual/simulator.ts";

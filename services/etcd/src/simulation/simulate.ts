@@ -1,4 +1,4 @@
-import { checkAcknowledged, checkLinearizable, checkWatch, kvModel, settle } from "@flotilla/histories";
+import { checkAcknowledged, checkLinearizable, checkWatch, kvModel, settle } from "@flotilla/checkers";
 import { hashKv } from "@flotilla/mvcc";
 import type { Rules } from "@flotilla/raft";
 import { Checker, Violation } from "@flotilla/raft/testing/checker.ts";

@@ -1,7 +1,7 @@
 /** A small etcd client for tests and measurements. It avoids overhead, so that it doesn't distort what it measures. */
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { MemberClient } from "@flotilla/histories";
+import { MemberClient } from "@flotilla/checkers";
 import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
 
 export class StoreClient extends MemberClient {

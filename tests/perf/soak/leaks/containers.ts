@@ -1,6 +1,6 @@
 import { eventually } from "@flotilla/testing";
-import type { ApiAccess } from "../../bench/api-access.ts";
 import { BUSYBOX } from "../../../support/images.ts";
+import type { ApiAccess } from "../../bench/api-access.ts";
 import { send } from "./simulated-nodes.ts";
 
 const LIMIT_MS = 300_000;
