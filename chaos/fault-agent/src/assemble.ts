@@ -1,3 +1,4 @@
+import { KeyedMutex } from "@flotilla/base";
 import type { Component } from "@flotilla/process";
 import type { AgentReport, AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
 import type { AgentPorts, RunningFault } from "./agent.ts";
@@ -19,8 +20,8 @@ export interface Agent extends Component {
 export function createAgent(ports: AgentPorts & { print: (report: AgentReport) => void }, { workDir }: AgentConfig): Agent {
   const { log, print } = ports;
   const faults = new Map<string, { running: RunningFault; reported: string }>();
-  /** What is being done about each fault, one thing after the other. */
-  const work = new Map<string, Promise<void>>();
+  /** Tasks for the same fault run in order. */
+  const tasks = new KeyedMutex();
   const report = (id: string) => {
     const fault = faults.get(id)!;
     const effect = fault.running.effect();
@@ -44,17 +45,13 @@ export function createAgent(ports: AgentPorts & { print: (report: AgentReport) =
   return {
     handle(task) {
       const { id, kind } = task;
-      const next = (work.get(id) ?? Promise.resolve())
-        .then(() => (kind ? begin(task) : end(id)))
-        .catch((error: Error) => print({ id, struck: 0, text: "", problem: error.message, ended: true }))
-        .finally(() => {
-          if (work.get(id) === next) work.delete(id);
-        });
-      work.set(id, next);
+      tasks
+        .runExclusive(id, () => (kind ? begin(task) : end(id)))
+        .catch((error: Error) => print({ id, struck: 0, text: "", problem: error.message, ended: true }));
     },
     async stop() {
       timer.cancel();
-      await Promise.all(work.values());
+      await tasks.drained();
       await Promise.all([...faults.keys()].map(end));
     },
   };

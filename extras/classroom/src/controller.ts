@@ -8,10 +8,9 @@ import {
   StatefulSets,
   undefinedIfGone,
 } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
 import { controllerKey, ownKey, Reconciler, semanticEqual } from "@flotilla/controller";
-import { parseDuration } from "@flotilla/process";
 import { type ClassroomPlan, type ClusterWrite, planClassroom } from "./plan/plan.ts";
 import { type ClusterTemplate, clusterMaker } from "./plan/template.ts";
 import { labsDone } from "./results/progress.ts";

@@ -1,5 +1,7 @@
+import { fromBase64 } from "@flotilla/base";
+
 /** Unpacks what is packed in an element of this file. */
 export function unpacked(selector: string): Response {
-  const packed = Uint8Array.from(atob(document.querySelector(selector)!.textContent!), (char) => char.charCodeAt(0));
+  const packed = fromBase64(document.querySelector(selector)!.textContent!);
   return new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip")));
 }

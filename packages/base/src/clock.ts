@@ -34,21 +34,6 @@ export function sleep(clock: Clock, delay_ms: number, ...signals: readonly (Abor
   });
 }
 
-/**
- * Does some work whose signal aborts after `delay_ms`. Unlike that of AbortSignal.timeout(), its timer belongs to the clock. The timer ends
- * with the work, because a process can't end as long as one is left.
- */
-export async function withTimeout<T>(clock: Clock, delay_ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const controller = new AbortController();
-  const late = () => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
-  const timer = clock.setTimeout(late, delay_ms);
-  try {
-    return await work(controller.signal);
-  } finally {
-    timer.cancel();
-  }
-}
-
 /** The last second that was formatted. It is kept because thousands of objects may be written within one second. */
 let formatted = { second: Number.NaN, text: "" };
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressAt, formatCidr, formatIp, parseCidr, parseIp, rangeIncludes, rangesOverlap, sizeOf } from "./ip.ts";
+import { addressAt, formatCidr, formatIp, ipToBytes, parseCidr, parseIp, rangeIncludes, rangesOverlap, sizeOf } from "./ip.ts";
 
 const ADDRESSES: [string, bigint | undefined][] = [
   ["10.0.0.1", 0x0a000001n],
@@ -58,3 +58,8 @@ test("a range includes the addresses of its family from the first to the last", 
 
 for (const bad of ["10.96.0.0", "10.96.0.0/33", "10.96.0/12", "x/12", "010.0.0.0/8", "10.0.0.256/8", "/8", "10.0.0.0/", "fd00::/129"])
   test(`"${bad}" is no range`, () => assert.equal(parseCidr(bad), undefined));
+
+test("the bytes of an address are in network byte order", () => {
+  assert.deepEqual([...ipToBytes({ bits: 32, value: 0x0a000102n })], [10, 0, 1, 2]);
+  assert.equal(Buffer.from(ipToBytes({ bits: 128, value: (0xfd00n << 112n) + 5n })).toString("hex"), "fd000000000000000000000000000005");
+});

@@ -55,6 +55,10 @@ export function formatIp({ bits, value }: IpAddress): string {
   return `${text.slice(0, longest.index).replace(/:$/, "")}::${text.slice(longest.index + longest[0].length).replace(/^:/, "")}`;
 }
 
+/** Returns the 4 or 16 bytes of an address in network byte order. */
+export const ipToBytes = ({ bits, value }: IpAddress): Uint8Array =>
+  Uint8Array.from({ length: bits / 8 }, (_, at) => Number((value >> BigInt(bits - 8 * (at + 1))) & 255n));
+
 /** Returns the family of a text that is an IP address or a range. */
 export const familyOf = (text: string): IpFamily => (text.includes(":") ? "IPv6" : "IPv4");
 

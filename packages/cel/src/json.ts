@@ -2,8 +2,7 @@
  * Converts JSON to CEL values. Objects and lists are only wrapped, because an expression reads just a few fields of a large
  * object.
  */
-import { toBase64 } from "@flotilla/api/base64.ts";
-import { isInt64, wholeNumber } from "@flotilla/base";
+import { fromBase64, isInt64, toBase64, wholeNumber } from "@flotilla/base";
 import { Evaluation } from "./evaluation.ts";
 import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "./time.ts";
 import { type CelType, DYN } from "./types.ts";
@@ -53,7 +52,7 @@ function textValue(text: string, type: CelType): Value {
   if (type.kind !== "simple") return text;
   if (type.name === "timestamp") return parseTimestamp(text);
   if (type.name === "duration") return parseDuration(text);
-  if (type.name === "bytes") return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+  if (type.name === "bytes") return fromBase64(text);
   return text;
 }
 

@@ -1,19 +1,9 @@
 /** Parses and formats timestamps (RFC 3339) and durations ("1h30m", "1.5s"). */
+import { parseDurationNanos } from "@flotilla/base";
 import { EvaluationError } from "./errors.ts";
 import { Duration, Timestamp } from "./values.ts";
 
 const RFC3339 = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/;
-const PART = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/y;
-const UNIT_NANOS: Record<string, bigint> = {
-  ns: 1n,
-  us: 1_000n,
-  µs: 1_000n,
-  μs: 1_000n,
-  ms: 1_000_000n,
-  s: 1_000_000_000n,
-  m: 60_000_000_000n,
-  h: 3_600_000_000_000n,
-};
 
 export function parseTimestamp(text: string): Timestamp {
   const match = RFC3339.exec(text);
@@ -35,20 +25,9 @@ export function formatTimestamp({ nanos }: Timestamp): string {
  * @throws EvaluationError
  */
 export function parseDuration(text: string): Duration {
-  const signed = /^[+-]/.test(text);
-  let at = signed ? 1 : 0;
-  if (text.slice(at) === "0") return new Duration(0n);
-  let nanos = 0n;
-  do {
-    PART.lastIndex = at;
-    const match = PART.exec(text);
-    if (!match) throw new EvaluationError(`invalid duration: ${JSON.stringify(text)}`);
-    const [whole = "", fraction = ""] = match[1]!.split(".");
-    const unit = UNIT_NANOS[match[2]!]!;
-    nanos += BigInt(whole || "0") * unit + (fraction === "" ? 0n : (BigInt(fraction) * unit) / 10n ** BigInt(fraction.length));
-    at += match[0].length;
-  } while (at < text.length);
-  return new Duration(text.startsWith("-") ? -nanos : nanos);
+  const nanos = parseDurationNanos(text);
+  if (nanos === undefined) throw new EvaluationError(`invalid duration: ${JSON.stringify(text)}`);
+  return new Duration(nanos);
 }
 
 /** Formats a duration in seconds with decimals: "5400s", "0.5s". */

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, type Logger, untilAborted } from "@flotilla/base";
 import type { Informer } from "./informer.ts";
 
 /** Any working server can list these kinds within this time. controller-runtime's CacheSyncTimeout is the same. */
@@ -24,11 +24,7 @@ export class FirstLists {
     const { clock, log } = this.ports;
     this.since_ms = clock.monotonic();
     const limit = clock.setTimeout(() => log.error("caches are not filled", { why: this.fault() }), LIMIT_MS);
-    const aborted = new Promise<void>((resolve) => {
-      if (signal.aborted) resolve();
-      else signal.addEventListener("abort", () => resolve(), { once: true });
-    });
-    await Promise.race([Promise.all(this.informers.map((informer) => informer.synced())), aborted]);
+    await Promise.race([Promise.all(this.informers.map((informer) => informer.synced())), untilAborted(signal)]);
     limit.cancel();
   }
 

@@ -1,6 +1,6 @@
 import { accessSync, constants } from "node:fs";
 import { parseArgs } from "node:util";
-import { groupBy } from "@flotilla/base";
+import { formatDuration, groupBy, parseDuration } from "@flotilla/base";
 
 /**
  * Parses command-line flags as upstream's components do (with pflag):
@@ -159,17 +159,6 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
   }
 }
 
-const UNIT_MS: Record<string, number> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** Parses a duration as Go's time.ParseDuration does. Returns milliseconds, or undefined if the text isn't a duration. */
-export function parseDuration(text: string): number | undefined {
-  if (text === "0") return 0;
-  if (!/^-?(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+$/.test(text)) return undefined;
-  let total = 0;
-  for (const [, amount, , unit] of text.matchAll(/(\d+(\.\d*)?)(ns|us|µs|ms|s|m|h)/g)) total += Number(amount) * UNIT_MS[unit!]!;
-  return text.startsWith("-") ? -total : total;
-}
-
 /** Puts all these flags under one heading of --help. */
 export function flagSection<const S extends FlagSpecs>(section: string, specs: S): S {
   return Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, { ...spec, section }])) as S;
@@ -184,7 +173,7 @@ export function helpText(command: string, summary: string, specs: FlagSpecs): st
 
 function helpLine(name: string, spec: FlagSpec): string {
   const plain = spec.default === undefined || spec.default === "" || spec.default === false;
-  const shown = spec.type === "duration" ? goDuration(spec.default ?? 0) : JSON.stringify(spec.default);
+  const shown = spec.type === "duration" ? formatDuration(spec.default ?? 0) : JSON.stringify(spec.default);
   return `      --${name}${spec.type === "bool" ? "" : ` ${spec.type}`}\n            ${spec.help}${plain ? "" : ` (default ${shown})`}`;
 }
 
@@ -193,7 +182,7 @@ export function flagTexts(specs: FlagSpecs, values: Readonly<Record<string, unkn
   const text = (value: unknown, type: FlagSpec["type"]): string => {
     if (value === undefined) return "";
     if (Array.isArray(value)) return `[${value.join(",")}]`;
-    if (type === "duration") return goDuration(value as number);
+    if (type === "duration") return formatDuration(value as number);
     return typeof value === "object"
       ? Object.entries(value!)
           .map((pair) => pair.join("="))
@@ -201,11 +190,4 @@ export function flagTexts(specs: FlagSpecs, values: Readonly<Record<string, unkn
       : String(value);
   };
   return Object.fromEntries(Object.entries(specs).map(([name, { type }]) => [name, text(values[name], type)]));
-}
-
-/** Formats a duration as Go's Duration.String() does: "1h0m0s", "30s", "500ms". */
-function goDuration(ms: number): string {
-  if (ms !== 0 && Math.abs(ms) < 1000) return `${ms}ms`;
-  const [hours, minutes, seconds] = [Math.trunc(ms / 3_600_000), Math.trunc(ms / 60_000) % 60, (ms / 1000) % 60];
-  return `${hours > 0 ? `${hours}h` : ""}${hours > 0 || minutes > 0 ? `${minutes}m` : ""}${seconds}s`;
 }

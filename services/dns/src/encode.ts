@@ -1,3 +1,4 @@
+import { ipToBytes, parseIp } from "@flotilla/base";
 import type { Record } from "./records.ts";
 
 /** Numbers of the types we answer with (IANA DNS parameters). */
@@ -148,14 +149,8 @@ class Writer {
 
 /** Converts an IPv6 address, such as "fd00::5" or "::ffff:10.0.0.1", to its 16 bytes. */
 function ipv6Bytes(text: string): number[] {
-  const dotted = /^(.*:)(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(text);
-  const hex = (a: string, b: string) => ((Number(a) << 8) | Number(b)).toString(16);
-  const plain = dotted ? `${dotted[1]}${hex(dotted[2]!, dotted[3]!)}:${hex(dotted[4]!, dotted[5]!)}` : text;
-  const [head = "", tail] = plain.split("::");
-  const groups = (part: string) => (part === "" ? [] : part.split(":").map((g) => Number.parseInt(g, 16)));
-  const [front, back] = [groups(head), groups(tail ?? "")];
-  const middle = tail === undefined ? [] : new Array<number>(Math.max(0, 8 - front.length - back.length)).fill(0);
-  return [...front, ...middle, ...back].flatMap((g) => [g >> 8, g & 255]);
+  const ip = parseIp(text.replace(/%.*/, "")); // a hosts file may name a zone, as in fe80::1%eth0
+  return ip ? [...ipToBytes(ip)] : [];
 }
 
 /** Returns the bytes of a query's only question, or undefined if it is malformed or has a compressed name. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { ConfigMaps } from "@flotilla/api";
-import { sleep, unlessErrorCode } from "@flotilla/base";
+import { raceTimeout, unlessErrorCode } from "@flotilla/base";
 import {
   type ClientConfig,
   createClient,
@@ -57,7 +57,7 @@ await runMain("dns", "Answers DNS for the cluster's services and pods, and forwa
     await page(flags["metrics-port"], "/metrics", async () => ({ code: 200, body: await metrics.registry.metrics() })),
   ];
   // Listen only once all services are known. Otherwise the answer for an existing name could be NXDOMAIN.
-  const configured = Promise.race([configMaps.synced(), sleep(clock, CONFIG_WAIT_MS)]);
+  const configured = raceTimeout(clock, CONFIG_WAIT_MS, configMaps.synced());
   void Promise.all([dns.synced(), configured]).then(async () => {
     if (stopped.signal.aborted) return;
     for (const address of addresses) closers.push((await listen(dns.handle, address, flags.port, { clock, log })).close);

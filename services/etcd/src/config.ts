@@ -1,4 +1,5 @@
-import { FlagError, type Flags, parseDuration } from "@flotilla/process/flags.ts";
+import { parseDuration } from "@flotilla/base";
+import { FlagError, type Flags } from "@flotilla/process/flags.ts";
 import { parseTokenSpec } from "./auth/provider.ts";
 import type { EtcdConfig, FLAGS } from "./options.ts";
 import type { TlsFiles } from "./tls.ts";

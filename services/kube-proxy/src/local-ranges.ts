@@ -1,5 +1,5 @@
 import type { ServiceCIDR } from "@flotilla/api";
-import { familyOf, type Logger } from "@flotilla/base";
+import { familyOf, type Logger, Mutex } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 
 interface Ports {
@@ -15,7 +15,7 @@ export class LocalRanges {
   /** These ranges are local from the start, even if the API server does not answer. */
   private readonly first: readonly string[];
   private readonly local = new Set<string>();
-  private running: Promise<void> = Promise.resolve();
+  private readonly mutex = new Mutex();
 
   constructor(ports: Ports, first: readonly string[]) {
     this.ports = ports;
@@ -31,8 +31,8 @@ export class LocalRanges {
       const families = new Set(this.first.map(familyOf));
       const wanted = [...this.first, ...all.filter((cidr) => families.has(familyOf(cidr)))];
       // Only one sync may run at a time, since two could undo each other's routes.
-      this.running = this.running
-        .then(() => this.sync(wanted))
+      this.mutex
+        .runExclusive(() => this.sync(wanted))
         .catch((error: Error) => log.warn("could not make a service range local", { error: error.message }));
     };
     ranges.subscribe({ add: again, update: again, delete: again });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
 import { EndpointSlices, NetworkPolicies, Nodes, ServiceCIDRs, Services } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { raceTimeout } from "@flotilla/base";
 import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { type FlagSpecs, runMain } from "@flotilla/process";
 import { createProxy } from "./assemble.ts";
@@ -124,7 +124,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, ports) => {
   const stopped = new AbortController();
   informers.start(stopped.signal);
   // The policies must be known before the first connection. But services must work even if the API server doesn't show any policies.
-  void Promise.race([policies.start(), sleep(ports.clock, POLICY_WAIT_MS)]).then(() => {
+  void raceTimeout(ports.clock, POLICY_WAIT_MS, policies.start()).then(() => {
     if (stopped.signal.aborted) return;
     mode.prepare();
     return proxy.start();

@@ -1,6 +1,5 @@
 import { findCondition, transitionTime } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration, rfc3339 } from "@flotilla/base";
 import type { StatusCheckSpec } from "./types.ts";
 
 export type Outcome = "Success" | "Failure";

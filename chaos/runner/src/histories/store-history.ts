@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, retry } from "@flotilla/base";
 import {
   execute,
   judgeHistory,
@@ -117,16 +117,8 @@ export class StoreHistory {
   }
 
   /** Tries one member after another. @throws the last error when the time is up */
-  private async untilAnswered(ask: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
-    const end_ms = this.clock.monotonic() + ANSWER_LIMIT_MS;
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return await ask(attempt);
-      } catch (error) {
-        if (this.clock.monotonic() > end_ms) throw error;
-        await sleep(this.clock, RETRY_MS);
-      }
-    }
+  private untilAnswered(ask: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
+    return retry(this.clock, { timeout_ms: ANSWER_LIMIT_MS, interval_ms: RETRY_MS }, ask);
   }
 
   private async once(input: KvInput, member: number): Promise<KvOutput> {

@@ -1,6 +1,6 @@
 import type { FieldErrors } from "@flotilla/api";
 import type { Rule } from "@flotilla/api/custom/structural.ts";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { ordinaryPods } from "./components.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";

@@ -1,4 +1,4 @@
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import { describe, hitsOf, idOf, podTargets } from "./components.ts";
 import { type FaultKind, NoTargetError } from "./fault-kind.ts";
 import { needs } from "./rules.ts";

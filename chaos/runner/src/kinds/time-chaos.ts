@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import type { Component, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";

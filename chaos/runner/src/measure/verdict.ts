@@ -1,5 +1,6 @@
+import { parseDuration } from "@flotilla/base";
 import type { HistoryVerdict } from "@flotilla/checkers";
-import { type LoadSummary, loadText, parseDuration } from "@flotilla/process";
+import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
 

@@ -1,5 +1,4 @@
-import { rfc3339 } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration, rfc3339 } from "@flotilla/base";
 import type { SelectorKey } from "../kinds/fault-kind.ts";
 import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type TargetRecord } from "./types.ts";
 

@@ -1,7 +1,6 @@
 import { setMaxListeners } from "node:events";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { parseDuration } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { StoreHistory } from "../histories/store-history.ts";

@@ -1,6 +1,6 @@
-import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, parseDuration, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { MachineLoad, type Processors, parseDuration } from "@flotilla/process";
+import { MachineLoad, type Processors } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
 import type { Strike } from "../kinds/fault-kind.ts";
 import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recoveredLate } from "../measure/checks.ts";

@@ -1,4 +1,4 @@
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import { hasWork, type Place, planWorkflow, type Step, type Work, type WorkflowPlan } from "../flow/plan.ts";
 import type { Template, Workflow } from "../flow/types.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";

@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, type Logger } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, untilAborted } from "@flotilla/base";
 import type { ClusterView } from "./cluster-view.ts";
 
 /** The store elects within a fraction of a second. */
@@ -44,6 +44,6 @@ export async function nextLeader(component: string, old: string, ports: LeaderPo
     if (identity !== "" && identity !== old) found.resolve({ at_ms: clock.monotonic(), identity });
   };
   const timer = clock.setInterval(() => void ask(), PERIOD_MS);
-  const given = new Promise<"never">((resolve) => signal.addEventListener("abort", () => resolve("never"), { once: true }));
+  const given = untilAborted(signal).then(() => "never" as const);
   return Promise.race([found.promise, given]).finally(() => timer.cancel());
 }

@@ -1,4 +1,4 @@
-import { parseDuration } from "@flotilla/process/flags.ts";
+import { parseDuration } from "@flotilla/base";
 import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command-context.ts";

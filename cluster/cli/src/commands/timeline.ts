@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import { writeOutputFile } from "@flotilla/process/output-file.ts";
 import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Command } from "commander";

@@ -1,4 +1,4 @@
-import { sleep } from "@flotilla/base";
+import { sleep, untilAborted } from "@flotilla/base";
 import { KVService, LeaseService, RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
 import { LockService } from "@flotilla/rpc/gen/etcd/v3lock.ts";
 import type { Command } from "commander";
@@ -98,7 +98,7 @@ async function lock(session: Session, [name = "", ...command]: string[], { ttl }
     const { kvs } = await client.call(KVService.range, RangeRequest.create({ key }));
     if (kvs.length === 0) throw new CtlError("lock lost on init");
     print(pairs(kvs));
-    const stopped = new Promise<true>((resolve) => interrupted.addEventListener("abort", () => resolve(true), { once: true }));
+    const stopped = untilAborted(interrupted).then(() => true);
     if (!(await Promise.race([stopped, expired.then(() => false)]))) throw new CtlError("session expired");
   } finally {
     await revoke();

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
-import { GIT_VERSION } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process/flags.ts";
+import { GIT_VERSION, parseDuration } from "@flotilla/base";
 import { Code, RpcError, type TlsOptions } from "@flotilla/rpc";
 import { Command, CommanderError, Option } from "commander";
 import { EtcdClient } from "./client.ts";

@@ -1,7 +1,6 @@
 import { isIP } from "node:net";
-import { familyOf, parseCidr, rangesOverlap } from "@flotilla/base";
+import { familyOf, parseCidr, parseDuration, rangesOverlap } from "@flotilla/base";
 import { type BootstrapToken, parseBootstrapToken } from "@flotilla/pki";
-import { parseDuration } from "@flotilla/process";
 import { InvalidArgumentError } from "commander";
 import { PATTERN } from "./tokens.ts";
 

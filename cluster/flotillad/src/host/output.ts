@@ -1,4 +1,4 @@
-import { formatGoDuration } from "@flotilla/api/protobuf/go-duration.ts";
+import { formatDuration } from "@flotilla/base";
 
 /** What the commands on hosts print and ask. */
 export interface Terminal {
@@ -23,4 +23,4 @@ export async function phase<T>(name: string, work: () => T | Promise<T>): Promis
 export const because = (what: string, error: unknown): Error => new Error(`${what}: ${(error as Error).message}`, { cause: error });
 
 /** Writes a duration as Go does: "4m0s", "1.5s". */
-export const goDuration = (duration_ms: number): string => formatGoDuration(Math.round(duration_ms) * 1_000_000);
+export const goDuration = (duration_ms: number): string => formatDuration(Math.round(duration_ms));

@@ -1,6 +1,5 @@
 import { mkdirSync } from "node:fs";
-import type { Clock, Logger } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process";
+import { type Clock, type Logger, parseDuration } from "@flotilla/base";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { machineFolders } from "../layout.ts";
 import { cgroupProcesses, endProcess, everyProcess, type Supervised, type SystemContainers } from "../processes/index.ts";

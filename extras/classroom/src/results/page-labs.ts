@@ -1,5 +1,5 @@
 import { get, type IncomingMessage } from "node:http";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import type { Classroom, LabRow, Wish } from "@flotilla/labs";
 import { WebSocket } from "ws";
 
@@ -26,12 +26,10 @@ const MESSAGE_BYTES_MAX = 1024 * 1024;
 export async function askLabs(clock: Clock, server: string, token: string, student: string): Promise<LabNews> {
   const done = new AbortController();
   try {
-    return await Promise.race([
-      connect(server, token, done.signal).then((socket) => conversation(socket, student)),
-      sleep(clock, PATIENCE_MS, done.signal).then(() => {
-        throw new Error(`the labs at ${server} don't answer`);
-      }),
-    ]);
+    const news = connect(server, token, done.signal).then((socket) => conversation(socket, student));
+    return await raceTimeout(clock, PATIENCE_MS, news, () => {
+      throw new Error(`the labs at ${server} don't answer`);
+    });
   } finally {
     done.abort();
   }

@@ -1,5 +1,5 @@
 import type { ConfigMap, KubeObject, LimitRange, Namespace, ResourceQuota, Secret, ServiceAccount } from "@flotilla/api";
-import { fromBase64 } from "../print/base64.ts";
+import { fromBase64 } from "@flotilla/base";
 import { describer } from "./describer.ts";
 import { type Description, longTime } from "./description.ts";
 import { names } from "./workloads.ts";

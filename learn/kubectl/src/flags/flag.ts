@@ -1,4 +1,4 @@
-import { parseGoDuration } from "@flotilla/api/protobuf/go-duration.ts";
+import { parseDuration } from "@flotilla/base";
 
 /** A flag of a command. Its name is the key in the command's table of flags. */
 export interface Flag<T = unknown> {
@@ -60,12 +60,10 @@ function intOf(value: string): number {
   return Number(value);
 }
 
-const NS_PER_MS = 1e6;
-
 /** @throws Error in the words of Go's time.ParseDuration */
 export function durationOf(value: string): number {
-  if (/^[-+]?0$/.test(value)) return 0;
-  if (/^[-+]?((\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h))+$/.test(value)) return parseGoDuration(value) / NS_PER_MS;
+  const duration_ms = parseDuration(value);
+  if (duration_ms !== undefined) return duration_ms;
   const quoted = JSON.stringify(value);
   throw new Error(/^[-+]?[\d.]+$/.test(value) ? `time: missing unit in duration ${quoted}` : `time: invalid duration ${quoted}`);
 }

@@ -1,10 +1,11 @@
 /** Makes ConfigMaps and Secrets from literals and files. */
+
 import type { KubeObject } from "@flotilla/api";
+import { toBase64 } from "@flotilla/base";
 import { sha256 } from "@noble/hashes/sha2.js";
 import type { Environment } from "../environment.ts";
 import { CommandError } from "../errors.ts";
 import { readValues } from "../flags/key-values.ts";
-import { toBase64 } from "../print/base64.ts";
 import { compactJson } from "../print/json.ts";
 import type { Generator, GeneratorOptions } from "./kustomization.ts";
 import { Resource } from "./resource.ts";

@@ -1,10 +1,10 @@
 import { isApiError, type KubeObject } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { raceTimeout, sleep } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call } from "../command.ts";
 import { type Found, ofList } from "../objects/found.ts";
 import { watch } from "../server/watch.ts";
-import { deadline, within } from "./deadline.ts";
+import { deadline } from "./deadline.ts";
 
 export type Wanted = Omit<Found, "object">;
 
@@ -37,7 +37,7 @@ export async function until<T>(
       for (;;) {
         const next = events.next();
         next.catch(() => {}); // the watch is ended below while it waits
-        const event = await within(env, next, left_ms());
+        const event = await raceTimeout(env.clock, left_ms(), next);
         if (event === undefined) return undefined;
         if (event.done) break;
         const { type, object } = event.value;

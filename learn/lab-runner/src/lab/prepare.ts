@@ -1,5 +1,5 @@
 import { isNotFound, Namespaces, Pods, ServiceAccounts } from "@flotilla/api";
-import { sleep, uuid } from "@flotilla/base";
+import { retry, sleep, uuid } from "@flotilla/base";
 import { replay, valuesFor } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
 import type { Archive } from "../record/archive.ts";
@@ -92,16 +92,8 @@ async function checkSize(desk: Desk, { lab }: FoundLab): Promise<void> {
 /** Creates a namespace, and waits for its service account. Without it, the lab's pods would be refused. */
 async function createNamespace({ api, ports }: Desk, name: string): Promise<void> {
   await api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } });
-  const end_ms = ports.clock.monotonic() + LIMIT_MS;
-  for (;;) {
-    try {
-      await api.get(ServiceAccounts, "default", { namespace: name });
-      return;
-    } catch (error) {
-      if (!isNotFound(error) || ports.clock.monotonic() > end_ms) throw error;
-    }
-    await sleep(ports.clock, PAUSE_MS);
-  }
+  const options = { timeout_ms: LIMIT_MS, interval_ms: PAUSE_MS, isRetriable: isNotFound };
+  await retry(ports.clock, options, () => api.get(ServiceAccounts, "default", { namespace: name }));
 }
 
 /** Deletes the namespace of a lab. "foreign": it exists, but no lab has created it, so it stays. */

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, Mutex, sleep } from "@flotilla/base";
 import {
   type Classroom,
   type ClassroomNews,
@@ -41,7 +41,7 @@ export class Follower {
   private working: Classroom["working"];
   private load: ReturnType<Desk["watchLoad"]> | undefined;
   /** Wishes that change the cluster are fulfilled one after the other. */
-  private work: Promise<void> = Promise.resolve();
+  private readonly mutex = new Mutex();
 
   constructor(desk: Desk, tell: (news: ClassroomNews) => void) {
     this.desk = desk;
@@ -63,7 +63,7 @@ export class Follower {
       else await sleep(this.clock, PAUSE_MS, signal);
     }
     this.load.stop();
-    await this.work;
+    await this.mutex.drained();
   }
 
   private changeTo(current: Current | undefined): void {
@@ -158,7 +158,7 @@ export class Follower {
     const { cluster } = this.desk;
     const name = cluster === DEFAULT_CLUSTER ? "" : `--name ${cluster}`;
     const command = ["flotilla lab", done, lab, name].filter(Boolean).join(" ");
-    this.work = this.work.then(async () => {
+    void this.mutex.runExclusive(async () => {
       this.working = working;
       try {
         await change();

@@ -2,8 +2,7 @@
  * Gives YAML scalars their types as Kubernetes does. This is YAML 1.1: `yes` and `y` are booleans and 010 is 8, but dates and times are
  * strings. `../yaml.ts` has the same rules for configuration files, and a test compares the two.
  */
-import { isInt64, wholeNumber } from "@flotilla/base";
-import { fromBase64 } from "../base64.ts";
+import { fromBase64, isInt64, wholeNumber } from "@flotilla/base";
 import { DecodeError } from "../schema/conform.ts";
 
 export type YamlScalar = string | number | bigint | boolean | null;

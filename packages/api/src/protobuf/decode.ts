@@ -3,14 +3,12 @@
  * written explicitly in these messages. They become unset if JSON would leave them out. Inlined structs are nested messages.
  */
 
-import { rfc3339, rfc3339Micro } from "@flotilla/base";
+import { formatDurationNanos, rfc3339, rfc3339Micro, toBase64 } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { toBase64 } from "../base64.ts";
 import { parseJson } from "../decode/json.ts";
 import { ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 import { type Field, type StructType, structOf } from "../schema/schema.ts";
-import { formatGoDuration } from "./go-duration.ts";
 import { decodeSchemaUnion } from "./schema-union.ts";
 
 type Tree = Record<string, unknown>;
@@ -120,7 +118,7 @@ function readElement(field: Field, reader: Reader, wire: number, budget: ValueBu
     case "microtime":
       return readTime(reader.bytes(), rfc3339Micro);
     case "duration":
-      return formatGoDuration(readNumbers(reader.bytes()).get(1) ?? 0);
+      return formatDurationNanos(readNumbers(reader.bytes()).get(1) ?? 0);
     case "schemaOrArray":
     case "schemaOrBool":
     case "schemaOrStrings":

@@ -1,10 +1,9 @@
 /** Encodes objects of the built-in types as protobuf messages, as decode.ts decodes them. Absent fields are not written. */
 
-import { fromBase64 } from "../base64.ts";
+import { fromBase64, parseDurationNanos } from "@flotilla/base";
 import { jsonText } from "../json-text.ts";
 import { type Field, isSchemaUnion, type StructType, structOf } from "../schema/schema.ts";
 import { beginMessage, type Writer, writeBytes, writeDouble, writeInt, writeText } from "./fields.ts";
-import { parseGoDuration } from "./go-duration.ts";
 import { writeSchemaUnion } from "./schema-union.ts";
 
 type Tree = Record<string, unknown>;
@@ -87,7 +86,7 @@ function writeWellKnown(writer: Writer, field: Field, value: unknown): void {
     case "microtime":
       return writeTime(writer, value as string);
     case "duration":
-      return writeInt(writer, 1, parseGoDuration(value as string));
+      return writeInt(writer, 1, Number(parseDurationNanos(value as string) ?? 0));
     case "quantity":
       return writeText(writer, 1, String(value));
     default:

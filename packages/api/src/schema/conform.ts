@@ -7,7 +7,7 @@
  * - Struct fields that upstream always writes are added.
  */
 
-import { toBase64 } from "../base64.ts";
+import { toBase64 } from "@flotilla/base";
 import { DEPTH_MAX, LIST_ITEMS_MAX, PROBLEMS_MAX, tooLarge } from "../limits.ts";
 import { roundedToMilli } from "../quantity.ts";
 import { rememberEmpty, rememberNullBytes, rememberOff, rememberUnsetQuantity } from "./as-sent.ts";

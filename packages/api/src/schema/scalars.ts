@@ -1,5 +1,5 @@
 /** Checks JSON values of scalar types and brings them into their canonical form. The messages are those of Go's decoders. */
-import { isInt64, wholeNumber } from "@flotilla/base";
+import { isInt64, parseDuration, wholeNumber } from "@flotilla/base";
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import type { Scalar } from "./schema.ts";
 import { canonicalTime } from "./times.ts";
@@ -74,10 +74,8 @@ function checkTime(value: unknown, micro: boolean): unknown {
   }
 }
 
-const DURATION = /^[+-]?(\d+(\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)((\d+(\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h))*$/;
-
 function checkDuration(value: unknown): unknown {
   if (typeof value !== "string") return MISMATCH;
-  if (value !== "0" && !DURATION.test(value)) throw new ScalarError(`time: invalid duration ${JSON.stringify(value)}`);
+  if (parseDuration(value) === undefined) throw new ScalarError(`time: invalid duration ${JSON.stringify(value)}`);
   return value;
 }

@@ -2,10 +2,14 @@
  * Checks that addresses are in their canonical form, which fields newer than Kubernetes 1.31 require. Each address can be
  * written in only one way then, so programs can compare addresses as texts.
  */
+import { formatIp, parseIp } from "@flotilla/base";
 import { cidrErrors, ipErrors } from "./ip.ts";
 
 /** Returns the short form of an address, such as "10.0.0.1" or "2001:db8::1". */
-export const canonicalIp = (text: string): string => (text.includes(":") ? new URL(`http://[${text}]`).hostname.slice(1, -1) : text);
+export function canonicalIp(text: string): string {
+  const ip = parseIp(text);
+  return ip ? formatIp(ip) : text;
+}
 
 export function canonicalIpErrors(text: string): string[] {
   const errors = ipErrors(text);

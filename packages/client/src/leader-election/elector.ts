@@ -1,5 +1,5 @@
 import { isAlreadyExists, isConflict, isNotFound, type Lease, Leases } from "@flotilla/api";
-import { type Clock, jitter, type Logger, type Random, sleep } from "@flotilla/base";
+import { type Clock, jitter, type Logger, type Random, raceTimeout, sleep } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
 import { decide, heldLease, type Observation, observe, releasedLease } from "./lease-record.ts";
 
@@ -104,7 +104,7 @@ export class LeaderElector {
     term.abort();
     if (signal.aborted) {
       const left_ms = Math.min(renewDeadline_ms * END_PART, this.renewed_ms + leaseDuration_ms - clock.monotonic());
-      if (await Promise.race([ended, sleep(clock, left_ms).then(() => false)])) return this.release();
+      if (await raceTimeout(clock, left_ms, ended)) return this.release();
       log.warn("work goes on after its time to stop, so the lease is not released");
       return "stopped";
     }
@@ -189,7 +189,7 @@ export class LeaderElector {
     const written = write().catch((error) => {
       log.warn("could not release the lease", { why: (error as Error).message });
     });
-    await Promise.race([written, sleep(clock, RELEASE_LIMIT_MS)]);
+    await raceTimeout(clock, RELEASE_LIMIT_MS, written);
     return "stopped";
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, Mutex } from "@flotilla/base";
 import { Code, type Replies, RpcError } from "@flotilla/rpc";
 import { type ContainerEventResponse, ContainerEventType } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { ContainerEvent } from "../events.ts";
@@ -16,8 +16,7 @@ const WAITING_MAX = 1000;
 
 /** Sends all events of containers to a client, in the order in which they happen, until the client disconnects. */
 export function streamEvents(runtime: Runtime, clock: Clock, replies: Replies<ContainerEventResponse>): void {
-  let waiting = 0;
-  let sent = Promise.resolve();
+  const sending = new Mutex();
   let over = false;
   const end = (error: Error) => {
     if (over) return;
@@ -32,12 +31,9 @@ export function streamEvents(runtime: Runtime, clock: Clock, replies: Replies<Co
   };
   const unsubscribe = runtime.watch({
     happened(event) {
-      if (++waiting > WAITING_MAX) return end(new Error("there are more events than can be sent"));
+      if (sending.pending >= WAITING_MAX) return end(new Error("there are more events than can be sent"));
       const at_ms = clock.now();
-      sent = sent
-        .then(() => send(event, at_ms))
-        .catch(end)
-        .finally(() => waiting--);
+      void sending.runExclusive(() => send(event, at_ms).catch(end));
     },
     lost: end,
   });

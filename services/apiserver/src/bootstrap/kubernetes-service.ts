@@ -1,5 +1,5 @@
 import { isNotFound, jsonEqual, type KubeObject } from "@flotilla/api";
-import { addressAt, familyOf, type IpRange, sleep } from "@flotilla/base";
+import { addressAt, familyOf, type IpRange, raceTimeout } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import { ensure } from "../registry/ensure.ts";
 import type { LoadedKernel } from "../registry/kernel.ts";
@@ -78,7 +78,7 @@ export class KubernetesService {
       await this.writeEndpoints();
     };
     const left = leave().catch((error: Error) => log.warn("could not leave the kubernetes endpoints", { error: error.message }));
-    await Promise.race([left, sleep(clock, LEAVE_MS_MAX)]);
+    await raceTimeout(clock, LEAVE_MS_MAX, left);
   }
 
   private get key(): string {

@@ -1,5 +1,5 @@
 import { apiError } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 
 /** How long a request waits for the server to become ready before it gets the answer 503. */
@@ -37,9 +37,7 @@ export class Readiness {
    */
   async admit(call: Call): Promise<void> {
     if (this.open || HEALTH_PATH.test(call.info.path)) return;
-    const limit = new AbortController();
-    await Promise.race([new Promise<void>((resolve) => this.waiting.push(resolve)), sleep(this.clock, WAIT_MS, limit.signal)]);
-    limit.abort("admitted");
+    await raceTimeout(this.clock, WAIT_MS, new Promise<void>((resolve) => this.waiting.push(resolve)));
     if (!this.open)
       throw apiError("ServiceUnavailable", "the server is starting: the store has not answered yet", { retryAfterSeconds: 1 });
   }

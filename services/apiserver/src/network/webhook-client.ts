@@ -1,6 +1,6 @@
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import { type Clock, joinHostPort, type Random, readJson } from "@flotilla/base";
+import { type Clock, formatDuration, joinHostPort, type Random, readJson } from "@flotilla/base";
 import type { ResourceCache } from "../storage/resource-cache.ts";
 import { type Address, serviceEndpoint } from "./service-endpoint.ts";
 
@@ -165,7 +165,7 @@ export class WebhookClient {
 
 /** Returns the webhook's URL for error messages. For services it contains the port even if that is 443, as upstream. */
 function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
-  const query = `timeout=${goDuration(timeout_ms)}`;
+  const query = `timeout=${formatDuration(timeout_ms)}`;
   if (url !== undefined) return `${url}${url.includes("?") ? "&" : "?"}${query}`;
   const { namespace, name, path = "/", port = 443 } = service!;
   return `https://${name}.${namespace}.svc:${port}${path.startsWith("/") ? path : `/${path}`}?${query}`;
@@ -203,9 +203,6 @@ function statusMessage(text: string): string | undefined {
     return undefined;
   }
 }
-
-/** Formats a duration as Go's Duration.String(), for whole seconds below a minute, and for milliseconds below a second. */
-const goDuration = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
 
 /** Returns the error message that Go's net package would give for a Node error. */
 function explain(error: NodeJS.ErrnoException, { host, port }: Address): string {

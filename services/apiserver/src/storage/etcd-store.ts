@@ -1,5 +1,5 @@
 import { type ApiError, apiError, isApiError } from "@flotilla/api";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import { RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
 import type { Transformer } from "./encryption/transformer.ts";
@@ -60,8 +60,8 @@ export class EtcdStore {
    * delivers the same change, the cache uses this entry instead of a copy.
    */
   private readonly written = new Map<number, Entry>();
-  /** Resolves when the last read of the store's history has ended. Only one runs at a time. */
-  private recalling: Promise<void> = Promise.resolve();
+  /** Only one read of etcd's history runs at a time. */
+  private readonly historyReads = new Mutex();
 
   /**
    * @param transformer encrypts and decrypts the values of resources that are encrypted at rest
@@ -201,10 +201,7 @@ export class EtcdStore {
         );
       }
     };
-    const result = this.recalling.then(run);
-    // The caller gets the error. The next read only waits for this one to end.
-    this.recalling = result.catch(() => {});
-    return result;
+    return this.historyReads.runExclusive(run);
   }
 
   /** Reads a page of a list at a past revision. @throws ApiError Expired if the revision has been compacted */

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, readJson } from "@flotilla/base";
+import { type Clock, type Logger, raceTimeout, readJson } from "@flotilla/base";
 import { type KubeletClient, readText } from "../streams/kubelet-client.ts";
 import type { Summary } from "./summary.ts";
 
@@ -60,7 +60,7 @@ export class UsageCollector {
         known.asking = undefined;
       });
     }
-    if (known.asking) await this.atMost(known.asking, known.last ? NEWER_MS : ANSWER_MS);
+    if (known.asking) await raceTimeout(this.clock, known.last ? NEWER_MS : ANSWER_MS, known.asking);
     return known.last?.usage;
   }
 
@@ -70,16 +70,6 @@ export class UsageCollector {
       if (known.last && now - known.last.got_ms >= KEEP_MS) known.last = undefined;
       if (!known.asking && !known.last && now - known.asked_ms >= FRESH_MS) this.known.delete(node);
     }
-  }
-
-  private async atMost(work: Promise<void>, limit_ms: number): Promise<void> {
-    let stop = () => {};
-    const late = new Promise<void>((resolve) => {
-      const timer = this.clock.setTimeout(resolve, limit_ms);
-      stop = () => timer.cancel();
-    });
-    await Promise.race([work, late]);
-    stop();
   }
 
   private async ask(node: string, known: Known): Promise<void> {

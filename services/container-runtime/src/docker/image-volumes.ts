@@ -1,6 +1,7 @@
 import { createWriteStream, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { Mutex } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import type { Mount } from "@flotilla/cri/messages.ts";
 import { copyStack, ImageStore, loadArchive, locate, resolveIn } from "@flotilla/oci";
@@ -16,13 +17,8 @@ export function createImageVolumes(context: DockerContext, images: Images) {
   const root = join(context.rootDir, "docker-images");
   const folderOf = (id: string) => join(root, id.replace("sha256:", ""));
 
-  let last: Promise<unknown> = Promise.resolve();
-  /** Runs actions one after another, so that no copy is removed while a container that needs it is being created. */
-  const inTurn = <T>(act: () => Promise<T>): Promise<T> => {
-    const done = last.then(act);
-    last = done.catch(() => {}); // the caller gets the error
-    return done;
-  };
+  /** Prevents the removal of a copy while a container that needs it is being created. */
+  const mutex = new Mutex();
 
   const copyOut = async (id: string): Promise<string> => {
     const folder = folderOf(id);
@@ -51,7 +47,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
      */
     async make<T>(mounts: readonly Mount[], make: (mounts: Mount[], images: string[]) => Promise<T>): Promise<T> {
       if (!mounts.some(({ image }) => image)) return make([...mounts], []);
-      return inTurn(async () => {
+      return mutex.runExclusive(async () => {
         const ids: string[] = [];
         const resolved: Mount[] = [];
         for (const mount of mounts) {
@@ -76,7 +72,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
      * @param used returns the ids of the images that are still mounted
      */
     collect(used: () => Promise<ReadonlySet<string>>): Promise<void> {
-      return inTurn(async () => {
+      return mutex.runExclusive(async () => {
         const kept = new Set([...(await used())].map(folderOf));
         for (const name of existsSync(root) ? readdirSync(root) : []) {
           if (!kept.has(join(root, name))) rmSync(join(root, name), { recursive: true, force: true });

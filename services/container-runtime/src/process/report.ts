@@ -1,5 +1,5 @@
 import type { Readable } from "node:stream";
-import type { Clock } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import { type ProcessId, parseStat } from "@flotilla/process/proc.ts";
 
@@ -49,10 +49,7 @@ export function readReport(clock: Clock, stream: Readable, child: NodeJS.EventEm
   return {
     main,
     async failure() {
-      const late = Promise.withResolvers<void>();
-      const timer = clock.setTimeout(late.resolve, FAILURE_LIMIT_MS);
-      await Promise.race([ended, late.promise]);
-      timer.cancel();
+      await raceTimeout(clock, FAILURE_LIMIT_MS, ended);
       const bytes = seen.subarray(rest);
       return bytes.length === FAILURE_BYTES ? { step: bytes.readInt32LE(0), errno: bytes.readInt32LE(4) } : undefined;
     },

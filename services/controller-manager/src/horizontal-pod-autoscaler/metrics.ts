@@ -1,4 +1,5 @@
 import { isNotFound, type LabelSelector, type PodMetrics, quantityMilliValue } from "@flotilla/api";
+import { parseDuration } from "@flotilla/base";
 import type { PathReader } from "@flotilla/client";
 import { selectorQuery } from "./selector-query.ts";
 
@@ -44,7 +45,7 @@ export class MetricsSource {
       const measured = container === undefined ? containers : containers.filter(({ name }) => name === container);
       if (measured.length === 0 || measured.some(({ usage }) => usage[resource] === undefined)) continue;
       const value = measured.reduce((sum, { usage }) => sum + quantityMilliValue(usage[resource]), 0);
-      values.set(metadata.name!, { value, at_ms: Date.parse(timestamp), window_ms: duration_ms(window) });
+      values.set(metadata.name!, { value, at_ms: Date.parse(timestamp), window_ms: parseDuration(window) ?? 0 });
     }
     return values;
   }
@@ -121,10 +122,3 @@ const NO_RESOURCE = "the server could not find the requested resource";
 
 /** Whether nothing serves the path. An adapter that only lacks a metric answers with a message of its own. */
 const isUnserved = (error: unknown): boolean => isNotFound(error) && ["404 page not found", NO_RESOURCE].includes((error as Error).message);
-
-const UNIT_MS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** Parses a Go duration such as "1m0.5s". */
-function duration_ms(text: string): number {
-  return [...text.matchAll(/([\d.]+)(ms|s|m|h)/g)].reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_MS[unit!]!, 0);
-}

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { Clock } from "@flotilla/base";
-import { FlagError, parseDuration } from "@flotilla/process/flags.ts";
+import { type Clock, parseDuration } from "@flotilla/base";
+import { FlagError } from "@flotilla/process/flags.ts";
 import { type JwtOptions, JwtTokens } from "./jwt.ts";
 import { SimpleTokens } from "./simple-tokens.ts";
 

@@ -1,4 +1,4 @@
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import { Pattern } from "../routing/pattern.ts";
 import type { Backend, HeaderChange, Match, PathChange, Route, Rule, Target, ValueMatch } from "../routing/route.ts";
 import type { Unresolved } from "./references.ts";

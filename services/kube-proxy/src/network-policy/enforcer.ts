@@ -1,5 +1,5 @@
 import type { Namespace, NetworkPolicy, Node, Pod } from "@flotilla/api";
-import type { Clock, IpFamily, Logger, Timer } from "@flotilla/base";
+import { type Clock, type IpFamily, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { EventRecorder, Informer } from "@flotilla/client";
 import { allBackends, type Rule } from "@flotilla/forwarding";
 import { splitHostPort } from "@flotilla/forwarding/dial.ts";
@@ -63,7 +63,7 @@ export class Enforcer {
   private timer: Timer | undefined;
   private refresh: Timer | undefined;
   private cleanUp: Timer | undefined;
-  private running: Promise<void> = Promise.resolve();
+  private readonly mutex = new Mutex();
   /** What the kernel has; undefined if that is unknown. */
   private applied: Ruleset | undefined;
   private reminded_ms = Number.NEGATIVE_INFINITY;
@@ -88,7 +88,7 @@ export class Enforcer {
       this.timer?.cancel();
       this.timer = undefined;
       this.sync();
-      await this.running;
+      await this.mutex.drained();
     } else {
       this.cleanUp = this.ports.clock.setTimeout(() => {
         if (!this.following) this.clear();
@@ -183,7 +183,7 @@ export class Enforcer {
   }
 
   private write(next: Ruleset): void {
-    this.running = this.running.then(async () => {
+    void this.mutex.runExclusive(async () => {
       const script = change(this.applied, next);
       if (!script || !this.following) return;
       this.applied = undefined;
@@ -198,7 +198,7 @@ export class Enforcer {
   }
 
   private clear(): void {
-    this.running = this.running.then(async () => {
+    void this.mutex.runExclusive(async () => {
       this.applied = undefined;
       await this.ports
         .nft(removeAll(TABLE, [...this.ports.families().map((family) => (family === "IPv4" ? "ip" : "ip6")), "bridge"]))

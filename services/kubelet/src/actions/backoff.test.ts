@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
-import { goDuration, KeyedBackoff } from "./backoff.ts";
+import { KeyedBackoff } from "./backoff.ts";
 import { RestartDelays } from "./restart-delays.ts";
 
 test("the first restart has no delay, later ones wait 10 s, doubling up to 5 min", () => {
@@ -27,10 +27,6 @@ test("the delay starts again from the beginning after a container has run long e
   assert.equal(backoff.remaining_ms("k", 2_000_000, 2_000_000), 0);
   backoff.next("k", 2_000_000);
   assert.equal(backoff.delay_ms("k"), 10_000);
-});
-
-test("durations are written as Go does it", () => {
-  assert.deepEqual([10_000, 80_000, 300_000].map(goDuration), ["10s", "1m20s", "5m0s"]);
 });
 
 test("an experiment can suspend the delays for a while, and its restarts don't count", (t) => {

@@ -51,9 +51,3 @@ export class KeyedBackoff {
     return entry;
   }
 }
-
-/** Formats whole seconds as Go's Duration.String does: 10s, 1m20s, 5m0s. */
-export function goDuration(ms: number): string {
-  const seconds = Math.round(ms / 1000);
-  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
-}

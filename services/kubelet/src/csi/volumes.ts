@@ -3,7 +3,7 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
 import { csiVolumeName, isApiError } from "@flotilla/api";
-import { ignoreErrorCodes } from "@flotilla/base";
+import { ignoreErrorCodes, KeyedMutex, Mutex } from "@flotilla/base";
 import { assertNoMountsIn } from "@flotilla/process/mount-points.ts";
 import { Code } from "@flotilla/rpc";
 import type { NodeExpandVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
@@ -63,14 +63,14 @@ export class CsiVolumes {
   private readonly ports: CsiPorts;
   private readonly root: string;
   private readonly nodeName: string;
-  private readonly lines = new Map<string, Promise<unknown>>();
+  private readonly volumeLocks = new KeyedMutex();
   private readonly ready = new Set<string>();
   private readonly expansion: VolumeExpansion;
   /** The volumes that the node's status lists, or undefined if we can't be sure of them. */
   private told: string | undefined;
   /** Whether the node's status may list other volumes than those in use. */
   private mustTell: boolean;
-  private telling: Promise<unknown> = Promise.resolve();
+  private readonly statusUpdates = new Mutex();
 
   constructor(ports: CsiPorts, root: string, nodeName: string) {
     this.ports = ports;
@@ -86,7 +86,7 @@ export class CsiVolumes {
    * if this isn't possible yet
    */
   mount(pod: Pod, use: CsiUse, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; takesGroup: boolean }> {
-    return this.inLine(use, async () => {
+    return this.withVolumeLock(use, async () => {
       const driver = this.driver(use.driver, "mounter.SetUpAt failed to get CSI client: ");
       const told = await sources.objects.csiDriver(use.driver);
       const path = join(this.folder(pod.metadata.uid!, use.name), "mount");
@@ -153,7 +153,7 @@ export class CsiVolumes {
     for (const name of names) {
       const data = this.record(uid, name).load();
       if (!data) continue;
-      await this.inLine({ driver: data.driverName, handle: data.volumeHandle }, () => this.release(uid, name, data));
+      await this.withVolumeLock({ driver: data.driverName, handle: data.volumeHandle }, () => this.release(uid, name, data));
     }
     // If the folder is empty, an earlier attempt has unmounted everything, but may have failed to say so.
     await this.tellInUse();
@@ -192,7 +192,7 @@ export class CsiVolumes {
     let failure: unknown;
     for (const data of left) {
       const use = { driver: data.driverName, handle: data.volumeHandle };
-      await this.inLine(use, async () => this.unused(data).load() && this.unstage(data)).catch((error) => {
+      await this.withVolumeLock(use, async () => this.unused(data).load() && this.unstage(data)).catch((error) => {
         failure = error;
       });
     }
@@ -260,7 +260,7 @@ export class CsiVolumes {
   /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` repeats it. */
   tellAgain(): Promise<void> {
     // A report that is on its way may still go to the old Node object, so it is forgotten only after its end.
-    this.telling = this.telling.then(() => {
+    void this.statusUpdates.runExclusive(() => {
       this.told = undefined;
     });
     return this.tellInUse().catch(() => {});
@@ -268,12 +268,13 @@ export class CsiVolumes {
 
   /** Reports take turns, because an older list that arrived last would stay in the node's status. */
   private tellInUse(): Promise<void> {
-    const turn = this.telling.then(() => this.report());
-    this.telling = turn.catch(() => {
-      this.told = undefined; // the request may have had its effect all the same
-      this.mustTell = true;
-    });
-    return turn;
+    return this.statusUpdates.runExclusive(() =>
+      this.report().catch((error) => {
+        this.told = undefined; // the request may have had its effect all the same
+        this.mustTell = true;
+        throw error;
+      }),
+    );
   }
 
   private async report(): Promise<void> {
@@ -292,19 +293,8 @@ export class CsiVolumes {
   private staging = ({ driverName, volumeHandle }: VolumeData): string =>
     join(this.root, PLUGINS, driverName, stagingFolder(volumeHandle), "globalmount");
 
-  private inLine<T>({ driver, handle }: { driver: string; handle: string }, work: () => Promise<T>): Promise<T> {
-    const key = `${driver}^${handle}`;
-    const before = this.lines.get(key) ?? Promise.resolve();
-    const turn = before.then(work, work);
-    const done = turn.then(
-      () => {},
-      () => {},
-    );
-    this.lines.set(key, done);
-    void done.then(() => {
-      if (this.lines.get(key) === done) this.lines.delete(key);
-    });
-    return turn;
+  private withVolumeLock<T>({ driver, handle }: { driver: string; handle: string }, work: () => Promise<T>): Promise<T> {
+    return this.volumeLocks.runExclusive(`${driver}^${handle}`, work);
   }
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Container, type ContainerStatus, type Pod, quantityValue, type ResourceList } from "@flotilla/api";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import { bind, type RunningServer, startServer } from "@flotilla/rpc";
 import { type Device, type RegisterRequest, RegistrationService, type TopologyInfo } from "@flotilla/rpc/gen/deviceplugin/v1beta1/api.ts";
 import type { ContainerDevices } from "@flotilla/rpc/gen/podresources/v1/api.ts";
@@ -40,7 +40,7 @@ export class DeviceManager {
   private readonly resources = new Map<string, Resource>();
   private readonly allocations: Allocations;
   private server: Promise<RunningServer> | undefined;
-  private last: Promise<unknown> = Promise.resolve();
+  private readonly mutex = new Mutex();
 
   constructor(ports: DeviceManager["ports"], folder: string) {
     this.ports = ports;
@@ -156,9 +156,7 @@ export class DeviceManager {
         }
       }
     };
-    const done = this.last.then(run);
-    this.last = done.catch(() => {}); // the caller gets the error
-    return done;
+    return this.mutex.runExclusive(run);
   }
 
   private wanted(pod: Pod, container: Container): [string, number][] {

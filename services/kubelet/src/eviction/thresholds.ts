@@ -1,5 +1,5 @@
 import { quantityValue, type ResourceList } from "@flotilla/api";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 
 /** The signals of eviction thresholds, with the node's condition for a shortage, and the resource's name in messages. */
 export const SIGNALS = {

@@ -1,6 +1,5 @@
 import type { Pod, Secret } from "@flotilla/api";
-import { formatGoDuration } from "@flotilla/api/protobuf/go-duration.ts";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, formatDuration, type Logger } from "@flotilla/base";
 import { defaultPullPolicy, parseImageReference, withDefaultTag } from "@flotilla/oci/reference.ts";
 import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { KeyedBackoff } from "../actions/backoff.ts";
@@ -111,7 +110,7 @@ export class ImageManager {
     this.backoff.forget(key);
     this.failures.delete(key);
     this.failed.delete(key);
-    const took = formatGoDuration(Math.round(clock.monotonic() - began_ms) * 1e6);
+    const took = formatDuration(Math.round(clock.monotonic() - began_ms));
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
     const present = await this.ports.runtime.listImages().then(
       (images) => new Set([found.id, ...images.map(({ id }) => id)]),

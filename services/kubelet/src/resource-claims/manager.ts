@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Container, type ContainerStatus, type Pod, type ResourceClaim, ResourceClaims, ResourceSlices } from "@flotilla/api";
-import type { Clock, Logger, Timer } from "@flotilla/base";
+import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Claim, Device } from "@flotilla/rpc/gen/dra/v1/api.ts";
 import { Checkpoint } from "../checkpoint.ts";
@@ -39,7 +39,7 @@ export class ClaimManager {
   private readonly claims: Map<string, Prepared>;
   private readonly drivers = new Map<string, ClaimDriver>();
   /** Calls run one after another, since several pods may share a claim. */
-  private last: Promise<unknown> = Promise.resolve();
+  private readonly mutex = new Mutex();
 
   constructor(ports: ClaimManager["ports"], root: string, nodeName: string) {
     this.ports = ports;
@@ -97,13 +97,13 @@ export class ClaimManager {
 
   /** Resolves when all claims of the pod are prepared. @throws Error if one can't be prepared */
   async prepare(pod: Pod): Promise<void> {
-    if (claimNames(pod).size > 0) await this.inTurn(() => this.prepareAll(pod));
+    if (claimNames(pod).size > 0) await this.mutex.runExclusive(() => this.prepareAll(pod));
   }
 
   /** Returns the names under which the container runtime finds this container's devices. */
   async devicesOf(pod: Pod, container: Container): Promise<string[]> {
     if (claimNames(pod).size === 0) return [];
-    const claims = await this.inTurn(() => this.prepareAll(pod));
+    const claims = await this.mutex.runExclusive(() => this.prepareAll(pod));
     const devices = usesOf(pod, container).flatMap(({ name, gets }) =>
       Object.values(claims.get(name)?.devices ?? {}).flatMap((list) => (list ?? []).filter(gets)),
     );
@@ -140,7 +140,7 @@ export class ClaimManager {
 
   /** Takes back the devices of a pod whose containers have stopped. @throws Error if a driver can't do that yet */
   release(pod: string): Promise<void> {
-    return this.inTurn(async () => {
+    return this.mutex.runExclusive(async () => {
       const own = [...this.claims.values()].filter(({ pods }) => pods.includes(pod));
       for (const claim of own.filter(({ pods }) => pods.length > 1)) claim.pods = claim.pods.filter((uid) => uid !== pod);
       const last = own.filter(({ pods }) => pods.includes(pod));
@@ -202,12 +202,6 @@ export class ClaimManager {
 
   private save(): void {
     this.file.save([...this.claims.values()]);
-  }
-
-  private inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.last.then(work);
-    this.last = done.catch(() => {}); // the caller gets the error
-    return done;
   }
 }
 

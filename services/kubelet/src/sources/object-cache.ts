@@ -14,7 +14,7 @@ import {
   type VolumeAttachment,
   VolumeAttachments,
 } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
 /** How long an answer is shared. It is short, because a pod that starts after a change has to see it. */
@@ -90,10 +90,6 @@ export class ObjectCache {
       },
     );
     if (!last) return fetched;
-    const done = new AbortController();
-    const patience = sleep(this.clock, PATIENCE_MS, done.signal).then(() => last.object);
-    const answer = await Promise.race([fetched, patience]);
-    done.abort();
-    return answer;
+    return raceTimeout(this.clock, PATIENCE_MS, fetched, () => last.object);
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 
 /**
@@ -19,12 +19,9 @@ export class PodStarts {
       this.ended_ms = clock.monotonic();
     };
     call.then(forget, forget);
-    const over = new AbortController();
-    const late = sleep(clock, limit_ms, over.signal).then(() => {
+    return raceTimeout(clock, limit_ms, call, () => {
       throw new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
     });
-    late.catch(() => {}); // also rejects when the call has ended
-    return Promise.race([call, late]).finally(() => over.abort());
   }
 
   /** Whether a call still runs. Nobody waits for its result any more when the pod is synced again. */

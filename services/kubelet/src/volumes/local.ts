@@ -1,7 +1,7 @@
 // PersistentVolumes of the type `local`: a folder or a disk of one node.
 
 import { mkdir, realpath, stat } from "node:fs/promises";
-import { undefinedIfMissing } from "@flotilla/base";
+import { Mutex, undefinedIfMissing } from "@flotilla/base";
 import { countMountsAt } from "@flotilla/process/mount-points.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
@@ -17,14 +17,8 @@ export interface LocalVolume {
 
 const DEFAULT_FS_TYPE = "ext4";
 
-let lastTurn: Promise<unknown> = Promise.resolve();
-
-/** Pods that share a disk may start at the same time. Only one of them may format or enlarge it at a time, so they take turns. */
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  const turn = lastTurn.then(work);
-  lastTurn = turn.catch(() => {}); // the caller gets the error
-  return turn;
-}
+/** Pods that share a disk may start at the same time, but only one of them may format or resize it at a time. */
+const diskMutex = new Mutex();
 
 /**
  * Makes the volume's files available, and returns their folder. A missing folder isn't created, because an empty one would hide that a
@@ -56,7 +50,7 @@ export async function mountDisk(exec: Exec, { path, fsType, readOnly, mountOptio
     await exec(`mkfs.${type}`, [...(type.startsWith("ext") ? ["-F", "-m0"] : []), path]);
   };
   try {
-    await inTurn(format);
+    await diskMutex.runExclusive(format);
     // The mount can be written to even for a pod that only reads, since other pods may use the same file system.
     await exec("mount", ["-t", type, "-o", [...mountOptions, "defaults"].join(","), path, target]);
   } catch (error) {
@@ -76,9 +70,11 @@ export async function expandDisk(exec: Exec, { path, fsType }: Pick<LocalVolume,
   const type = fsType || DEFAULT_FS_TYPE;
   const [command, ...args] = expansionCommand(type, path, target);
   if (!command) throw new Error(`ResizeFS.Resize - resize of format ${type} is not supported for device ${path} mounted at ${target}`);
-  await inTurn(() => exec(command, args)).catch((error) => {
-    throw new Error(`resize of device ${path} failed: ${messageOf(error)}`);
-  });
+  await diskMutex
+    .runExclusive(() => exec(command, args))
+    .catch((error) => {
+      throw new Error(`resize of device ${path} failed: ${messageOf(error)}`);
+    });
 }
 
 /** Returns the program that enlarges a mounted file system and its arguments, or an empty list if there is none for this type. */

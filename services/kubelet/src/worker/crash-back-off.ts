@@ -1,6 +1,6 @@
 import type { Container, Pod } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
-import { goDuration, type KeyedBackoff } from "../actions/backoff.ts";
+import { type Clock, formatDuration } from "@flotilla/base";
+import type { KeyedBackoff } from "../actions/backoff.ts";
 import { containerHash } from "../cri/labels.ts";
 import { latest, type ObservedPod } from "../cri/observed.ts";
 import { StartError } from "../errors.ts";
@@ -50,7 +50,7 @@ export function checkBackoff(
   const finished_ms = ended_ms || kit.clock.now();
   if (kit.restarts.remaining_ms(key, finished_ms, kit.clock.now()) > 0) {
     emit("Warning", "BackOff", `Back-off restarting failed container ${container.name} in pod ${describePod(pod)}`);
-    const delay = goDuration(kit.restarts.delay_ms(key));
+    const delay = formatDuration(Math.round(kit.restarts.delay_ms(key) / 1000) * 1000);
     throw new StartError("CrashLoopBackOff", `back-off ${delay} restarting failed container=${container.name} pod=${describePod(pod)}`);
   }
   kit.restarts.next(key, finished_ms);

@@ -1,5 +1,5 @@
 import type { Container, Pod } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { raceTimeout } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound, messageOf } from "../errors.ts";
 import { allContainers, initContainers, isSidecar } from "../pods/pod.ts";
@@ -25,7 +25,7 @@ export async function killContainer(
   kit.events.emit(pod, "Normal", "Killing", message ?? `Stopping container ${observed.name}`, container);
   const end_ms = kit.clock.monotonic() + grace_s * 1000;
   if (container?.lifecycle?.preStop && grace_s > 0 && observed.state === "running") await preStop(kit, pod, container, observed, grace_s);
-  if (turn) await within(kit.clock, turn, end_ms - kit.clock.monotonic());
+  if (turn) await raceTimeout(kit.clock, end_ms - kit.clock.monotonic(), turn);
   const left_s = Math.ceil((end_ms - kit.clock.monotonic()) / 1000);
   const timeout_s = grace_s === 0 ? 0 : Math.max(left_s, Math.min(GRACE_MIN_S, grace_s));
   try {
@@ -35,13 +35,6 @@ export async function killContainer(
   }
 }
 
-/** Waits for something, but at most for `limit_ms`. */
-async function within(clock: Clock, work: Promise<unknown>, limit_ms: number): Promise<void> {
-  const done = new AbortController();
-  await Promise.race([work, sleep(clock, Math.max(0, limit_ms), done.signal)]);
-  done.abort();
-}
-
 async function preStop(kit: StopKit, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
   const podIP = kit.podCache.peek(pod.metadata.uid!)?.sandboxes[0]?.ips[0] ?? kit.node.hostIPs()[0]!;
   const target = { pod, container, containerId: observed.id, podIP };
@@ -49,7 +42,7 @@ async function preStop(kit: StopKit, pod: Pod, container: Container, observed: O
     kit.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
     kit.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: messageOf(error) });
   });
-  await within(kit.clock, hook, grace_s * 1000);
+  await raceTimeout(kit.clock, grace_s * 1000, hook);
 }
 
 /**

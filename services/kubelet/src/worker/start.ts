@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Container, EphemeralContainer, Pod, Secret, Service } from "@flotilla/api";
+import { raceAbort } from "@flotilla/base";
 import type * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
 import { containerConfig } from "../containers/container-config.ts";
 import { hostnameOf, hostsFile } from "../containers/hosts.ts";
@@ -71,20 +72,6 @@ export async function startContainer(
     return id;
   });
   if (container.lifecycle?.postStart) await postStart(kit, pod, container, containerId, context, emit);
-}
-
-/**
- * Waits for something that may take minutes, such as a postStart hook. Rejects as soon as the signal aborts, so that a pod can be
- * deleted in the meantime.
- */
-async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  const waiting = new AbortController();
-  const aborted = new Promise<never>((_, reject) => {
-    const abort = () => reject(new Error("the pod is being ended"));
-    if (signal.aborted) abort();
-    signal.addEventListener("abort", abort, { signal: waiting.signal });
-  });
-  return Promise.race([aborted, work]).finally(() => waiting.abort());
 }
 
 type Emit = (type: "Normal" | "Warning", reason: string, message: string) => void;
@@ -183,9 +170,10 @@ async function postStart(kit: StopKit, pod: Pod, container: Container, id: strin
   const podIP = context.podIPs[0] ?? kit.node.hostIPs()[0]!;
   try {
     const hook = runHook(kit, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, context.signal);
-    await unlessAborted(hook, context.signal);
+    // The hook may take minutes, and the pod may be deleted in the meantime.
+    await raceAbort(context.signal, hook);
   } catch (error) {
-    if (context.signal.aborted) throw error;
+    if (context.signal.aborted) throw new Error("the pod is being ended", { cause: error });
     emit("Warning", "FailedPostStartHook", "PostStartHook failed");
     const now = await kit.podCache.observe(pod.metadata.uid!);
     const running = now.containers.find((c) => c.id === id);

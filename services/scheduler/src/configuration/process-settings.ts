@@ -1,5 +1,5 @@
+import { parseDuration } from "@flotilla/base";
 import type { LeaderElectionFlags } from "@flotilla/client";
-import { parseDuration } from "@flotilla/process";
 import type { QueueBackoff } from "../queue.ts";
 import type { ConfigurationDocument } from "./document.ts";
 

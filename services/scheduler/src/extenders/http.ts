@@ -1,8 +1,7 @@
 import { request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
 import type { SecureContextOptions } from "node:tls";
-import { readJson } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration, readJson } from "@flotilla/base";
 import type { ExtenderDocument } from "../configuration/document.ts";
 import { createExtender, type Extender } from "./extender.ts";
 

@@ -1,5 +1,5 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration } from "@flotilla/base";
 import type { NetworkFault, PacketFaults } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { needs, refuses } from "../rules.ts";
 import { choice, duration, object } from "../schema.ts";

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Events } from "@flotilla/api";
-import { seededRandom, silentLogger } from "@flotilla/base";
+import { parseDuration, seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import { parseDuration } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Control } from "../../run/control.ts";
 import type { RequestPorts } from "../../watch/attempt.ts";

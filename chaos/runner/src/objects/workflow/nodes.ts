@@ -1,6 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration, rfc3339 } from "@flotilla/base";
 import { holds, type TaskResult } from "../../flow/branches.ts";
 import type { End, Place, Step, Work, WorkflowPlan } from "../../flow/plan.ts";
 import { isTrue } from "../../flow/status-check.ts";

@@ -1,5 +1,4 @@
-import { sleep } from "@flotilla/base";
-import { parseDuration } from "@flotilla/process";
+import { parseDuration, sleep } from "@flotilla/base";
 import type { Template } from "../../flow/types.ts";
 import { type FaultKind, NoTargetError, type Strike } from "../../kinds/fault-kind.ts";
 import { FAULT_KINDS } from "../../kinds/index.ts";

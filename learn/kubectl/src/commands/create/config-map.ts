@@ -1,7 +1,7 @@
 import { configKeyErrors } from "@flotilla/api/names.ts";
+import { toBase64 } from "@flotilla/base";
 import { CommandError } from "../../errors.ts";
 import { type CheckKey, readValues, SOURCE_FLAGS } from "../../flags/key-values.ts";
-import { toBase64 } from "../../print/base64.ts";
 import { quoted } from "../../print/go-text.ts";
 import { generator } from "./generator.ts";
 

@@ -1,10 +1,10 @@
 import type { KubeObject } from "@flotilla/api";
 import { configKeyErrors } from "@flotilla/api/names.ts";
+import { toBase64 } from "@flotilla/base";
 import { type Command, command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
 import { type CheckKey, readValues, SOURCE_FLAGS } from "../../flags/key-values.ts";
-import { toBase64 } from "../../print/base64.ts";
 import { quoted } from "../../print/go-text.ts";
 import { generator } from "./generator.ts";
 

@@ -1,5 +1,7 @@
 /** The functions of Go's templates, and the two that kubectl adds: exists and base64decode. */
+
 import { isObject } from "@flotilla/api";
+import { fromBase64 } from "@flotilla/base";
 import { printed, printf } from "../go-printf.ts";
 import { GoNumber, isTrue, numberOf, typeOf } from "../go-values.ts";
 import type { Value } from "./execute.ts";
@@ -230,7 +232,7 @@ function decoded(text: string): string {
   const padded = /^[A-Za-z0-9+/]*={0,2}$/.test(clean) && clean.length % 4 === 0;
   if (!padded)
     throw new Mistake(`base64 decode failed: illegal base64 data at input byte ${wrong < 0 ? clean.length - (clean.length % 4) : wrong}`);
-  return new TextDecoder().decode(Uint8Array.from(atob(clean), (char) => char.charCodeAt(0)));
+  return new TextDecoder().decode(fromBase64(clean));
 }
 
 const textOfAll = (values: readonly unknown[]): string => printed(values.map((value) => value ?? "<no value>"));

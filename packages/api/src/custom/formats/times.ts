@@ -1,3 +1,5 @@
+import { parseDuration } from "@flotilla/base";
+
 const DATE = /^(\d{4})-(\d\d)-(\d\d)$/;
 
 export function isDate(text: string): boolean {
@@ -14,8 +16,6 @@ export function isDateTime(text: string): boolean {
   return isDate(date) && TIME_OF_DAY.test(time);
 }
 
-/** Go's form, such as "1h30m" and "-1.5s". */
-const GO_DURATION = /^[+-]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
 /** Scala's form, such as "5 Days" and "1h 30 minutes", which has no fractions. */
 const SCALA_DURATION = /^\s*(?:\d+\s*[A-Za-zµ]+\s*)+$/;
 const UNIT = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk|(?:nano|micro|milli|sec|min|hour|day|week).*)$/i;
@@ -23,6 +23,6 @@ const UNIT = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk|(?:nano|micro|milli|sec|min|hour|
 export function isDuration(text: string): boolean {
   // Twenty digits are enough to see whether a number is too large.
   for (const [digits] of text.matchAll(/[1-9]\d{18,19}/g)) if (BigInt(digits) >= 2n ** 63n) return false;
-  if (GO_DURATION.test(text)) return true;
+  if (parseDuration(text) !== undefined) return true;
   return SCALA_DURATION.test(text) && [...text.matchAll(/[A-Za-zµ]+/g)].some(([unit]) => UNIT.test(unit));
 }

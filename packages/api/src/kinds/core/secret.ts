@@ -1,3 +1,4 @@
+import { fromBase64, toBase64 } from "@flotilla/base";
 import { bodyText, goKind, parseJson } from "../../decode/json.ts";
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
@@ -71,7 +72,7 @@ function validateRegistries(encoded: string | undefined, field: string, errors: 
   if (encoded === undefined) return errors.required(field);
   const refuse = (why: string) => errors.invalid(field, "<secret contents redacted>", why);
   try {
-    const value = parseJson(bodyText(Uint8Array.from(atob(encoded), (char) => char.charCodeAt(0))));
+    const value = parseJson(bodyText(fromBase64(encoded)));
     if (value !== null && !isObject(value)) refuse(`json: cannot unmarshal ${goKind(value)} into Go value of type map[string]interface {}`);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
@@ -87,7 +88,7 @@ function mergeStringData(secret: Secret): void {
   secret.data = { ...secret.data };
   for (const key of nulls) rememberNullBytes(secret.data, key);
   for (const [key, text] of Object.entries(stringData)) {
-    setMember(secret.data, key, btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("")));
+    setMember(secret.data, key, toBase64(new TextEncoder().encode(text)));
   }
   delete secret.stringData;
 }

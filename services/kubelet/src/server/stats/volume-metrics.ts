@@ -1,6 +1,6 @@
 import type { StatsFs } from "node:fs";
 import { statfs } from "node:fs/promises";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import type { MountedClaim } from "../../volumes/manager.ts";
 import type { Family } from "./exposition.ts";
 
@@ -50,12 +50,6 @@ export class VolumeMetrics {
         .finally(() => this.asked.delete(path));
       this.asked.set(path, question);
     }
-    const answered = new AbortController();
-    const late = sleep(this.clock, LIMIT_MS, answered.signal).then(() => undefined);
-    try {
-      return await Promise.race([question, late]);
-    } finally {
-      answered.abort();
-    }
+    return raceTimeout(this.clock, LIMIT_MS, question);
   }
 }

@@ -3,7 +3,7 @@
  * those of ParseStandard in github.com/robfig/cron v3. Times are in the time zone of the schedule.
  */
 
-import { parseGoDuration } from "../../../protobuf/go-duration.ts";
+import { parseDurationNanos } from "@flotilla/base";
 import { FACTORY_ZONE } from "./zone.ts";
 
 export class CronError extends Error {
@@ -112,16 +112,15 @@ export function isTimeZone(name: string): boolean {
   }
 }
 
-const DURATION = /^[+-]?(0|((\d+(\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h))+)$/;
 const DURATION_NANOS_MAX = 2 ** 63;
 
 function parseEvery(spec: string): number {
   const text = spec.slice("@every ".length);
-  const nanos = DURATION.test(text) ? parseGoDuration(text) : undefined;
-  if (nanos === undefined || Math.abs(nanos) > DURATION_NANOS_MAX) {
+  const nanos = parseDurationNanos(text);
+  if (nanos === undefined || Math.abs(Number(nanos)) > DURATION_NANOS_MAX) {
     throw new CronError(`failed to parse duration ${spec}: time: invalid duration ${JSON.stringify(text)}`);
   }
-  return Math.max(1, Math.floor(nanos / 1e9)) * 1000;
+  return Math.max(1, Number(nanos / 1_000_000_000n)) * 1000;
 }
 
 function parseField(text: string, bounds: Bounds): { values: Set<number>; any: boolean } {
