@@ -77,7 +77,7 @@ test("objects of somebody else are neither overwritten nor deleted", async () =>
   const at = { namespace: NAMESPACE };
   c.api.seed(Secrets, { metadata: { name: "math-ana", ...at }, data: { password: "eA==" } });
   // The template has no Service, so this one doesn't keep the cluster from being created.
-  c.api.seed(Services, { metadata: { name: "math-ben", ...at } });
+  c.api.seed(Services, { metadata: { name: "math-ben", ...at }, spec: {} });
   const secret = await c.api.get(Secrets, "math-ana", at);
   await c.run(2000);
   assert.deepEqual([...c.sets().keys()], ["math-ben"]);

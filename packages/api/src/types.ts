@@ -29,6 +29,24 @@ type LongField =
 
 export type Obj<T> = Wire<T> & { apiVersion?: string; kind?: string; metadata: ObjectMeta };
 
+/** The type of a namespaced kind. `_namespaced` is never set. It tells `Stored` that such objects have a namespace. */
+export type Namespaced<T> = T & { readonly _namespaced?: true };
+
+/** The type of a kind whose objects are invalid without a spec. The API server's decoder adds an empty one, as Go does. */
+export type WithSpec<T extends { spec?: unknown }> = T & { spec: NonNullable<T["spec"]> };
+
+/**
+ * An object that has an identity: a name, a uid and, if its kind is `Namespaced`, a namespace. Besides stored objects, these are the
+ * objects that validating admission sees and the kubelet's static pods.
+ */
+export type Identified<T = KubeObject> = T & { metadata: { name: string; uid: string } } & NamespaceOf<T>;
+
+/** An object that the API server has stored. Clients, informers and listers return this type. Write requests take the plain `T`. */
+export type Stored<T = KubeObject> = Identified<T> & { metadata: { resourceVersion: string; creationTimestamp: string } };
+
+// `string extends keyof T` holds for KubeObject, whose index signature says nothing about the scope.
+type NamespaceOf<T> = string extends keyof T ? unknown : "_namespaced" extends keyof T ? { metadata: { namespace: string } } : unknown;
+
 export type ObjectMeta = Wire<k8s.V1ObjectMeta>;
 export type OwnerReference = Wire<k8s.V1OwnerReference>;
 export type LabelSelector = Wire<k8s.V1LabelSelector>;

@@ -18,7 +18,7 @@ export function withTypeMeta<T>(type: ResourceType<T>, object: T): T & KubeObjec
 }
 
 /** Adds apiVersion and kind to an item of a list, since servers leave them out there. */
-export function typed<T>(type: ResourceType<T>, object: T): T {
+export function typed<T>(type: ResourceType<unknown>, object: T): T {
   const o = object as KubeObject;
   o.apiVersion ??= apiVersionOf(type);
   o.kind ??= type.kind;

@@ -1,7 +1,7 @@
-import { type KubeObject, type LabelSelector, matchesLabelSelector } from "@flotilla/api";
+import { type LabelSelector, matchesLabelSelector, type ObjectMeta, type Stored } from "@flotilla/api";
 import type { Lister } from "./informer.ts";
 
-export type IndexFunction<T> = (object: T) => string[];
+export type IndexFunction<T> = (object: Stored<T>) => string[];
 
 /** Returns "namespace/name", or only the name for a cluster-scoped object. */
 export function objectKey(meta: { name?: string; namespace?: string }): string {
@@ -21,9 +21,9 @@ const NAMESPACE = " namespace";
  * empty entries are removed.
  */
 export class Indexer<T> implements Lister<T> {
-  private readonly objects = new Map<string, T>();
+  private readonly objects = new Map<string, Stored<T>>();
   private readonly indexers = new Map<string, IndexFunction<T>>();
-  private readonly indexes = new Map<string, Map<string, Map<string, T>>>();
+  private readonly indexes = new Map<string, Map<string, Map<string, Stored<T>>>>();
 
   constructor() {
     this.addIndexer(NAMESPACE, (object) => [meta(object).namespace ?? ""]);
@@ -33,7 +33,7 @@ export class Indexer<T> implements Lister<T> {
   addIndexer(name: string, index: IndexFunction<T>): void {
     if (this.indexers.has(name)) return;
     this.indexers.set(name, index);
-    const entries = new Map<string, Map<string, T>>();
+    const entries = new Map<string, Map<string, Stored<T>>>();
     this.indexes.set(name, entries);
     for (const [key, object] of this.objects) insert(entries, index(object), key, object);
   }
@@ -46,11 +46,11 @@ export class Indexer<T> implements Lister<T> {
     return this.objects.keys();
   }
 
-  getByKey(key: string): T | undefined {
+  getByKey(key: string): Stored<T> | undefined {
     return this.objects.get(key);
   }
 
-  set(object: T): T | undefined {
+  set(object: Stored<T>): Stored<T> | undefined {
     const key = objectKey(meta(object));
     const old = this.remove(key);
     this.objects.set(key, object);
@@ -58,7 +58,7 @@ export class Indexer<T> implements Lister<T> {
     return old;
   }
 
-  remove(key: string): T | undefined {
+  remove(key: string): Stored<T> | undefined {
     const old = this.objects.get(key);
     if (old === undefined) return undefined;
     this.objects.delete(key);
@@ -73,25 +73,25 @@ export class Indexer<T> implements Lister<T> {
     return old;
   }
 
-  get(name: string, namespace?: string): T | undefined {
+  get(name: string, namespace?: string): Stored<T> | undefined {
     return this.objects.get(objectKey({ name, namespace }));
   }
 
-  list(filter: { namespace?: string; selector?: LabelSelector } = {}): T[] {
+  list(filter: { namespace?: string; selector?: LabelSelector } = {}): Stored<T>[] {
     const { namespace, selector } = filter;
     const candidates = namespace === undefined ? this.objects.values() : this.byIndex(NAMESPACE, namespace).values();
     const all = [...candidates];
     return selector ? all.filter((o) => matchesLabelSelector(selector, meta(o).labels)) : all;
   }
 
-  byIndex(index: string, key: string): T[] {
+  byIndex(index: string, key: string): Stored<T>[] {
     const entries = this.indexes.get(index);
     if (!entries) throw new Error(`no index named ${index}`);
     return [...(entries.get(key)?.values() ?? [])];
   }
 }
 
-const meta = (object: unknown) => (object as KubeObject).metadata;
+const meta = (object: { metadata: ObjectMeta }) => object.metadata;
 
 function insert<T>(entries: Map<string, Map<string, T>>, values: string[], key: string, object: T): void {
   for (const value of values) {

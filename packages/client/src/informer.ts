@@ -1,18 +1,18 @@
-import type { LabelSelector, ResourceType } from "@flotilla/api";
+import type { LabelSelector, ResourceType, Stored } from "@flotilla/api";
 import type { ReflectOptions } from "./reflector.ts";
 
 /** Reads from an informer's cache. The returned objects are shared and must not be changed. */
 export interface Lister<T> {
-  get(name: string, namespace?: string): T | undefined;
-  list(filter?: { namespace?: string; selector?: LabelSelector }): T[];
+  get(name: string, namespace?: string): Stored<T> | undefined;
+  list(filter?: { namespace?: string; selector?: LabelSelector }): Stored<T>[];
   /** Returns the objects under `key` in an index that was defined with InformerOptions.indexers. */
-  byIndex(index: string, key: string): T[];
+  byIndex(index: string, key: string): Stored<T>[];
 }
 
 export interface EventHandler<T> {
-  add?(object: T): void;
-  update?(object: T, old: T): void;
-  delete?(object: T): void;
+  add?(object: Stored<T>): void;
+  update?(object: Stored<T>, old: Stored<T>): void;
+  delete?(object: Stored<T>): void;
 }
 
 export interface Informer<T> {
@@ -28,7 +28,7 @@ export interface Informer<T> {
 }
 
 export interface InformerOptions<T> extends ReflectOptions {
-  indexers?: Record<string, (object: T) => string[]>;
+  indexers?: Record<string, (object: Stored<T>) => string[]>;
 }
 
 /** Creates informers. Callers that ask for the same resource and filter share one. */

@@ -1,4 +1,4 @@
-import { isExpired, type KubeObject, type ResourceType } from "@flotilla/api";
+import { isExpired, type ResourceType, type Stored } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "./client.ts";
 
@@ -25,8 +25,8 @@ export interface ReflectOptions extends Filter {
 
 /** Receives the objects that a reflector reads. */
 export interface Sink<T> {
-  replace(items: T[]): void;
-  apply(type: "ADDED" | "MODIFIED" | "DELETED", object: T): void;
+  replace(items: Stored<T>[]): void;
+  apply(type: "ADDED" | "MODIFIED" | "DELETED", object: Stored<T>): void;
 }
 
 const PAGE_ITEMS = 1_000;
@@ -76,7 +76,7 @@ export async function reflect<T>(
         if (event.type === "BOOKMARK") version = event.resourceVersion;
         else {
           sink.apply(event.type, event.object);
-          version = (event.object as KubeObject).metadata.resourceVersion ?? version;
+          version = event.object.metadata.resourceVersion ?? version;
         }
       }
       backoff.reset("");
@@ -99,7 +99,7 @@ export async function reflect<T>(
 }
 
 async function listAll<T>(client: ApiClient, type: ResourceType<T>, filter: Filter, from: string, sink: Sink<T>, signal: AbortSignal) {
-  const items: T[] = [];
+  const items: Stored<T>[] = [];
   // A list from the server's cache cannot be paged, so the first list comes as a whole.
   const limit = from === "0" ? undefined : PAGE_ITEMS;
   let page = await client.list(type, { ...filter, resourceVersion: from, limit, signal });

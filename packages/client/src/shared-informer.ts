@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceType } from "@flotilla/api";
+import type { ResourceType, Stored } from "@flotilla/api";
 import { deferred } from "@flotilla/base";
 import { Indexer, objectKey } from "./indexer.ts";
 import type { EventHandler, Informer, InformerOptions, Lister } from "./informer.ts";
@@ -45,7 +45,7 @@ export class SharedInformer<T> implements Informer<T> {
     if (this.state !== "new") return;
     this.state = "started";
     const { indexers: _, ...options } = this.options;
-    const sink = { replace: (items: T[]) => this.replace(items), apply: this.apply };
+    const sink = { replace: (items: Stored<T>[]) => this.replace(items), apply: this.apply };
     reflect(this.ports, this.type, options, sink, signal).catch((error) =>
       this.ports.log.error("reflector stopped", { resource: this.type.resource, error }),
     );
@@ -59,10 +59,10 @@ export class SharedInformer<T> implements Informer<T> {
     return this.firstList.promise;
   }
 
-  private replace(items: T[]): void {
+  private replace(items: Stored<T>[]): void {
     const gone = new Set(this.store.keys());
     for (const item of items) {
-      gone.delete(objectKey((item as KubeObject).metadata));
+      gone.delete(objectKey(item.metadata));
       this.upsert(item);
     }
     for (const key of gone) this.drop(key);
@@ -71,14 +71,14 @@ export class SharedInformer<T> implements Informer<T> {
     this.firstList.resolve();
   }
 
-  private readonly apply = (type: "ADDED" | "MODIFIED" | "DELETED", object: T): void => {
-    if (type === "DELETED") this.drop(objectKey((object as KubeObject).metadata), object);
+  private readonly apply = (type: "ADDED" | "MODIFIED" | "DELETED", object: Stored<T>): void => {
+    if (type === "DELETED") this.drop(objectKey(object.metadata), object);
     else this.upsert(object);
   };
 
-  private upsert(object: T): void {
-    const meta = (object as KubeObject).metadata;
-    const known = (this.store.getByKey(objectKey(meta)) as KubeObject | undefined)?.metadata;
+  private upsert(object: Stored<T>): void {
+    const meta = object.metadata;
+    const known = this.store.getByKey(objectKey(meta))?.metadata;
     if (known && known.resourceVersion === meta.resourceVersion) return;
     // The object was deleted and created again between two lists, so handlers get both a delete and an add.
     if (known && known.uid !== meta.uid) this.drop(objectKey(meta));
@@ -86,7 +86,7 @@ export class SharedInformer<T> implements Informer<T> {
     for (const h of this.handlers) this.call(() => (old === undefined ? h.add?.(object) : h.update?.(object, old)));
   }
 
-  private drop(key: string, last?: T): void {
+  private drop(key: string, last?: Stored<T>): void {
     const old = this.store.remove(key);
     if (old === undefined) return;
     for (const h of this.handlers) this.call(() => h.delete?.(last ?? old));

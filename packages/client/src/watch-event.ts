@@ -1,4 +1,4 @@
-import { ApiError, apiError, type KubeObject, type Status } from "@flotilla/api";
+import { ApiError, apiError, type KubeObject, type Status, type Stored } from "@flotilla/api";
 import type { WatchEvent } from "./client.ts";
 
 /** Converts a watch event from its wire format. @throws ApiError with the Status that an ERROR event carries */
@@ -9,7 +9,7 @@ export function decodeEvent<T>(type: string, object: unknown): WatchEvent<T> {
     case "ADDED":
     case "MODIFIED":
     case "DELETED":
-      return { type, object: object as T };
+      return { type, object: object as Stored<T> };
     case "ERROR":
       throw new ApiError(object as Status);
     default:

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Deployment, Jobs, type KubeObject, matchesLabelSelector, type Pod } from "@flotilla/api";
+import { type Deployment, Jobs, type KubeObject, matchesLabelSelector, type Pod, type Stored } from "@flotilla/api";
 import { type EventHandler, Indexer } from "@flotilla/client";
 import { controllerKey, keyEvents, keysAround, ownKey } from "./event-keys.ts";
 
-const pod = (name: string, metadata: object = {}): Pod => ({ metadata: { name, namespace: "a", ...metadata } });
+const pod = (name: string, metadata: object = {}) => ({ metadata: { name, namespace: "a", ...metadata } }) as Stored<Pod>;
 const ownedBy = (kind: string, name: string, apiVersion = "batch/v1") => ({
   ownerReferences: [{ apiVersion, kind, name, uid: name, controller: true }],
 });
@@ -28,10 +28,13 @@ function rig() {
 
 test("an event yields the object's own key, its owner's key, or the keys of all objects that select it", () => {
   const spec = { selector: { matchLabels: { app: "web" } }, template: {} };
-  const web: Deployment = { metadata: { name: "web", namespace: "a" }, spec };
+  const web = {
+    metadata: { name: "web", namespace: "a", uid: "w", resourceVersion: "1", creationTimestamp: "" },
+    spec,
+  } satisfies Stored<Deployment>;
   const deployments = new Indexer<Deployment>();
   deployments.set(web);
-  deployments.set({ ...web, metadata: { name: "web", namespace: "b" } });
+  deployments.set({ ...web, metadata: { ...web.metadata, namespace: "b" } });
   const selecting = keysAround(deployments, ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
     matchesLabelSelector(spec?.selector, metadata.labels),
   );

@@ -2,7 +2,7 @@ import { createSecureContext } from "node:tls";
 import { EndpointSlices, type Ingress, IngressClasses, Ingresses, isOwnIngress, type KubeObject, Secrets, Services } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, createEventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { type EventSource, ownKey, Reconciler } from "@flotilla/controller";
 import { createAuthority, issue } from "@flotilla/pki";
 import { BY_SERVICE, createEndpoints, serviceOfSlice } from "./endpoints.ts";
 import { GatewayController } from "./gateway/controller.ts";
@@ -109,9 +109,11 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
     },
   });
   const telling = new Reconciler(base, { name: "events", reconcile: async () => teller.tell(problems) });
-  for (const informer of [ingresses, classes, services, secrets]) {
-    tables.watch<unknown>(informer, () => TABLE, { settle_ms: SETTLE_MS });
-  }
+  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { settle_ms: SETTLE_MS });
+  rebuildOn(ingresses);
+  rebuildOn(classes);
+  rebuildOn(services);
+  rebuildOn(secrets);
 
   const status = new Reconciler(base, {
     name: "status",

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PersistentVolumeClaims, Pods, StorageClasses } from "@flotilla/api";
+import { PersistentVolumeClaims, type Pod, Pods, StorageClasses, type Stored } from "@flotilla/api";
 import { PreBinds } from "./pre-binds.ts";
 import { asks, setUp } from "./testing/rig.ts";
 
-const pod = { metadata: { uid: "a" } };
+const pod = { metadata: { uid: "a" } } as Stored<Pod>;
 
 test("a victim that waits for its volume loses its room, but isn't deleted", async (t) => {
   const s = setUp(t);

@@ -10,7 +10,7 @@ function setup() {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const recorder = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
-  const [pod] = api.seed<Pod>(Pods, { metadata: { name: "a", namespace: "ns" } });
+  const [pod] = api.seed<Pod>(Pods, { metadata: { name: "a", namespace: "ns" } } as Pod);
   const events = () => api.all(Events).map((e) => [e.involvedObject.name, e.reason, e.message, e.count]);
   return { clock, api, recorder, pod: pod!, events };
 }

@@ -5,8 +5,10 @@ import {
   bindingProblem,
   boundPod,
   type KubeObject,
+  type Pod,
   type ResourceDefinition,
   type ResourceType,
+  type Stored,
   type WriteContext,
 } from "@flotilla/api";
 import { type Clock, type Random, randomName, seededRandom, uuid } from "@flotilla/base";
@@ -57,13 +59,13 @@ export class FakeApiClient implements ApiClient {
   }
 
   /** Stores objects including their status, as if they had always existed. */
-  seed<T>(type: ResourceType<T>, ...objects: T[]): T[] {
+  seed<T>(type: ResourceType<T>, ...objects: T[]): Stored<T>[] {
     return objects.map((object) => {
       const def = definitionOf(type);
       const copy = received(def, object);
       if (type.namespaced && !copy.metadata.namespace) throw new Error(`${type.kind} ${copy.metadata.name} needs a namespace`);
       const stored = seeded(def, copy, this.context(copy.metadata.namespace));
-      return structuredClone(this.add(type, stored)) as T;
+      return structuredClone(this.add(type, stored)) as Stored<T>;
     });
   }
 
@@ -76,9 +78,9 @@ export class FakeApiClient implements ApiClient {
     return this.calls.react(verb, resource, fn);
   }
 
-  all<T>(type: ResourceType<T>, namespace?: string): T[] {
+  all<T>(type: ResourceType<T>, namespace?: string): Stored<T>[] {
     const objects = this.collection(type).all();
-    return objects.filter((o) => namespace === undefined || o.metadata.namespace === namespace).map((o) => structuredClone(o) as T);
+    return objects.filter((o) => namespace === undefined || o.metadata.namespace === namespace).map((o) => structuredClone(o) as Stored<T>);
   }
 
   writes(resource?: string): FakeAction[] {
@@ -98,16 +100,16 @@ export class FakeApiClient implements ApiClient {
     for (const { hub } of this.collections.values()) hub.compact(this.version);
   }
 
-  async get<T>(type: ResourceType<T>, name: string, options: GetOptions = {}): Promise<T> {
+  async get<T>(type: ResourceType<T>, name: string, options: GetOptions = {}): Promise<Stored<T>> {
     const { namespace, subresource } = options;
     const { answer } = this.calls.record({ verb: "get", resource: type.resource, subresource, namespace, name });
     const stored = answer ?? this.must(type, name, namespace);
-    return structuredClone((subresource === "scale" && !answer ? scaleViewOf(type).get(stored as KubeObject) : stored) as T);
+    return structuredClone((subresource === "scale" && !answer ? scaleViewOf(type).get(stored as KubeObject) : stored) as Stored<T>);
   }
 
   async list<T>(type: ResourceType<T>, options: ListOptions = {}): Promise<ObjectList<T>> {
     this.calls.record({ verb: "list", resource: type.resource, namespace: options.namespace });
-    return { resourceVersion: String(this.version), items: this.select(type, options) as T[] };
+    return { resourceVersion: String(this.version), items: this.select(type, options) as Stored<T>[] };
   }
 
   async *watch<T>(type: ResourceType<T>, options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>> {
@@ -118,7 +120,7 @@ export class FakeApiClient implements ApiClient {
     const shown = new Set(this.select(type, options).map((o) => objectKey(o.metadata)));
     const matches = matcherOf(type, options);
     const events = this.collection(type).hub.follow(from, options.signal);
-    if (fresh) for (const object of this.select(type, options)) yield { type: "ADDED", object: object as T };
+    if (fresh) for (const object of this.select(type, options)) yield { type: "ADDED", object: object as Stored<T> };
     for await (const event of events) {
       if (event.type === "BOOKMARK") continue;
       const key = objectKey(event.object.metadata);
@@ -134,7 +136,7 @@ export class FakeApiClient implements ApiClient {
     }
   }
 
-  async create<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<T> {
+  async create<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<Stored<T>> {
     const def = definitionOf(type);
     const copy = received(def, object);
     if (type.namespaced) copy.metadata.namespace = options.namespace ?? copy.metadata.namespace;
@@ -142,34 +144,34 @@ export class FakeApiClient implements ApiClient {
       throw apiError("MethodNotAllowed", "the server does not allow this method on the requested resource");
     const { namespace, name } = copy.metadata;
     const { answer } = this.calls.record({ verb: "create", resource: type.resource, namespace, name, body: structuredClone(copy) });
-    return structuredClone((answer ?? this.add(type, created(def, copy, this.context(namespace)))) as T);
+    return structuredClone((answer ?? this.add(type, created(def, copy, this.context(namespace)))) as Stored<T>);
   }
 
-  update<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<T> {
-    return this.replace(type, object as KubeObject, options.subresource, options.namespace) as Promise<T>;
+  update<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<Stored<T>> {
+    return this.replace(type, object as KubeObject, options.subresource, options.namespace) as Promise<Stored<T>>;
   }
 
-  updateStatus<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<T> {
-    return this.replace(type, object as KubeObject, "status", options.namespace) as Promise<T>;
+  updateStatus<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<Stored<T>> {
+    return this.replace(type, object as KubeObject, "status", options.namespace) as Promise<Stored<T>>;
   }
 
-  async patch<T>(type: ResourceType<T>, name: string, patch: Patch, options: PatchOptions = {}): Promise<T> {
+  async patch<T>(type: ResourceType<T>, name: string, patch: Patch, options: PatchOptions = {}): Promise<Stored<T>> {
     const { namespace, subresource } = options;
     const { answer } = this.calls.record({ verb: "patch", resource: type.resource, subresource, namespace, name, body: patch.body });
-    if (answer) return structuredClone(answer as T);
+    if (answer) return structuredClone(answer as Stored<T>);
     const def = definitionOf(type);
     const old = patch.type === "apply" ? this.find(type, name, namespace) : this.must(type, name, namespace);
     const context = this.context(namespace);
     const next = patched(def, old, patch, options, context.now_ms);
-    if (!old) return structuredClone(this.add(type, created(def, next, context)) as T);
-    return structuredClone(this.write(type, updated(def, next, old, context, subresource)) as T);
+    if (!old) return structuredClone(this.add(type, created(def, next, context)) as Stored<T>);
+    return structuredClone(this.write(type, updated(def, next, old, context, subresource)) as Stored<T>);
   }
 
   async createSubresource<R = KubeObject>(
     type: ResourceType<unknown>,
     name: string,
     subresource: string,
-    body: any,
+    body: unknown,
     options: WriteOptions = {},
   ): Promise<R> {
     const { namespace } = options;
@@ -177,10 +179,13 @@ export class FakeApiClient implements ApiClient {
     if (answer) return answer as R;
     const old = this.must(type, name, namespace);
     if (subresource === "binding") {
-      const problem = bindingProblem(old as any);
+      const pod = old as Pod;
+      const binding = body as KubeObject & { target: { name: string } };
+      const problem = bindingProblem(pod);
       if (problem) throw apiError("Conflict", problem);
-      this.collection(type).put(boundPod(old as any, body, body.target.name, this.clock.now()) as KubeObject);
-    } else if (subresource === "eviction") this.remove(type, old, body?.deleteOptions ?? {});
+      this.collection(type).put(boundPod(pod, binding, binding.target.name, this.clock.now()));
+    } else if (subresource === "eviction")
+      this.remove(type, old, (body as { deleteOptions?: DeleteOptions } | undefined)?.deleteOptions ?? {});
     else if (subresource === "token") return { status: { token: `token-of-${namespace}-${name}` } } as R;
     else throw apiError("NotFound", `${type.resource}/${subresource} not found`);
     return body as R;

@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceType } from "@flotilla/api";
+import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random } from "@flotilla/base";
 import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
@@ -37,7 +37,7 @@ export function createGrpcClient(ports: GrpcPorts, config: ClientConfig): ApiCli
   return {
     get: <T>(type: ResourceType<T>, name: string, options: GetOptions = {}) => {
       const request = { ref: ref(type, options.namespace, name, options.subresource), resourceVersion: options.resourceVersion ?? "" };
-      return one<T>(callUnary(call, true, ApiService.get, request, options.signal));
+      return one<Stored<T>>(callUnary(call, true, ApiService.get, request, options.signal));
     },
     list: async <T>(type: ResourceType<T>, options: ListOptions = {}) => {
       const request = {
@@ -47,7 +47,7 @@ export function createGrpcClient(ports: GrpcPorts, config: ClientConfig): ApiCli
         continue: options.continue ?? "",
       };
       const reply = await callUnary(call, true, ApiService.list, request, options.signal);
-      const items = reply.items.map((bytes) => typed(type, decode<T>(bytes)));
+      const items = reply.items.map((bytes) => typed(type, decode<Stored<T>>(bytes)));
       return { resourceVersion: reply.resourceVersion, ...(reply.continue ? { continue: reply.continue } : {}), items };
     },
     watch: (type, options = {}) => {

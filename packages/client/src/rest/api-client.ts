@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceType } from "@flotilla/api";
+import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, DeleteOptions, ListOptions, WriteOptions } from "../client.ts";
 import { deleteBody, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
@@ -11,7 +11,7 @@ import { restWatch } from "./watch.ts";
 
 interface WireList<T> {
   metadata?: { resourceVersion?: string; continue?: string };
-  items?: T[] | null;
+  items?: Stored<T>[] | null;
 }
 
 /** Creates an ApiClient that uses the Kubernetes REST API, for foreign API servers and those behind a load balancer. */
@@ -27,7 +27,7 @@ export function createRestClient(
     const name = method === "POST" ? undefined : meta.name;
     const path = resourcePath(type, options.namespace ?? meta?.namespace, name, options.subresource);
     const parameters = query({ fieldManager: options.fieldManager ?? manager });
-    return callRest<T>(rest, { method, path: path + parameters, body: withTypeMeta(type, object), signal: options.signal });
+    return callRest<Stored<T>>(rest, { method, path: path + parameters, body: withTypeMeta(type, object), signal: options.signal });
   };
 
   return {

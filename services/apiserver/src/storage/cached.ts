@@ -33,6 +33,7 @@ import type {
   ServiceAccount,
   ServiceCIDR,
   StorageClass,
+  Stored,
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
   ValidatingWebhookConfiguration,
@@ -109,13 +110,13 @@ export interface CacheReader {
 }
 
 /** Returns the objects of a kind in a namespace, sorted by name. With "" as the namespace, returns those of all namespaces. */
-export function cachedObjects<K extends keyof Kinds>(store: Pick<CacheReader, "cache">, resource: K, namespace = ""): Kinds[K][] {
+export function cachedObjects<K extends keyof Kinds>(store: Pick<CacheReader, "cache">, resource: K, namespace = ""): Stored<Kinds[K]>[] {
   const cache = store.cache(resource);
   // In most clusters, most of these kinds have no objects.
   if (cache.size === 0) return [];
   const prefix = folderPrefix(resource, namespace);
   const entries = RESTRICTING.has(resource) ? cache.scan(prefix) : cache.readable(prefix);
-  return Array.from(entries, ({ object }) => object as Kinds[K]);
+  return Array.from(entries, ({ object }) => object as Stored<Kinds[K]>);
 }
 
 /** Returns the object with this name, or undefined if there is none. For cluster-scoped kinds, the namespace is "". */
@@ -124,8 +125,8 @@ export function cachedObject<K extends keyof Kinds>(
   resource: K,
   namespace: string,
   name: string,
-): Kinds[K] | undefined {
-  return store.cache(resource).get(folderPrefix(resource, namespace) + name)?.object as Kinds[K] | undefined;
+): Stored<Kinds[K]> | undefined {
+  return store.cache(resource).get(folderPrefix(resource, namespace) + name)?.object as Stored<Kinds[K]> | undefined;
 }
 
 /**
@@ -143,10 +144,10 @@ export function cachedChanges<K extends keyof Kinds>(
       const cache = store.cache(resource);
       return cache.subscribe(cache.lastRevision, ({ type, entry, previous }) => {
         if (key !== undefined && entry.key !== key) return;
-        const object = entry.object as Kinds[K];
+        const object = entry.object as Stored<Kinds[K]>;
         if (type === "ADDED") handler.add?.(object);
         else if (type === "DELETED") handler.delete?.(object);
-        else handler.update?.(object, previous!.object as Kinds[K]);
+        else handler.update?.(object, previous!.object as Stored<Kinds[K]>);
       });
     },
   };
@@ -162,5 +163,5 @@ export function cachedEvents<K extends keyof Kinds>(store: Pick<CacheReader, "ca
   };
 }
 
-export const cachedNamespace = (store: Pick<CacheReader, "cache">, name: string): Namespace | undefined =>
+export const cachedNamespace = (store: Pick<CacheReader, "cache">, name: string): Stored<Namespace> | undefined =>
   cachedObject(store, "namespaces", "", name);

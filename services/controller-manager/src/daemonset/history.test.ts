@@ -12,7 +12,7 @@ const set = (image: string, revisionHistoryLimit = 10): DaemonSet => {
   } as DaemonSet;
 };
 const past = (image: string, revision: number): ControllerRevision => ({ ...planHistory(set(image), [], []).create!, revision });
-const pod = (image: string): Pod => ({ metadata: { name: image, labels: { [HASH_LABEL]: hashOf(set(image)) } } }) as Pod;
+const pod = (image: string): Pod => ({ metadata: { name: image, labels: { [HASH_LABEL]: hashOf(set(image)) } }, spec: { containers: [] } });
 
 test("a new template creates a revision, and one that is used again becomes the newest", () => {
   const first = planHistory(set("a"), [], []).create!;

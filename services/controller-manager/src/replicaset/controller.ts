@@ -88,7 +88,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
  * Returns the pods of all ReplicaSets with the same owner. A Deployment has several of them during a rollout. As upstream, a ReplicaSet
  * without an owner has no related pods, so it deletes its youngest pods even if older ones share a node.
  */
-function relatedPods(set: ReplicaSet, sets: Lister<Pick<KubeObject, "metadata">>, pods: Lister<Pod>): Pod[] {
+function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Pod[] {
   const owner = controllerOf(set)?.uid;
   const siblings = owner ? sets.byIndex("controller", owner) : [];
   return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid!));

@@ -12,6 +12,7 @@ import {
   quotaUsage,
   type ResourceQuota,
   ResourceQuotas,
+  type ResourceType,
 } from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
@@ -96,7 +97,7 @@ function world(random: Random) {
   };
   const remove = async () => {
     const [type, name] =
-      pick(
+      pick<readonly [ResourceType, string]>(
         ...c.api.all(Pods).map((o) => [Pods, o.metadata.name!] as const),
         ...c.api.all(ConfigMaps).map((o) => [ConfigMaps, o.metadata.name!] as const),
       ) ?? [];
@@ -122,7 +123,7 @@ function world(random: Random) {
     other = startControllers([startResourceQuotaController], {}, c);
   };
   const steps: Record<string, () => unknown> = {
-    admit: () => admit(pick(Pods, ConfigMaps)),
+    admit: () => admit(pick<ResourceType>(Pods, ConfigMaps)),
     "admit while something goes": () => admit(Pods, pick(remove, end)),
     "admit while managers change": () => admit(Pods, second),
     remove,

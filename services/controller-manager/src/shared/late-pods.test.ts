@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ControllerRevisions, DaemonSets, type Node, Nodes, Pods, type ResourceType, StatefulSets } from "@flotilla/api";
+import { ControllerRevisions, DaemonSets, type Node, Nodes, Pods, type ResourceType, StatefulSets, type Stored } from "@flotilla/api";
 import type { GetOptions, WatchOptions } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
@@ -19,7 +19,7 @@ class LateWatches extends FakeApiClient {
     }
   }
 
-  override async get<T>(type: ResourceType<T>, name: string, options?: GetOptions): Promise<T> {
+  override async get<T>(type: ResourceType<T>, name: string, options?: GetOptions): Promise<Stored<T>> {
     if (type.resource === ControllerRevisions.resource) {
       this.caughtUp.resolve();
       await new Promise(setImmediate);

@@ -236,10 +236,10 @@ test("a claim to which somebody has appended an owner is left as it is", () => {
   set.metadata.uid = "set";
   const pod = { metadata: { name: "db-0", uid: "pod" } } as Pod;
   const backup = { apiVersion: "v1", kind: "ConfigMap", name: "backup", uid: "backup" };
-  const owners = planClaimOwners(set, pod, { metadata: { ownerReferences: [backup] } })!;
+  const owners = planClaimOwners(set, pod, { metadata: { ownerReferences: [backup] }, spec: {} })!;
   assert.deepEqual(
     owners.map(({ uid }) => uid),
     ["backup", "set"],
   );
-  assert.equal(planClaimOwners(set, pod, { metadata: { ownerReferences: owners.toReversed() } }), undefined);
+  assert.equal(planClaimOwners(set, pod, { metadata: { ownerReferences: owners.toReversed() }, spec: {} }), undefined);
 });

@@ -6,7 +6,7 @@ import { startVolumeExpander } from "./controller.ts";
 
 test("each expansion of a claim is reported, and the claim is left to the external resizer", async () => {
   const c = startControllers([startVolumeExpander]);
-  c.api.seed(PersistentVolumes, { metadata: { name: "v", annotations: { [PROVISIONED_BY]: "example.com/disks" } } });
+  c.api.seed(PersistentVolumes, { metadata: { name: "v", annotations: { [PROVISIONED_BY]: "example.com/disks" } }, spec: {} });
   c.api.seed(PersistentVolumeClaims, {
     metadata: { name: "data", namespace: "n" },
     spec: { accessModes: ["ReadWriteOnce"], volumeName: "v", resources: { requests: { storage: "1Gi" } } },

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { ContainerStatus, Pod, PodStatus } from "@flotilla/api";
 import { asEnded } from "./ended.ts";
 
-const pod: Pod = { metadata: { name: "p" } };
+const pod: Pod = { metadata: { name: "p" }, spec: { containers: [] } };
 const waiting = (name: string) => ({ name, state: { waiting: { reason: "Any" } } }) as ContainerStatus;
 const done = (name: string) => ({ name, state: { terminated: { exitCode: 0, reason: "Completed" } } }) as ContainerStatus;
 

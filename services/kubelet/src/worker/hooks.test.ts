@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
+import type { Pod, Stored } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
 import { type Hook, runHook } from "./hooks.ts";
 
@@ -16,7 +17,7 @@ async function world(t: TestContext) {
   t.after(() => server.close());
   const reasons: string[] = [];
   const kit = { events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) } };
-  const target = { pod: { metadata: {} }, container: { name: "c" }, containerId: "id", podIP: "127.0.0.1" };
+  const target = { pod: { metadata: {} } as Stored<Pod>, container: { name: "c" }, containerId: "id", podIP: "127.0.0.1" };
   const run = (hook: Hook) => runHook(kit as never, hook, target, 60_000);
   return { port: (server.address() as AddressInfo).port, requests, reasons, run };
 }
@@ -34,7 +35,12 @@ test("a hook with tcpSocket fails although the port is open", async (t) => {
   await assert.rejects(run({ tcpSocket: { port } }), /invalid handler/);
 });
 
-const target = { pod: { metadata: { name: "p", namespace: "n", uid: "u" } }, container: { name: "c" }, containerId: "id", podIP: "::1" };
+const target = {
+  pod: { metadata: { name: "p", namespace: "n", uid: "u" } } as Stored<Pod>,
+  container: { name: "c" },
+  containerId: "id",
+  podIP: "::1",
+};
 
 test("the message of a failed hook has upstream's words, and the output of its command", async () => {
   const runtime = { execSync: async () => ({ exitCode: 4, stdout: Buffer.from("out\n"), stderr: Buffer.from("err") }) };

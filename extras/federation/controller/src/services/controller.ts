@@ -121,10 +121,10 @@ function follow(member: Member, { queue }: Reconciler): void {
   const exported = (key: string) => (exports.lister.get(splitKey(key).name, splitKey(key).namespace) ? key : undefined);
   const importedKey = ({ metadata }: KubeObject) =>
     metadata.labels?.[IMPORTED_NAME] && objectKey({ name: metadata.labels[IMPORTED_NAME], namespace: metadata.namespace! });
-  watch(exports as Informer<KubeObject>, ownKey);
-  watch(imports as Informer<KubeObject>, ownKey);
-  watch(services as Informer<KubeObject>, (service) => importedKey(service) || exported(objectKey(service.metadata)));
-  watch(slices as Informer<KubeObject>, (slice) => importedKey(slice) || exported(byService.service(slice as EndpointSlice)[0]!));
+  watch(exports, ownKey);
+  watch(imports, ownKey);
+  watch(services, (service) => importedKey(service) || exported(objectKey(service.metadata)));
+  watch(slices, (slice) => importedKey(slice) || exported(byService.service(slice)[0]!));
 }
 
 /** Deletes what a cluster that leaves has imported from others. */

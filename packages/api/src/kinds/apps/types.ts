@@ -1,18 +1,18 @@
 import type * as k8s from "@kubernetes/client-node";
 import { resourceType } from "../../resource-type.ts";
-import type { Obj } from "../../types.ts";
+import type { Namespaced, Obj, WithSpec } from "../../types.ts";
 
-export type ControllerRevision = Obj<k8s.V1ControllerRevision>;
+export type ControllerRevision = Namespaced<Obj<k8s.V1ControllerRevision>>;
 export const ControllerRevisions = resourceType<ControllerRevision>("apps", "v1", "controllerrevisions", "ControllerRevision");
 
-export type DaemonSet = Obj<k8s.V1DaemonSet>;
+export type DaemonSet = Namespaced<WithSpec<Obj<k8s.V1DaemonSet>>>;
 export const DaemonSets = resourceType<DaemonSet>("apps", "v1", "daemonsets", "DaemonSet");
 
-export type Deployment = Obj<k8s.V1Deployment>;
+export type Deployment = Namespaced<WithSpec<Obj<k8s.V1Deployment>>>;
 export const Deployments = resourceType<Deployment>("apps", "v1", "deployments", "Deployment");
 
-export type ReplicaSet = Obj<k8s.V1ReplicaSet>;
+export type ReplicaSet = Namespaced<WithSpec<Obj<k8s.V1ReplicaSet>>>;
 export const ReplicaSets = resourceType<ReplicaSet>("apps", "v1", "replicasets", "ReplicaSet");
 
-export type StatefulSet = Obj<k8s.V1StatefulSet>;
+export type StatefulSet = Namespaced<WithSpec<Obj<k8s.V1StatefulSet>>>;
 export const StatefulSets = resourceType<StatefulSet>("apps", "v1", "statefulsets", "StatefulSet");

@@ -1,8 +1,8 @@
 import type * as k8s from "@kubernetes/client-node";
 import { resourceType, virtualType } from "../../resource-type.ts";
-import type { Obj } from "../../types.ts";
+import type { Namespaced, Obj, WithSpec } from "../../types.ts";
 
-export type HorizontalPodAutoscaler = Obj<k8s.V2HorizontalPodAutoscaler>;
+export type HorizontalPodAutoscaler = Namespaced<WithSpec<Obj<k8s.V2HorizontalPodAutoscaler>>>;
 export const HorizontalPodAutoscalers = resourceType<HorizontalPodAutoscaler>(
   "autoscaling",
   "v2",

@@ -1,22 +1,22 @@
 import type * as k8s from "@kubernetes/client-node";
 import { resourceType, virtualType } from "../../resource-type.ts";
-import type { Obj, Wire } from "../../types.ts";
+import type { Namespaced, Obj, Wire, WithSpec } from "../../types.ts";
 
 export const Bindings = virtualType("", "v1", "bindings", "Binding");
 
 export type ComponentStatus = Obj<k8s.V1ComponentStatus>;
 export const ComponentStatuses = virtualType<ComponentStatus>("", "v1", "componentstatuses", "ComponentStatus", false);
 
-export type ConfigMap = Obj<k8s.V1ConfigMap>;
+export type ConfigMap = Namespaced<Obj<k8s.V1ConfigMap>>;
 export const ConfigMaps = resourceType<ConfigMap>("", "v1", "configmaps", "ConfigMap");
 
-export type Endpoints = Obj<k8s.V1Endpoints>;
+export type Endpoints = Namespaced<Obj<k8s.V1Endpoints>>;
 export const EndpointsResource = resourceType<Endpoints>("", "v1", "endpoints", "Endpoints");
 
-export type Event = Obj<k8s.CoreV1Event>;
+export type Event = Namespaced<Obj<k8s.CoreV1Event>>;
 export const Events = resourceType<Event>("", "v1", "events", "Event");
 
-export type LimitRange = Obj<k8s.V1LimitRange>;
+export type LimitRange = Namespaced<Obj<k8s.V1LimitRange>>;
 export const LimitRanges = resourceType<LimitRange>("", "v1", "limitranges", "LimitRange");
 
 export type Namespace = Obj<k8s.V1Namespace>;
@@ -25,13 +25,13 @@ export const Namespaces = resourceType<Namespace>("", "v1", "namespaces", "Names
 export type Node = Obj<k8s.V1Node>;
 export const Nodes = resourceType<Node>("", "v1", "nodes", "Node", false);
 
-export type PersistentVolumeClaim = Obj<k8s.V1PersistentVolumeClaim>;
+export type PersistentVolumeClaim = Namespaced<WithSpec<Obj<k8s.V1PersistentVolumeClaim>>>;
 export const PersistentVolumeClaims = resourceType<PersistentVolumeClaim>("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim");
 
-export type PersistentVolume = Obj<k8s.V1PersistentVolume>;
+export type PersistentVolume = WithSpec<Obj<k8s.V1PersistentVolume>>;
 export const PersistentVolumes = resourceType<PersistentVolume>("", "v1", "persistentvolumes", "PersistentVolume", false);
 
-export type Pod = Obj<k8s.V1Pod>;
+export type Pod = Namespaced<WithSpec<Obj<k8s.V1Pod>>>;
 export type PodSpec = Wire<k8s.V1PodSpec>;
 export type PodStatus = Wire<k8s.V1PodStatus>;
 export type PodTemplateSpec = Wire<k8s.V1PodTemplateSpec>;
@@ -42,21 +42,21 @@ export type Volume = Wire<k8s.V1Volume>;
 export type Probe = Wire<k8s.V1Probe>;
 export const Pods = resourceType<Pod>("", "v1", "pods", "Pod");
 
-export type PodTemplate = Obj<k8s.V1PodTemplate>;
+export type PodTemplate = Namespaced<Obj<k8s.V1PodTemplate>>;
 export const PodTemplates = resourceType<PodTemplate>("", "v1", "podtemplates", "PodTemplate");
 
-export type ReplicationController = Obj<k8s.V1ReplicationController>;
+export type ReplicationController = Namespaced<WithSpec<Obj<k8s.V1ReplicationController>>>;
 export const ReplicationControllers = resourceType<ReplicationController>("", "v1", "replicationcontrollers", "ReplicationController");
 
-export type ResourceQuota = Obj<k8s.V1ResourceQuota>;
+export type ResourceQuota = Namespaced<Obj<k8s.V1ResourceQuota>>;
 export const ResourceQuotas = resourceType<ResourceQuota>("", "v1", "resourcequotas", "ResourceQuota");
 
-export type Secret = Obj<k8s.V1Secret>;
+export type Secret = Namespaced<Obj<k8s.V1Secret>>;
 export const Secrets = resourceType<Secret>("", "v1", "secrets", "Secret");
 
-export type ServiceAccount = Obj<k8s.V1ServiceAccount>;
+export type ServiceAccount = Namespaced<Obj<k8s.V1ServiceAccount>>;
 export const ServiceAccounts = resourceType<ServiceAccount>("", "v1", "serviceaccounts", "ServiceAccount");
 
-export type Service = Obj<k8s.V1Service>;
+export type Service = Namespaced<WithSpec<Obj<k8s.V1Service>>>;
 export type ServiceSpec = Wire<k8s.V1ServiceSpec>;
 export const Services = resourceType<Service>("", "v1", "services", "Service");

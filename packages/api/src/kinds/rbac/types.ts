@@ -1,6 +1,6 @@
 import type * as k8s from "@kubernetes/client-node";
 import { resourceType } from "../../resource-type.ts";
-import type { Obj } from "../../types.ts";
+import type { Namespaced, Obj } from "../../types.ts";
 
 export type ClusterRoleBinding = Obj<k8s.V1ClusterRoleBinding>;
 export const ClusterRoleBindings = resourceType<ClusterRoleBinding>(
@@ -14,8 +14,8 @@ export const ClusterRoleBindings = resourceType<ClusterRoleBinding>(
 export type ClusterRole = Obj<k8s.V1ClusterRole>;
 export const ClusterRoles = resourceType<ClusterRole>("rbac.authorization.k8s.io", "v1", "clusterroles", "ClusterRole", false);
 
-export type RoleBinding = Obj<k8s.V1RoleBinding>;
+export type RoleBinding = Namespaced<Obj<k8s.V1RoleBinding>>;
 export const RoleBindings = resourceType<RoleBinding>("rbac.authorization.k8s.io", "v1", "rolebindings", "RoleBinding");
 
-export type Role = Obj<k8s.V1Role>;
+export type Role = Namespaced<Obj<k8s.V1Role>>;
 export const Roles = resourceType<Role>("rbac.authorization.k8s.io", "v1", "roles", "Role");

@@ -1,14 +1,14 @@
 import type * as k8s from "@kubernetes/client-node";
 import { resourceType } from "../../resource-type.ts";
-import type { Obj } from "../../types.ts";
+import type { Namespaced, Obj } from "../../types.ts";
 
 export type DeviceClass = Obj<k8s.V1DeviceClass>;
 export const DeviceClasses = resourceType<DeviceClass>("resource.k8s.io", "v1", "deviceclasses", "DeviceClass", false);
 
-export type ResourceClaim = Obj<k8s.ResourceV1ResourceClaim>;
+export type ResourceClaim = Namespaced<Obj<k8s.ResourceV1ResourceClaim>>;
 export const ResourceClaims = resourceType<ResourceClaim>("resource.k8s.io", "v1", "resourceclaims", "ResourceClaim");
 
-export type ResourceClaimTemplate = Obj<k8s.V1ResourceClaimTemplate>;
+export type ResourceClaimTemplate = Namespaced<Obj<k8s.V1ResourceClaimTemplate>>;
 export const ResourceClaimTemplates = resourceType<ResourceClaimTemplate>(
   "resource.k8s.io",
   "v1",

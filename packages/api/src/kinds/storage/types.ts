@@ -1,6 +1,6 @@
 import type * as k8s from "@kubernetes/client-node";
 import { resourceType } from "../../resource-type.ts";
-import type { Obj } from "../../types.ts";
+import type { Namespaced, Obj } from "../../types.ts";
 
 export type CSIDriver = Obj<k8s.V1CSIDriver>;
 export const CSIDrivers = resourceType<CSIDriver>("storage.k8s.io", "v1", "csidrivers", "CSIDriver", false);
@@ -8,7 +8,7 @@ export const CSIDrivers = resourceType<CSIDriver>("storage.k8s.io", "v1", "csidr
 export type CSINode = Obj<k8s.V1CSINode>;
 export const CSINodes = resourceType<CSINode>("storage.k8s.io", "v1", "csinodes", "CSINode", false);
 
-export type CSIStorageCapacity = Obj<k8s.V1CSIStorageCapacity>;
+export type CSIStorageCapacity = Namespaced<Obj<k8s.V1CSIStorageCapacity>>;
 export const CSIStorageCapacities = resourceType<CSIStorageCapacity>("storage.k8s.io", "v1", "csistoragecapacities", "CSIStorageCapacity");
 
 export type StorageClass = Obj<k8s.V1StorageClass>;

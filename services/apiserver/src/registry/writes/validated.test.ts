@@ -14,7 +14,7 @@ function rig(validate: (service: Service) => Promise<void> | void) {
 }
 
 test("validating admission sees the address, the IP family and the node port that a Service gets", async () => {
-  let seen: Service["spec"];
+  let seen: Service["spec"] | undefined;
   const { ask } = rig(({ spec }) => void (seen = spec));
   const { spec } = (await ask("POST", SERVICES, service("a"))) as Service;
   assert.ok(spec?.clusterIP && spec.ipFamilies && spec.ports?.[0]?.nodePort);

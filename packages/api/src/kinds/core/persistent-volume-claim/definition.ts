@@ -6,7 +6,7 @@ import { defaultClaim } from "./defaults.ts";
 import { OLD_CLASS, validateClaim, validateClaimStatus, validateClaimUpdate } from "./validation.ts";
 import { claimWarnings } from "./warnings.ts";
 
-export const persistentVolumeClaims = defineResource(PersistentVolumeClaims, {
+export const persistentVolumeClaims = defineResource<PersistentVolumeClaim>(PersistentVolumeClaims, {
   shortNames: ["pvc"],
   subresources: [statusSubresource<PersistentVolumeClaim>("PersistentVolumeClaim", { validateUpdate: validateClaimStatus })],
   table: [

@@ -10,7 +10,7 @@ export function claimWarnings({ metadata, spec }: PersistentVolumeClaim): string
 }
 
 /** @param field path of the spec, which may be in a pod's volume */
-export const claimSpecWarnings = (spec: PersistentVolumeClaim["spec"], field: string): string[] =>
+export const claimSpecWarnings = (spec: PersistentVolumeClaim["spec"] | undefined, field: string): string[] =>
   (["requests", "limits"] as const).flatMap((kind) =>
     fractionalByteWarnings(spec?.resources?.[kind], ["storage"], `${field}.resources.${kind}`),
   );
