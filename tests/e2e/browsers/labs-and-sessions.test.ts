@@ -15,7 +15,10 @@ const PLAYS_LABS = join(import.meta.dirname, "../../../learn/playground/src/test
 const RUNS_COMMANDS = join(import.meta.dirname, "../../../learn/playground/src/testing/command-worker.ts");
 const files = labFiles();
 const sessions = readdirSync(SESSIONS).sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
-const labs = (await LabCluster.start(1, files)).labs([]);
+let labs: string[];
+before(async () => {
+  labs = (await LabCluster.start(1, files)).labs([]);
+});
 
 for (const browser of ["chromium", "firefox"] as const)
   describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
@@ -25,7 +28,10 @@ for (const browser of ["chromium", "firefox"] as const)
         tab = await openWorkerTab(browser, PLAYS_LABS, { "labs.json": JSON.stringify(files) });
       });
       after(() => tab?.close());
-      for (const lab of labs) test(lab, async () => assert.equal(await tab.ask(lab), ""));
+      test("each solution completes its lab", async (t) => {
+        assert.notEqual(labs.length, 0);
+        for (const lab of labs) await t.test(lab, async () => assert.equal(await tab.ask(lab), ""));
+      });
     });
 
     describe("recorded sessions", () => {

@@ -2,6 +2,7 @@
 // within reach, and the folder has nothing but a release's docker-compose.yml.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -10,7 +11,7 @@ import * as clients from "@flotilla/testing/clients.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { Engine, whyNot } from "./engine.ts";
 
-const { releasedCompose } = await import(join(ROOT, "tools/release/compose-file.mjs"));
+const { releasedCompose } = createRequire(import.meta.url)("../../../tools/release/compose-file.mjs");
 /** The name of an image that only this engine has. */
 const IMAGE = "flotilla/machine:9.9.9";
 const PORTS = ["6443", "7069", "7080"];
