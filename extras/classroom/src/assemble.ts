@@ -1,4 +1,5 @@
-import { type ApiClient, createEventRecorder, createInformerFactory } from "@flotilla/client";
+import type { ApiClient } from "@flotilla/client";
+import { Manager } from "@flotilla/controller";
 import type { BasePorts, HealthCheck } from "@flotilla/process";
 import { startClassroomController } from "./controller.ts";
 import { Door } from "./door/door.ts";
@@ -26,24 +27,25 @@ export interface ClassroomService {
 export async function createClassroomService(ports: BasePorts & { client: ApiClient }, config: ClassroomConfig): Promise<ClassroomService> {
   const { clock, client, log } = ports;
   const { namespace, template, key } = config;
-  const stopped = new AbortController();
-  const informers = createInformerFactory(ports);
-  const recorder = createEventRecorder({ client, clock, log }, { component: "flotilla-classroom" });
+  const manager = new Manager(ports);
+  const { informers } = manager;
+  const recorder = manager.eventRecorder({ component: "flotilla-classroom" });
   const controller = startClassroomController({ ...ports, informers, recorder, namespace, template, key });
   const places = new Places(informers, namespace, key);
   const ask = askLabs.bind(undefined, clock);
   const collector = new ResultsCollector({ clock, log, client, informers, places, ask }, namespace, key);
-  informers.start(stopped.signal);
-  controller.start(stopped.signal);
-  const collecting = collector.run(stopped.signal);
+  manager.add("classroom", (signal) => {
+    controller.start(signal);
+    const collecting = collector.run(signal);
+    return [controller, { stopped: () => collecting }];
+  });
+  const running = manager.start();
   const door = await new Door(places, new Usage({ client, clock, log }, namespace), log).listen(config.address, config.port);
   return {
-    checks: [{ name: "classroom", check: () => controller.fault() }],
+    checks: manager.checks(),
     async stop() {
-      stopped.abort();
       door.close();
-      await Promise.all([controller.stopped(), collecting]);
-      await recorder.flush();
+      await running.stop();
     },
   };
 }

@@ -1,6 +1,7 @@
 export * from "./conditions.ts";
 export * from "./event-keys.ts";
 export * from "./expectations.ts";
+export * from "./manager.ts";
 export * from "./own-writes.ts";
 export * from "./owner-refs.ts";
 export * from "./reconciler.ts";

@@ -1,6 +1,7 @@
 import http, { type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { ConnectionLimiter, errorMessage } from "@flotilla/base";
+import { type HealthCheck, healthPage } from "./health.ts";
 
 /** The answer to a request for a small page, such as a health check or metrics. */
 export interface Page {
@@ -37,6 +38,13 @@ export function servePages(
     }),
   );
   return listenOn(server, address, port);
+}
+
+/** Serves /healthz, /livez and /readyz over plain HTTP. `checks` is called for each request. */
+export function serveHealth(address: string | undefined, port: number, checks: () => HealthCheck[]): Promise<Listening> {
+  return servePages(address, port, async (path) =>
+    /^\/(healthz|livez|readyz)(\/|$)/.test(path) ? healthPage(path, checks(), new URLSearchParams()) : undefined,
+  );
 }
 
 /** Turns a handler's error into a response. As an unhandled rejection, it would terminate the process. */

@@ -22,7 +22,7 @@ test("the health check names the controller whose worker hangs", async () => {
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
   const readPath = () => Promise.reject(new Error("no metrics"));
-  const manager = createControllerManager({ clock, random: seededRandom(1), log: silentLogger, client: api, readPath }, defaultConfig);
+  const { manager } = createControllerManager({ clock, random: seededRandom(1), log: silentLogger, client: api, readPath }, defaultConfig);
   const done = manager.run(stop.signal);
   const create = api.create.bind(api);
   api.create = (type, ...rest) => ((type as unknown) === ReplicaSets ? new Promise(() => {}) : create(type, ...rest));
@@ -55,7 +55,7 @@ test("of two managers one works, and the other takes over when that stops", asyn
       client: api,
       readPath: () => Promise.reject(new Error("no metrics")),
     };
-    const manager = createControllerManager(ports, defaultConfig);
+    const { manager } = createControllerManager(ports, defaultConfig);
     const done = manager.run(stop.signal, {
       namespace: "kube-system",
       name: "kcm",

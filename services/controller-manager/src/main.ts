@@ -19,8 +19,10 @@ await runMain(
     const reader = createPathReader({ ...ports, readFile }, access);
     const separate = flags["use-service-account-credentials"];
     const accounts = separate ? createAccountClients({ ...ports, readFile }, access, "kube-system", client) : undefined;
-    const manager = createControllerManager({ ...ports, client, readPath: reader.read, accessOf: accounts?.of }, configOf(flags, readFile));
-    const stopped = new AbortController();
+    const { manager, metrics } = createControllerManager(
+      { ...ports, client, readPath: reader.read, accessOf: accounts?.of },
+      configOf(flags, readFile),
+    );
     const port = flags["secure-port"];
     const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], ports);
     const eventLoop = eventLoopCheck(ports.clock);
@@ -34,21 +36,15 @@ await runMain(
         zPages: ports.zPages,
         address: flags["bind-address"],
         port,
-        metrics: manager.metrics,
+        metrics,
         checks,
       }));
-    const running = manager.run(stopped.signal, electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
-    // A process that has lost the lease must stop working. As with upstream, its supervisor restarts it.
-    void running.then((end) => {
-      if (end === "lost") throw new Error("leaderelection lost");
-    });
+    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
     return {
       async stop() {
-        stopped.abort();
         server?.close();
         readers.close();
-        await running;
-        await manager.flush();
+        await running.stop();
         accounts?.close();
         client.close();
         reader.close();

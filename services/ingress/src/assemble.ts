@@ -1,8 +1,8 @@
 import { createSecureContext } from "node:tls";
 import { EndpointSlices, type Ingress, IngressClasses, Ingresses, isOwnIngress, type KubeObject, Secrets, Services } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { type ApiClient, createEventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
-import { type EventSource, ownKey, Reconciler } from "@flotilla/controller";
+import { type ApiClient, splitKey } from "@flotilla/client";
+import { type EventSource, Manager, ownKey, Reconciler } from "@flotilla/controller";
 import { createAuthority, issue } from "@flotilla/pki";
 import { BY_SERVICE, createEndpoints, serviceOfSlice } from "./endpoints.ts";
 import { GatewayController } from "./gateway/controller.ts";
@@ -24,7 +24,6 @@ export interface ControllerPorts {
   random: Random;
   log: Logger;
   client: ApiClient;
-  informers: InformerFactory;
   metrics: IngressMetrics;
   accessLog(line: string): void;
 }
@@ -38,7 +37,7 @@ export interface ControllerConfig {
 }
 
 export interface IngressController {
-  start(signal: AbortSignal): void;
+  start(): void;
   /** Whether the routes of all Ingresses are in use. */
   ready(): boolean;
   /** The port at which the proxy listens for one of the configured ports, which can be 0. */
@@ -53,14 +52,16 @@ const PATIENCE_MS = 3_000;
 const TABLE = "table";
 
 export function createIngress(ports: ControllerPorts, config: ControllerConfig): IngressController {
-  const { clock, random, log, client, informers, metrics } = ports;
+  const { clock, random, log, client, metrics } = ports;
+  const manager = new Manager(ports);
+  const { informers } = manager;
   const base = { clock, random, log };
   const ingresses = informers.informer(Ingresses);
   const classes = informers.informer(IngressClasses);
   const services = informers.informer(Services);
   const secrets = informers.informer(Secrets);
   const slices = informers.informer(EndpointSlices, { indexers: { [BY_SERVICE]: serviceOfSlice } });
-  const recorder = createEventRecorder(ports, { component: "flotilla-ingress-controller" });
+  const recorder = manager.eventRecorder({ component: "flotilla-ingress-controller" });
   const teller = new Teller(recorder);
 
   const balancer = new Balancer(createEndpoints(slices, services), clock);
@@ -85,7 +86,7 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
 
   const checkCertificate = (certificate: Certificate) => void createSecureContext(certificate);
   const changed = () => tables.queue.addAfter(TABLE, SETTLE_MS);
-  const gateways = new GatewayController({ ...ports, sources, checkCertificate, changed }, config.publishService);
+  const gateways = new GatewayController({ ...ports, informers, sources, checkCertificate, changed }, config.publishService);
 
   let problems: ReadonlyMap<KubeObject, readonly string[]> = new Map();
   let ready = false;
@@ -132,20 +133,18 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
   status.watch(classes, everyIngress);
   status.watch(services, ({ metadata }) => (`${metadata.namespace}/${metadata.name}` === config.publishService ? everyIngress() : []));
 
-  const running = [tables, telling, status];
+  // Without any object there is no event, but the ports must answer nevertheless.
+  tables.queue.add(TABLE);
+  for (const [name, controller] of Object.entries({ tables, telling, status, gateways })) manager.addReconciler(name, () => controller);
+  let running: ReturnType<Manager["start"]> | undefined;
   return {
-    start(signal) {
-      // Without any object there is no event, but the ports must answer nevertheless.
-      tables.queue.add(TABLE);
-      for (const reconciler of running) reconciler.start(signal);
-      gateways.start(signal);
+    start() {
+      running = manager.start();
     },
     ready: () => ready,
     portOf: (port) => listening.numberOf(port),
     async stop() {
-      await listening.close();
-      await Promise.all([...running, gateways].map((one) => one.stopped()));
-      await recorder.flush();
+      await Promise.all([running?.stop(), listening.close()]);
       one.close();
       two.close();
     },

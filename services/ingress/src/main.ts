@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { createClient, createInformerFactory, inClusterConfig, loadKubeconfig } from "@flotilla/client";
+import { createClient, inClusterConfig, loadKubeconfig } from "@flotilla/client";
 import { type FlagSpecs, runMain, servePages } from "@flotilla/process";
 import { createIngress } from "./assemble.ts";
 import { createMetrics } from "./metrics.ts";
@@ -34,10 +34,9 @@ await runMain(
           { server: flags["apiserver-host"], caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
         );
     const client = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla-ingress" });
-    const informers = createInformerFactory({ ...ports, client });
     const metrics = createMetrics();
     const controller = createIngress(
-      { ...ports, client, informers, metrics, accessLog: bufferedLines((text) => void process.stdout.write(text)) },
+      { ...ports, client, metrics, accessLog: bufferedLines((text) => void process.stdout.write(text)) },
       {
         address: flags["bind-address"],
         ports: { http: flags["http-port"], https: flags["https-port"] },
@@ -45,9 +44,7 @@ await runMain(
         useForwardedHeaders: flags["use-forwarded-headers"],
       },
     );
-    const stopped = new AbortController();
-    controller.start(stopped.signal);
-    informers.start(stopped.signal);
+    controller.start();
     const pages = await servePages(flags["bind-address"], flags["healthz-port"], async (path) => {
       if (path === "/metrics") return { code: 200, body: await metrics.registry.metrics() };
       if (path !== "/healthz") return undefined;
@@ -55,7 +52,6 @@ await runMain(
     });
     return {
       async stop() {
-        stopped.abort();
         pages.close();
         await controller.stop();
         client.close();

@@ -6,7 +6,8 @@ import {
   ValidatingAdmissionPolicyBindings,
 } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
-import { type ApiClient, createEventRecorder, createInformerFactory } from "@flotilla/client";
+import type { ApiClient } from "@flotilla/client";
+import { Manager } from "@flotilla/controller";
 import type { Component } from "@flotilla/process";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { AUTHORIZATION_BINDING, AUTHORIZATION_POLICY } from "./authorization.ts";
@@ -24,11 +25,12 @@ const PAUSE_MS = 500;
 export function createControllers(ports: Omit<ObjectPorts, "informers" | "events">): Component {
   const { clock, log, api } = ports;
   const over = new AbortController();
-  const informers = createInformerFactory({ client: api, ...ports });
-  const events = createEventRecorder({ client: api, clock, log }, { component: "chaos-controller-manager" });
-  const all: ObjectPorts = { ...ports, informers, events };
+  const manager = new Manager({ ...ports, client: api });
+  const events = manager.eventRecorder({ component: "chaos-controller-manager" });
+  const all: ObjectPorts = { ...ports, informers: manager.informers, events };
   const faults = FAULT_KINDS.map((kind) => new FaultController(kind, CHAOS_TYPES.get(kind.name)!, all));
   const controllers = [...faults, new ScheduleController(all), new WorkflowController(all)];
+  manager.add("chaos", (signal) => [...controllers.map((controller) => controller.start(signal)), startStatusChecks(all, signal)]);
   const run = async () => {
     const applied = new Set<CustomResourceDefinition>();
     // The API server may just be starting, or be the target of a fault.
@@ -42,10 +44,8 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
       }
     }
     if (over.signal.aborted) return;
-    const reconcilers = [...controllers.map((controller) => controller.start(over.signal)), startStatusChecks(all, over.signal)];
-    informers.start(over.signal);
     log.info("serving chaos objects", { kinds: DEFINITIONS.map(({ spec }) => spec.names.kind) });
-    await Promise.all(reconcilers.map((reconciler) => reconciler.stopped()));
+    await manager.run(over.signal);
   };
   const running = run();
   return {

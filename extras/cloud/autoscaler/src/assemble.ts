@@ -1,6 +1,6 @@
 import { isApiError, isNotFound, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
-import { type ApiClient, createEventRecorder, createInformerFactory, type EventRecorder, type Informer } from "@flotilla/client";
-import { Reconciler } from "@flotilla/controller";
+import type { ApiClient, EventRecorder } from "@flotilla/client";
+import { Manager, Reconciler, type WorkQueue } from "@flotilla/controller";
 import type { BasePorts } from "@flotilla/process";
 import { createListers } from "./listers.ts";
 import type { Provider } from "./provider.ts";
@@ -35,55 +35,43 @@ export interface AutoscalerPorts extends BasePorts {
 
 const ROUND = "round";
 
-/** Adds nodes for pods that fit on none, and removes nodes that aren't needed. */
-export class Autoscaler {
+/** Creates a manager that adds nodes for unschedulable pods and removes unneeded nodes. */
+export function createAutoscaler(ports: AutoscalerPorts, config: AutoscalerConfig): Manager {
+  const manager = new Manager(ports);
+  const nodes = manager.informers.informer(Nodes);
+  const pods = manager.informers.informer(Pods);
+  const { informers, listers } = createListers(manager.informers);
+  const rounds: Reconciler = new Reconciler(ports, {
+    name: "cluster-autoscaler",
+    reads: [nodes, pods, ...informers],
+    reconcile: async () => {
+      await autoscaler.round({ nodes: nodes.lister.list(), pods: pods.lister.list(), groups: await ports.provider.groups(), listers });
+      return { requeueAfter_ms: config.scanInterval_ms };
+    },
+  });
+  const autoscaler = new Autoscaler(ports, config, manager.eventRecorder({ component: "cluster-autoscaler" }), rounds.queue);
+  rounds.queue.add(ROUND);
+  manager.addReconciler("rounds", () => rounds);
+  return manager;
+}
+
+class Autoscaler {
   private readonly ports: AutoscalerPorts;
   private readonly config: AutoscalerConfig;
   private readonly recorder: EventRecorder;
-  private nodes: Informer<Node> | undefined;
-  private pods: Informer<Pod> | undefined;
+  private readonly queue: WorkQueue;
   private grown_ms = Number.NEGATIVE_INFINITY;
   /** Since when each node has been unneeded, on the monotonic clock. */
   private unneeded = new Map<string, number>();
-  private rounds: Reconciler | undefined;
 
-  constructor(ports: AutoscalerPorts, config: AutoscalerConfig) {
+  constructor(ports: AutoscalerPorts, config: AutoscalerConfig, recorder: EventRecorder, queue: WorkQueue) {
     this.ports = ports;
     this.config = config;
-    this.recorder = createEventRecorder(ports, { component: "cluster-autoscaler" });
+    this.recorder = recorder;
+    this.queue = queue;
   }
 
-  /** Works until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const informers = createInformerFactory(this.ports);
-    this.nodes = informers.informer(Nodes);
-    this.pods = informers.informer(Pods);
-    const filterInputs = createListers(informers);
-    this.rounds = new Reconciler(this.ports, {
-      name: "cluster-autoscaler",
-      reads: [this.nodes, this.pods, ...filterInputs.informers],
-      reconcile: async () => {
-        await this.round(filterInputs.listers);
-        return { requeueAfter_ms: this.config.scanInterval_ms };
-      },
-    });
-    this.rounds.queue.add(ROUND);
-    this.rounds.start(signal);
-    informers.start(signal);
-    await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
-    await this.rounds.stopped();
-    await this.recorder.flush();
-  }
-
-  fault = (): string | undefined => this.rounds?.fault();
-
-  private async round(listers: View["listers"]): Promise<void> {
-    const view: View = {
-      nodes: this.nodes!.lister.list(),
-      pods: this.pods!.lister.list(),
-      groups: await this.ports.provider.groups(),
-      listers,
-    };
+  async round(view: View): Promise<void> {
     await this.scaleUp(view);
     if (!this.config.scaleDownEnabled) return;
     for (const node of view.nodes.filter(isLeaving)) await this.empty(node, view);
@@ -118,7 +106,7 @@ export class Autoscaler {
     await this.ports.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
     this.ports.log.info("a node isn't needed any more", { node: name, group: due.group.id });
     this.recorder.event(due.node, "Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
-    this.rounds!.queue.addAfter(ROUND, 1_000);
+    this.queue.addAfter(ROUND, 1_000);
   }
 
   /** Evicts the pods of a node that leaves. When there are none left, the cloud removes the node. */
@@ -127,7 +115,7 @@ export class Autoscaler {
     if (!group) return; // its instance is gone already
     const left = pods.filter((pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod));
     for (const pod of left) if (!pod.metadata.deletionTimestamp) await this.evict(pod);
-    if (left.length > 0) return void this.rounds!.queue.addAfter(ROUND, 1_000);
+    if (left.length > 0) return void this.queue.addAfter(ROUND, 1_000);
     await this.ports.provider.remove(group.id, [node]);
     this.recorder.event(node, "Normal", "ScaleDown", "node removed by cluster autoscaler");
   }

@@ -5,7 +5,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { Autoscaler, defaultConfig } from "./assemble.ts";
+import { createAutoscaler, defaultConfig } from "./assemble.ts";
 import { createListers } from "./listers.ts";
 import { canMove } from "./scale-down.ts";
 import { planScaleUp } from "./scale-up.ts";
@@ -106,7 +106,7 @@ test("the cluster grows for pods that fit nowhere, and shrinks when the node isn
   api.seed(Nodes, node("base", "1"));
   api.seed(Pods, pod("a", "700m", "base"), pod("b", "700m"));
   const stop = new AbortController();
-  const autoscaler = new Autoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, defaultConfig);
+  const autoscaler = createAutoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, defaultConfig);
   const running = autoscaler.run(stop.signal);
   const run = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1_000);

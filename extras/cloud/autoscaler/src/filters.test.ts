@@ -4,7 +4,7 @@ import { BIND_COMPLETED, type Node, Nodes, PersistentVolumeClaims, PersistentVol
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { Autoscaler, defaultConfig } from "./assemble.ts";
+import { createAutoscaler, defaultConfig } from "./assemble.ts";
 import { group, node, pod } from "./testing/objects.ts";
 import { isLeaving } from "./view.ts";
 
@@ -45,7 +45,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
   };
   const stop = new AbortController();
   const config = { ...defaultConfig, scaleDownUnneededTime_ms: 0 };
-  const running = new Autoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, config).run(stop.signal);
+  const running = createAutoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, config).run(stop.signal);
   await clock.advanceAsync(500);
   stop.abort();
   await clock.advanceAsync(500);

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
-import { createClient, electionConfig, inClusterConfig, LeaderElector, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
+import { createClient, electionConfig, inClusterConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
 import { eventLoopCheck, type FlagSpecs, healthPage, runMain, servePages } from "@flotilla/process";
-import { Autoscaler, defaultConfig } from "./assemble.ts";
+import { createAutoscaler, defaultConfig } from "./assemble.ts";
 import { connectProvider } from "./provider.ts";
 
 const FLAGS = {
@@ -52,7 +52,7 @@ await runMain(
         );
     const client = createClient({ ...ports, readFile }, { ...access, userAgent: "cluster-autoscaler" });
     const provider = connectProvider(flags["cloud-config"], ports.clock);
-    const autoscaler = new Autoscaler(
+    const autoscaler = createAutoscaler(
       { ...ports, client, provider },
       {
         scanInterval_ms: flags["scan-interval"],
@@ -62,26 +62,16 @@ await runMain(
         scaleDownUtilizationThreshold: flags["scale-down-utilization-threshold"],
       },
     );
-    const stopped = new AbortController();
-    const election = electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`);
-    const running = election
-      ? new LeaderElector({ ...ports, client }, election).run(stopped.signal, (signal) => autoscaler.run(signal))
-      : autoscaler.run(stopped.signal);
-    // A process that has lost the lease must stop working. As with upstream, its supervisor restarts it.
-    void running.then((end) => {
-      if (end === "lost") throw new Error("lost master");
-    });
+    const running = autoscaler.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
     const at = flags.address.lastIndexOf(":");
     const eventLoop = eventLoopCheck(ports.clock);
-    const checks = [eventLoop, { name: "rounds", check: autoscaler.fault }];
     const pages = await servePages(flags.address.slice(0, at) || undefined, Number(flags.address.slice(at + 1)), async (path) =>
-      path === "/health-check" ? healthPage("/healthz", checks, new URLSearchParams()) : undefined,
+      path === "/health-check" ? healthPage("/healthz", [eventLoop, ...autoscaler.checks()], new URLSearchParams()) : undefined,
     );
     return {
       async stop() {
-        stopped.abort();
         pages.close();
-        await running;
+        await running.stop();
         provider.close();
         client.close();
       },

@@ -3,7 +3,7 @@ import os from "node:os";
 import { uuid } from "@flotilla/base";
 import { createClient, electionConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
 import { CloudClient, PROVIDER } from "@flotilla/cloud-api";
-import { eventLoopCheck, type FlagSpecs, healthPage, runMain, servePages } from "@flotilla/process";
+import { eventLoopCheck, type FlagSpecs, runMain, serveHealth } from "@flotilla/process";
 import { createCloudManager } from "./assemble.ts";
 import { defaultConfig } from "./context.ts";
 
@@ -70,27 +70,14 @@ await runMain(
         concurrentServiceSyncs: flags["concurrent-service-syncs"],
       },
     );
-    const stopped = new AbortController();
     const eventLoop = eventLoopCheck(ports.clock);
     const port = flags["healthz-port"];
-    const pages = port
-      ? await servePages(flags["bind-address"], port, async (path) =>
-          /^\/(healthz|livez|readyz)(\/|$)/.test(path)
-            ? healthPage(path, [eventLoop, ...manager.checks()], new URLSearchParams())
-            : undefined,
-        )
-      : undefined;
-    const running = manager.run(stopped.signal, electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
-    // A process that has lost the lease must stop working. As with upstream, its supervisor restarts it.
-    void running.then((end) => {
-      if (end === "lost") throw new Error("leaderelection lost");
-    });
+    const pages = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()]) : undefined;
+    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
     return {
       async stop() {
-        stopped.abort();
         pages?.close();
-        await running;
-        await manager.flush();
+        await running.stop();
         client.close();
         cloud.close();
       },

@@ -5,7 +5,7 @@ import { createClient, electionConfig, leaderElectionFlags, loadKubeconfig } fro
 import { restPorts } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import { eventLoopCheck, type FlagSpecs, healthPage, runMain, servePages } from "@flotilla/process";
+import { eventLoopCheck, type FlagSpecs, runMain, serveHealth } from "@flotilla/process";
 import { createFederation } from "./assemble.ts";
 import { defaultConfig } from "./context.ts";
 import { connectRest } from "./members/access.ts";
@@ -47,27 +47,14 @@ await runMain("federation", "Distributes objects to several clusters, and gather
       clusterSuccessThreshold_ms: flags["cluster-success-threshold"],
     },
   );
-  const stopped = new AbortController();
   const eventLoop = eventLoopCheck(ports.clock);
   const port = flags["healthz-port"];
-  const pages = port
-    ? await servePages(flags["bind-address"], port, async (path) =>
-        /^\/(healthz|livez|readyz)(\/|$)/.test(path)
-          ? healthPage(path, [eventLoop, ...federation.checks()], new URLSearchParams())
-          : undefined,
-      )
-    : undefined;
-  const running = federation.run(stopped.signal, electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
-  // A process that has lost the lease must stop working. As with upstream, its supervisor restarts it.
-  void running.then((end) => {
-    if (end === "lost") throw new Error("leaderelection lost");
-  });
+  const pages = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()]) : undefined;
+  const running = federation.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
   return {
     async stop() {
-      stopped.abort();
       pages?.close();
-      await running;
-      await federation.flush();
+      await running.stop();
       client.close();
       http.close();
     },

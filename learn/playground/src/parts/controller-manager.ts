@@ -12,7 +12,7 @@ export function controllerManager(servers: readonly string[], machine: string, n
     const readPath = () => Promise.reject(new Error("the cluster has no metrics"));
     const clientOf = connectAccounts(process, servers);
     const accessOf = (account: string) => ({ client: clientOf(account), readPath });
-    const manager = createControllerManager({ clock, random, log, client, readPath, accessOf }, defaultConfig);
+    const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, defaultConfig);
     const running = manager.run(new AbortController().signal, electionOf("kube-controller-manager", nameOf(random)));
     void running.then(() => process.end("leaderelection lost"));
   };

@@ -13,7 +13,6 @@ import {
   Services,
 } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { until } from "@flotilla/testing";
 import { realClock } from "@flotilla/testing/real-clock.ts";
@@ -52,16 +51,13 @@ export interface Ask {
 export class IngressFixture {
   readonly api = new FakeApiClient(realClock);
   readonly log: string[] = [];
-  private readonly stopped = new AbortController();
   private readonly servers: Server[] = [];
-  private readonly informers = createInformerFactory({ clock: realClock, random: seededRandom(1), log: silentLogger, client: this.api });
   readonly controller = createIngress(
     {
       clock: realClock,
       random: seededRandom(1),
       log: silentLogger,
       client: this.api,
-      informers: this.informers,
       metrics: createMetrics(),
       accessLog: (line) => this.log.push(line),
     },
@@ -73,13 +69,11 @@ export class IngressFixture {
     const address = { type: "LoadBalancer", ports: [{ port: 80 }] };
     const status = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
     this.api.seed(Services, { metadata: { name: "ingress", namespace: "kube-system" }, spec: address, status } as KubeObject);
-    this.controller.start(this.stopped.signal);
-    this.informers.start(this.stopped.signal);
+    this.controller.start();
     await until(() => this.controller.ready());
   }
 
   async stop(): Promise<void> {
-    this.stopped.abort();
     await this.controller.stop();
     for (const server of this.servers) {
       server.close();
