@@ -88,7 +88,7 @@ whole_cluster() {
 # The first process of a container also inherits processes whose parents have ended. `wait` takes leave of them.
 one_machine() {
   own_system
-  node --max-old-space-size=256 /opt/flotilla/dist/host.mjs pod "$@" &
+  node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@" &
   machine=$!
   # Whatever else runs in the container ends with this process.
   trap 'kill $machine; wait $machine; exit 0' TERM INT

@@ -30,7 +30,7 @@ const PROGRAMS = {
   flotillad: "cluster/flotillad/src/main.ts",
   watchdog: "cluster/flotillad/src/watchdog/main.ts",
   relay: "cluster/flotillad/src/relay/main.ts",
-  host: "cluster/flotillad/src/host/main.ts",
+  bootstrap: "cluster/bootstrap/src/main.ts",
   overlay: "cluster/overlay/src/main.ts",
 
   chaos: "chaos/runner/src/main.ts",

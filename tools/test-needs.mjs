@@ -14,7 +14,7 @@ const NEEDS = {
     files: [
       CLUSTER_TESTS,
       /^services\/(container-runtime|kube-proxy|kubelet)\//,
-      /^cluster\/(flotillad|bootstrap|overlay)\//,
+      /^cluster\/(flotillad|bootstrap|overlay|supervisor)\//,
       /^chaos\/fault-agent\//,
       /^packages\/cri\//,
     ],

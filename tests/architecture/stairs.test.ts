@@ -31,18 +31,18 @@ const API_SERVER: readonly string[][] = [
 const FLOTILLAD: readonly string[][] = [
   ["main.ts", "index.ts", "relay", "watchdog"],
   ["assemble.ts"],
-  ["switches", "host"],
+  ["switches"],
   ["control"],
-  ["page"],
+  ["dashboard"],
   ["daemon"],
   ["faults"],
   ["cluster"],
-  ["addons", "outside", "services-port"],
+  ["egress", "service-proxy"],
   ["access"],
-  ["machines"],
-  ["certificates", "processes", "handlers.ts"],
+  ["nodes"],
+  ["certificates"],
   ["config"],
-  ["command.ts", "errors.ts", "install.ts", "layout.ts", "targets.ts"],
+  ["errors.ts"],
 ];
 
 interface Arrow {

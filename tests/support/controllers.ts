@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { nodeCommand } from "@flotilla/cluster-spec";
 import { kubeconfigYaml } from "@flotilla/pki";
-import { nodeCommand } from "../../cluster/flotillad/src/install.ts";
 import type { BenchApiServer } from "../perf/bench/api-server.ts";
 import { ROOT } from "./run.ts";
 

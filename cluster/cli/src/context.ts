@@ -7,8 +7,8 @@ import { Control } from "./control.ts";
 import { clusterExists, connectDaemon } from "./daemon.ts";
 import { meantNamespace } from "./namespace.ts";
 import { realPath } from "./real-path.ts";
+import { clustersIn } from "./select-cluster.ts";
 import { type CommonOptions, checkStatePath, type Settings, type Surroundings, settingsOf } from "./settings.ts";
-import { clustersIn } from "./which-cluster.ts";
 
 /** The environment of commands on a real machine. */
 export interface Context extends CommandContext {
@@ -50,7 +50,7 @@ export async function withControl<T>(
   }
 }
 
-/** Where the keeper of a control plane's host answers (`cluster/flotillad/src/host/desk`), and where it has the kubeconfig. */
+/** Where the keeper of a control plane's host answers (`cluster/bootstrap/src/control`), and where it has the kubeconfig. */
 const HOST_SOCKET = "/run/flotilla/control.sock";
 const HOST_FOLDER = "/var/lib/flotilla/cluster";
 

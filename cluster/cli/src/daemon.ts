@@ -9,8 +9,8 @@ import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import { Control } from "./control.ts";
+import { isCluster } from "./select-cluster.ts";
 import type { Settings, Surroundings } from "./settings.ts";
-import { isCluster } from "./which-cluster.ts";
 
 /** On a very busy machine, flotillad may need more than a minute. If it ends instead, that is noticed at once. */
 const START_PATIENCE_MS = 180_000;

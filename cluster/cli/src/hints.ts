@@ -1,4 +1,4 @@
-import { DEFAULT_NAME } from "./which-cluster.ts";
+import { DEFAULT_NAME } from "./select-cluster.ts";
 
 /**
  * Rewrites the commands in a message so that they can be copied. Messages, also those of flotillad, contain commands such as

@@ -2,12 +2,12 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { systemClock } from "@flotilla/process";
-import { isHostCommand } from "./commands/host.ts";
+import { isHostCommand } from "./commands/bootstrap.ts";
 import { runInDocker } from "./docker-cluster.ts";
 import { openBrowser } from "./open-browser.ts";
 import { runProgram } from "./program.ts";
-import { runHere } from "./run-here.ts";
-import { clustersIn } from "./which-cluster.ts";
+import { runHere } from "./run-local.ts";
+import { clustersIn } from "./select-cluster.ts";
 
 const { env } = process;
 // The bundled CLI is in dist/ together with the other bundles. If it runs from source, they are in the repository's dist/.

@@ -1,22 +1,22 @@
 import type { Command } from "commander";
-import { actCommands } from "./commands/act.ts";
+import { actCommands } from "./commands/actions.ts";
+import { hostCommands } from "./commands/bootstrap.ts";
 import { chaosCommands } from "./commands/chaos.ts";
 import { cloudCommands } from "./commands/cloud.ts";
 import { clusterCommands } from "./commands/cluster.ts";
 import { completionCommands } from "./commands/completion.ts";
 import { federationCommands } from "./commands/federation.ts";
-import { hostCommands } from "./commands/host.ts";
 import { imageCommands } from "./commands/image.ts";
-import { insideCommands } from "./commands/inside.ts";
+import { lookCommands } from "./commands/inspect.ts";
 import { labCommands } from "./commands/lab.ts";
-import { lookCommands } from "./commands/look.ts";
+import { insideCommands } from "./commands/node-exec.ts";
 import { timelineCommand } from "./commands/timeline.ts";
 import { whyCommand } from "./commands/why.ts";
 import { type Context, withControl } from "./context.ts";
 import { groupCommands } from "./help.ts";
 import { spellHints } from "./hints.ts";
 import { runCommands } from "./run-commands.ts";
-import { DEFAULT_NAME } from "./which-cluster.ts";
+import { DEFAULT_NAME } from "./select-cluster.ts";
 import { withApi } from "./why/with-api.ts";
 
 /** Adds all commands. */

@@ -1,7 +1,7 @@
 import { basename, join, resolve } from "node:path";
 import { UsageError } from "./errors.ts";
 import { realPath } from "./real-path.ts";
-import { meantCluster } from "./which-cluster.ts";
+import { meantCluster } from "./select-cluster.ts";
 
 /** Settings from the process's environment. `main.ts` reads them. */
 export interface Surroundings {

@@ -1,12 +1,12 @@
 import { chmodSync, mkdirSync } from "node:fs";
+import type { Install } from "@flotilla/cluster-spec";
+import { clusterLayout } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
 import type { BasePorts, Component } from "@flotilla/process";
 import { serveCluster } from "./control/index.ts";
 import { becomeSole, createWatchdog, removeCluster, soleName } from "./daemon/index.ts";
-import type { Install } from "./install.ts";
-import { clusterLayout } from "./layout.ts";
-import { createDocker, NetnsDriver } from "./machines/index.ts";
-import { HostLink, UserModeNetwork } from "./outside/index.ts";
+import { HostLink, UserModeNetwork } from "./egress/index.ts";
+import { createDocker, NetnsDriver } from "./nodes/index.ts";
 import { followSwitches } from "./switches/index.ts";
 
 export interface FlotilladConfig {

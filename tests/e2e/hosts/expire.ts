@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
+import { reissue } from "@flotilla/bootstrap/certs.ts";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { reissue } from "../../../cluster/flotillad/src/host/certs.ts";
 import type { Host } from "./lan.ts";
 
 const DAY_MS = 86_400_000;

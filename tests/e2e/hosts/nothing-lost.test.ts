@@ -103,7 +103,9 @@ describe("what a cluster over several hosts has confirmed", { concurrency: 1, sk
     const paris = at("paris");
     for (const name of ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "etcd/server", "etcd/peer"])
       await expire(paris, name);
-    await paris.sh("nohup /var/lib/flotilla/program/bin/node /var/lib/flotilla/program/dist/host.mjs run >/dev/null 2>&1 </dev/null &");
+    await paris.sh(
+      "nohup /var/lib/flotilla/program/bin/node /var/lib/flotilla/program/dist/bootstrap.mjs run >/dev/null 2>&1 </dev/null &",
+    );
     const advice = await eventually("the host says what to do", async () => {
       const { stdout, stderr } = await paris.flotilla("certs", "check-expiration");
       return /Renew them, and restart what uses them: flotilla (.*)$/m.exec(stdout + stderr)?.[1];

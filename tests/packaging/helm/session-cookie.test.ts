@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { IncomingMessage } from "node:http";
 import { test } from "node:test";
 import { isAuthenticated } from "@flotilla/classroom/links.ts";
-import { Access } from "@flotilla/flotillad/page/server/access.ts";
+import { Access } from "@flotilla/dashboard-server/http/auth.ts";
 
 test("the classroom's proxy accepts the cookie that the dashboard sets", () => {
   const headers = new Access("secret").enter({ url: "/?token=secret" } as IncomingMessage)!;

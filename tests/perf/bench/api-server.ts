@@ -3,10 +3,10 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { join } from "node:path";
+import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
 import { createClusterAuthorities, issueAdmin, issueControlPlane } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts } from "@flotilla/testing";
-import { componentEnv, nodeCommand } from "../../../cluster/flotillad/src/install.ts";
 import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
 import type { Identity } from "./api-client.ts";
 

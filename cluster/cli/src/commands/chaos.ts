@@ -10,11 +10,11 @@ import { type ActiveFault, ControlService } from "@flotilla/rpc/gen/flotilla/con
 import type { Command } from "commander";
 import { experimentFile } from "../chaos/experiment-file.ts";
 import { chaosObjects, waitForKinds } from "../chaos/objects.ts";
+import { fromOutside } from "../container-hints.ts";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
-import { fromOutside } from "../outside.ts";
+import { DEFAULT_NAME } from "../select-cluster.ts";
 import { type CommonOptions, type Settings, settingsOf } from "../settings.ts";
-import { DEFAULT_NAME } from "../which-cluster.ts";
 import { common, count, wholeNumber } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 

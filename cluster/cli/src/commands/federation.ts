@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import type { Context } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { join, removeAccess, serverIn, unjoin } from "../federation/membership.ts";
+import { clustersIn } from "../select-cluster.ts";
 import { type CommonOptions, settingsOf } from "../settings.ts";
-import { clustersIn } from "../which-cluster.ts";
 import { withApi, withKubeconfig } from "../why/with-api.ts";
 import { common } from "./common.ts";
 

@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
+import { fromOutside } from "../container-hints.ts";
 import { type Context, isOverHosts, withControl } from "../context.ts";
 import { contextFiles } from "../context-files.ts";
 import { UsageError } from "../errors.ts";
 import { languageOf } from "../language.ts";
-import { fromOutside } from "../outside.ts";
 import { settingsOf } from "../settings.ts";
 import { common, count } from "./common.ts";
 

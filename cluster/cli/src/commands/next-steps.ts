@@ -1,5 +1,5 @@
 import type { KubeconfigReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { DEFAULT_NAME } from "../which-cluster.ts";
+import { DEFAULT_NAME } from "../select-cluster.ts";
 
 export interface Started {
   name: string;

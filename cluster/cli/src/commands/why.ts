@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { CommandContext, CommandSession } from "../command-context.ts";
 import { UsageError } from "../errors.ts";
 import { languageOf } from "../language.ts";
-import { type LookPorts, look, type Named } from "../why/look.ts";
+import { type LookPorts, look, type Named } from "../why/explain.ts";
 import { allWell, explanationText } from "../why/print.ts";
 import { toJson } from "../why/to-json.ts";
 import { common } from "./common.ts";

@@ -5,7 +5,7 @@ import { loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { restPorts } from "@flotilla/client/rest/call.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import type { LookPorts } from "./look.ts";
+import type { LookPorts } from "./explain.ts";
 
 /** Connects with the API of the cluster in this folder, as its administrator. */
 export const withApi = <T>(clock: Clock, stateDir: string, work: (ports: LookPorts) => Promise<T>): Promise<T> =>

@@ -1,12 +1,20 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
+import {
+  CLOUD_PORTS,
+  type ClusterSpec,
+  componentEnv,
+  gatewayOf,
+  hostAddressOf,
+  type Install,
+  loadBalancerRanges,
+  nodeCommand,
+} from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
-import { CLOUD_PORTS, type ClusterSpec, gatewayOf, hostAddressOf, loadBalancerRanges } from "../config/index.ts";
-import { componentEnv, type Install, nodeCommand } from "../install.ts";
-import type { Layout } from "../layout.ts";
-import type { Driver } from "../machines/index.ts";
-import { Supervised } from "../processes/index.ts";
+import { Supervised } from "@flotilla/supervisor";
+import type { Driver } from "../nodes/index.ts";
 
 /** Returns the token with which programs may use the cloud's API. It is made at the first call. */
 export function cloudToken({ cloud }: Layout, random: Random): string {

@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:net";
 import { ignoreErrorCodes } from "@flotilla/base";
-import type { InheritedDescriptor } from "../processes/index.ts";
+import type { InheritedDescriptor } from "@flotilla/supervisor";
 
 const TRIES = 200;
 

@@ -1,10 +1,7 @@
-/** The ways from outside into the cluster's network. All of them lead through the relay: start with `relay.ts` and `forward.ts`. */
+/** The ways from outside into the cluster's network. All of them lead through the relay: start with `relay.ts`. */
 export { cloudToken, createCloud } from "./cloud.ts";
 export { endpointsOf } from "./endpoints.ts";
-export { connectInside, directServer, forwardServer } from "./forward.ts";
-export { listenOnFreePort } from "./free-port.ts";
 export { choosePort, type HeldPort, listeningDescriptor } from "./host-port.ts";
-export { InsideSockets } from "./inside-sockets.ts";
 export { publishLoadBalancers } from "./load-balancer/publish.ts";
 export { PortMappings } from "./port-mappings.ts";
 export { createRelay } from "./relay.ts";

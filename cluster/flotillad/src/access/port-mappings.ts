@@ -1,7 +1,7 @@
 import type { Server } from "node:net";
 import { joinHostPort } from "@flotilla/base";
-import { type ClusterSpec, nodeAddress, type PortMapping } from "../config/index.ts";
-import { forwardServer } from "./forward.ts";
+import { type ClusterSpec, nodeAddress, type PortMapping } from "@flotilla/cluster-spec";
+import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 
 /** Forwards ports of the host to ports of machines, as `extraPortMappings` in a cluster file asks for. */
 export class PortMappings {

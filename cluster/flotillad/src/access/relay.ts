@@ -1,10 +1,9 @@
 import { join } from "node:path";
 import { type Clock, joinHostPort, type Logger, type Random } from "@flotilla/base";
-import { type ClusterSpec, controlPlanesOf } from "../config/index.ts";
-import { componentEnv, type Install, nodeCommand } from "../install.ts";
-import type { Layout } from "../layout.ts";
-import { type Driver, mirrorOf } from "../machines/index.ts";
-import { type InheritedDescriptor, Supervised } from "../processes/index.ts";
+import type { Layout } from "@flotilla/cluster-spec";
+import { type ClusterSpec, componentEnv, controlPlanesOf, type Install, nodeCommand } from "@flotilla/cluster-spec";
+import { type InheritedDescriptor, Supervised } from "@flotilla/supervisor";
+import { type Driver, mirrorOf } from "../nodes/index.ts";
 
 /**
  * Makes the relay's process: it balances connections to the API servers, and is the way from the host into the cluster's network.

@@ -2,9 +2,9 @@ import type { AddressInfo, Server } from "node:net";
 import { isConditionTrue, isNotFound, Nodes, type Service, Services } from "@flotilla/api";
 import { type Clock, hasErrorCode, joinHostPort, type Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import type { Forward, ServicePort } from "../config/index.ts";
-import { forwardServer } from "./forward.ts";
-import { InsideTargets } from "./inside-targets.ts";
+import { InsideTargets } from "./service-targets.ts";
 
 export class ServiceError extends Error {
   override name = "ServiceError";

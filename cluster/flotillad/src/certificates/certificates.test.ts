@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
+import type { Layout, MachineLayout } from "@flotilla/cluster-spec";
 import { createClusterAuthorities } from "@flotilla/pki";
-import type { Layout, MachineLayout } from "../layout.ts";
-import { loadAuthorities } from "./authorities.ts";
-import { writeMachineAccess } from "./machine-files.ts";
+import { loadAuthorities } from "./ca.ts";
+import { writeMachineAccess } from "./node-files.ts";
 
 const env = { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) };
 

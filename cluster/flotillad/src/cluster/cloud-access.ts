@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { cloudAddress } from "../config/index.ts";
-import { UsageError } from "../errors.ts";
+import { cloudAddress } from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "./cluster.ts";
 
 /** Returns a unix socket that leads to the API of the cluster's cloud, and the token for it. @throws UsageError if there is no cloud */

@@ -1,20 +1,25 @@
 import { readFileSync } from "node:fs";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
+import type { Layout } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf, describeSpec, machinesOf } from "@flotilla/cluster-spec";
+import type { Leaders, Steps } from "@flotilla/control";
+import { leaseHolder } from "@flotilla/control";
+import { InsideSockets } from "@flotilla/control/tunnel-sockets.ts";
+import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
+import { CRI_PREFIX, type Supervised, unmountAll, unmountSecrets } from "@flotilla/supervisor";
 import {
   choosePort,
   cloudToken,
   createCloud,
   createRelay,
-  forwardServer,
   type HeldPort,
-  InsideSockets,
   listeningDescriptor,
   PortMappings,
   ServiceForwards,
 } from "../access/index.ts";
 import { adminKubeconfig, storeAccess } from "../certificates/index.ts";
-import { type ClusterSpec, type ClusterState, controlPlanesOf, describeSpec, machinesOf, writeState } from "../config/index.ts";
-import type { Layout } from "../layout.ts";
+import { type ClusterState, writeState } from "../config/index.ts";
+import { HostServices, openAnyway, type WayOut } from "../egress/index.ts";
 import {
   type ComponentStatus,
   clusterLabels,
@@ -27,15 +32,9 @@ import {
   ownContainer,
   type Prepared,
   removeContainers,
-  unmountAll,
-  unmountSecrets,
-} from "../machines/index.ts";
-import { HostServices, openAnyway, type WayOut } from "../outside/index.ts";
-import { CRI_PREFIX, type Supervised } from "../processes/index.ts";
-import { ServicesPort } from "../services-port/index.ts";
-import type { Leaders } from "../targets.ts";
-import { leaseHolder, StoreLeader } from "./leaders.ts";
-import type { Steps } from "./progress.ts";
+} from "../nodes/index.ts";
+import { ServicesPort } from "../service-proxy/index.ts";
+import { StoreLeader } from "./leaders.ts";
 
 export interface ClusterPorts extends Omit<MakerPorts, "hosts"> {
   driver: Driver;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
-import type { ComponentStatus } from "../machines/index.ts";
+import type { ComponentStatus } from "../nodes/index.ts";
 import { findTarget, type Searched } from "./find-target.ts";
 
 const MACHINES = ["cp1", "cp2"];

@@ -1,6 +1,6 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { ComponentStatus } from "../machines/index.ts";
-import { type Target as AnyTarget, ledComponent, resolveTarget } from "../targets.ts";
+import { type Target as AnyTarget, ledComponent, resolveTarget } from "@flotilla/control";
+import type { ComponentStatus } from "../nodes/index.ts";
 import type { Cluster } from "./cluster.ts";
 
 /** A machine, or components as they are now. */

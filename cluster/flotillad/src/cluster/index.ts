@@ -2,5 +2,4 @@
 export { cloudAccess } from "./cloud-access.ts";
 export { Cluster, type ClusterPorts } from "./cluster.ts";
 export { findTarget, type Target } from "./find-target.ts";
-export { Steps } from "./progress.ts";
 export { claimSharedImages, removeSharedImages } from "./shared-images.ts";

@@ -1,15 +1,13 @@
 import { rmSync } from "node:fs";
 import type { Server } from "node:net";
 import { join } from "node:path";
-import { Leases } from "@flotilla/api";
-import { type Clock, withTimeout } from "@flotilla/base";
-import type { ApiClient } from "@flotilla/client";
+import type { Clock } from "@flotilla/base";
+import type { MachineSpec } from "@flotilla/cluster-spec";
+import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import { MaintenanceService } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { forwardServer } from "../access/index.ts";
 import type { StoreAccess } from "../certificates/index.ts";
-import type { MachineSpec } from "../config/index.ts";
 
 const TIMEOUT_MS = 800;
 
@@ -75,12 +73,4 @@ export class StoreLeader {
       rmSync(path, { force: true });
     }
   }
-}
-
-/** Who holds a leader lease: the machine and an identifier of the process, such as "cp1_<uuid>". */
-export async function leaseHolder(clock: Clock, client: ApiClient, name: string): Promise<string | undefined> {
-  const ask = (signal: AbortSignal) => client.get(Leases, name, { namespace: "kube-system", signal });
-  // If the API is unavailable for any reason, no leader is known.
-  const lease = await withTimeout(clock, TIMEOUT_MS, ask).catch(() => undefined);
-  return lease?.spec?.holderIdentity || undefined;
 }

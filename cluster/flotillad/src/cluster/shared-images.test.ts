@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import type { Layout } from "../layout.ts";
-import type { Docker } from "../machines/index.ts";
+import type { Layout } from "@flotilla/cluster-spec";
+import type { Docker } from "../nodes/index.ts";
 import { claimSharedImages, removeSharedImages } from "./shared-images.ts";
 
 test("images stay as long as another cluster may use them, also those in Docker", async (t) => {

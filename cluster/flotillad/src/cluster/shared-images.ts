@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
 import { claimDirectory, type DirectoryKind, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
-import type { Layout } from "../layout.ts";
-import type { Docker } from "../machines/index.ts";
+import type { Docker } from "../nodes/index.ts";
 
 /**
  * Labs have made images with this label in the user's Docker engine. The tiny image that holds pods' networks stays there, because a

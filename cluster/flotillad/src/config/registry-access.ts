@@ -1,11 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { hasErrorCode } from "@flotilla/base";
+import { allRangesOf, DNS_DOMAIN, type Network } from "@flotilla/cluster-spec";
 import { type Proxies, proxiesOf } from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
-import { allRangesOf, type Network } from "./network.ts";
-import { readOptionalJson } from "./optional-file.ts";
-import { DNS_DOMAIN } from "./spec.ts";
+import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
 /** How this cluster reaches image registries. */
 export interface RegistryAccess {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
+import { type ClusterSpec, readSpec } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
-import { type ClusterSpec, readSpec } from "./spec.ts";
 
 /** A port of the host that leads to a node port, or to a port of a Service that has none. */
 export type Forward = { port: number; nodePort: number } | { port: number; inside: ServicePort };

@@ -1,12 +1,6 @@
-import { run } from "../command.ts";
-import { SpecError } from "./spec.ts";
-
-/** Upstream's etcd, which runs in place of our own store. */
-export interface UpstreamEtcd {
-  /** Path of the program on this machine. */
-  program: string;
-  version: string;
-}
+import type { UpstreamEtcd } from "@flotilla/cluster-spec";
+import { SpecError } from "@flotilla/cluster-spec";
+import { run } from "@flotilla/process/command.ts";
 
 /** Asks a program for its version. @throws SpecError if it isn't etcd */
 export async function upstreamEtcd(program: string): Promise<UpstreamEtcd> {

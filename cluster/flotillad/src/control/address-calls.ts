@@ -1,8 +1,8 @@
+import { unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Daemon } from "../daemon/index.ts";
-import { unaryHandler } from "../handlers.ts";
-import type { LivePage } from "../page/index.ts";
+import type { LivePage } from "../dashboard/index.ts";
 
 /** Says at which addresses this host reaches the page, Services, and what is inside of the cluster. */
 export function addressCalls(daemon: Daemon, page: Pick<LivePage, "url">): Handlers<typeof ControlService> {

@@ -1,13 +1,12 @@
+import { isLed, resolveTarget, Steps, streamHandler, unaryHandler } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { cloudAccess, Steps } from "../cluster/index.ts";
+import { previousContainerLog, readLog } from "@flotilla/supervisor";
+import { cloudAccess } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
-import { UsageError } from "../errors.ts";
-import { streamHandler, unaryHandler } from "../handlers.ts";
-import { previousContainerLog, readLog } from "../processes/index.ts";
-import { isLed, resolveTarget } from "../targets.ts";
+import { accessToStore } from "./etcd-access.ts";
 import { cloudMachines, status } from "./status.ts";
-import { accessToStore } from "./store-access.ts";
 
 /** Starts and stops the cluster and its machines, and says how they are. */
 export function clusterCalls(daemon: Daemon): Handlers<typeof ControlService> {

@@ -1,11 +1,11 @@
 import type { Clock } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { canonicalName } from "@flotilla/oci";
+import { run } from "@flotilla/process/command.ts";
 import { Channel } from "@flotilla/rpc";
 import { type Image as CriImage, ImageServiceService, ImageSpec, RuntimeServiceService } from "@flotilla/rpc/gen/cri/v1/api.ts";
 import type { Image, PruneImagesReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { run } from "../command.ts";
-import { UsageError } from "../errors.ts";
-import { findProgram, PAUSE } from "../machines/index.ts";
+import { findProgram, PAUSE } from "../nodes/index.ts";
 
 const CALL_LIMIT_MS = 30_000;
 const PULL_LIMIT_MS = 3_600_000;

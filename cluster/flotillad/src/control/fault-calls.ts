@@ -1,9 +1,9 @@
+import { unaryHandler } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Daemon } from "../daemon/index.ts";
-import { UsageError } from "../errors.ts";
-import { unaryHandler } from "../handlers.ts";
-import type { LivePage } from "../page/index.ts";
+import type { LivePage } from "../dashboard/index.ts";
 import { listeningPods } from "./listening.ts";
 
 /**

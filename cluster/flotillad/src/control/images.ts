@@ -1,12 +1,12 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { addImage, listImages, type ProcessImage, removeImage, unpackFolder } from "@flotilla/cri/images.ts";
 import { dialDirectly, ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
+import { run } from "@flotilla/process/command.ts";
 import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { run } from "../command.ts";
 import type { RegistryAccess } from "../config/index.ts";
-import { UsageError } from "../errors.ts";
-import type { Layout } from "../layout.ts";
 import type { ContainerdImages } from "./containerd-images.ts";
 
 /**

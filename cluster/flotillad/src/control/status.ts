@@ -1,10 +1,10 @@
 import { Events, isConditionTrue, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
+import { addressesOf, controlPlanesOf, nodeAddress, workersOf } from "@flotilla/cluster-spec";
+import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
+import type { Leaders } from "@flotilla/control";
 import type { CloudMachine, StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Cluster } from "../cluster/index.ts";
-import { addressesOf, controlPlanesOf, nodeAddress, workersOf } from "../config/index.ts";
-import { COMPONENT_ORDER } from "../machines/index.ts";
-import type { Leaders } from "../targets.ts";
 import { fullDisk } from "./full-disk.ts";
 
 const rank = (component: string) => {

@@ -1,36 +1,27 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Backoff, sleep } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
+import { type Asked, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withMachine } from "@flotilla/cluster-spec";
+import { Steps } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import {
   type ClusterConfig,
   type EnterReply,
   type KubeconfigReply,
   Progress_State,
 } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
-import { Cluster, type ClusterPorts, claimSharedImages, Steps } from "../cluster/index.ts";
-import {
-  type Asked,
-  askedOf,
-  type ClusterSpec,
-  checkFlags,
-  controlPlanesOf,
-  firstSpec,
-  planChange,
-  readState,
-  upstreamEtcd,
-  validateSpec,
-  withMachine,
-} from "../config/index.ts";
-import { DamagedFileError, UsageError } from "../errors.ts";
+import { Cluster, type ClusterPorts, claimSharedImages } from "../cluster/index.ts";
+import { askedOf, checkFlags, firstSpec, readState, upstreamEtcd } from "../config/index.ts";
+import { clusterRanges, routedRanges } from "../egress/index.ts";
+import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import type { Layout } from "../layout.ts";
-import { containerdProblem, dockerProblem, ownManifests } from "../machines/index.ts";
-import { clusterRanges, routedRanges } from "../outside/index.ts";
-import type { Supervised } from "../processes/index.ts";
+import { containerdProblem, dockerProblem, ownManifests } from "../nodes/index.ts";
 import { etcdctlEnv } from "./etcdctl-env.ts";
-import { rollOut } from "./up/roll-out.ts";
-import { settle, settleMachine } from "./up/settle.ts";
+import { rollOut } from "./up/rollout.ts";
+import { settle, settleMachine } from "./up/wait-ready.ts";
 
 export interface DaemonPorts extends ClusterPorts {
   /** The process that starts flotillad again when it dies. It runs as long as the cluster is supposed to run. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type ClusterSpec, controlPlanesOf } from "../config/index.ts";
-import type { MachineLayout } from "../layout.ts";
+import type { MachineLayout } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 
 /** The variables with which etcdctl reaches the cluster's store from a control plane. Its own member comes first. */
 export function etcdctlEnv(spec: ClusterSpec, name: string, layout: MachineLayout): Record<string, string> {

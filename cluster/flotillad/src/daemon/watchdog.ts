@@ -1,9 +1,9 @@
 import { join } from "node:path";
+import type { Layout } from "@flotilla/cluster-spec";
+import { componentEnv, type Install, nodeCommand } from "@flotilla/cluster-spec";
 import type { BasePorts } from "@flotilla/process";
-import { componentEnv, type Install, nodeCommand } from "../install.ts";
-import type { Layout } from "../layout.ts";
-import { Supervised } from "../processes/index.ts";
-import { soleName } from "./sole.ts";
+import { Supervised } from "@flotilla/supervisor";
+import { soleName } from "./singleton-lock.ts";
 
 /** Makes the process that starts flotillad again when it dies. @param command the command line that started this flotillad */
 export function createWatchdog(layout: Layout, install: Install, command: readonly string[], ports: BasePorts): Supervised {

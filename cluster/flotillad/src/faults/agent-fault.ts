@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
+import type { Effect, Injected } from "@flotilla/control";
 import type { AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
 import type { CarriedFault, FaultAgent } from "./fault-agent.ts";
-import type { Effect, Injected } from "./injected.ts";
 
 export type Task = NonNullable<AgentTask["kind"]>;
 

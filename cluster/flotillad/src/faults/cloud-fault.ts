@@ -1,7 +1,7 @@
 import { CloudClient, type FaultDescription, type CloudFault as FaultInCloud } from "@flotilla/cloud-api";
+import type { Injected } from "@flotilla/control";
 import { type CloudFault, CloudFault_Kind } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { type Cluster, cloudAccess } from "../cluster/index.ts";
-import type { Injected } from "./injected.ts";
 
 /** Lets the pretended cloud fail. The cloud itself carries that out. @throws UsageError if the cluster has no cloud */
 export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault): Promise<Injected> {

@@ -1,23 +1,22 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
+import { componentEnv, controlPlanesOf, type Install, nodeCommand } from "@flotilla/cluster-spec";
+import { FaultLeases, type FaultLeasesPorts, type SavedFault, settleTarget } from "@flotilla/control";
 import { replaceVolatileFile } from "@flotilla/process";
+import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { Channel } from "@flotilla/rpc";
 import type { HealReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { Supervised } from "@flotilla/supervisor";
 import { loadAuthorities, storeAccess } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import { controlPlanesOf, readOptionalJson } from "../config/index.ts";
-import { componentEnv, type Install, nodeCommand } from "../install.ts";
-import type { Layout } from "../layout.ts";
-import type { Driver } from "../machines/index.ts";
-import { Supervised } from "../processes/index.ts";
-import { endExperiments, stopCauses } from "./causes.ts";
+import type { Driver } from "../nodes/index.ts";
 import { FaultAgent } from "./fault-agent.ts";
-import { FaultLeases, type FaultLeasesPorts, type SavedFault } from "./leases.ts";
-import { machineRuntime } from "./machine-runtime.ts";
+import { endExperiments, stopCauses } from "./fault-sources.ts";
 import { openMemberChannel } from "./member-channel.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
+import { machineRuntime } from "./node-runtime.ts";
 import { prepareFault } from "./prepare.ts";
-import { settleTarget } from "./settle.ts";
 
 export interface ClusterFaults {
   leases: FaultLeases;

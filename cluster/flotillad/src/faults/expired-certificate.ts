@@ -2,15 +2,15 @@ import { copyFileSync, existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
+import type { Effect, Injected } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { connectInside } from "../access/index.ts";
 import { loadAuthorities, namesOf } from "../certificates/index.ts";
-import { type ClusterSpec, controlPlanesOf, type MachineSpec } from "../config/index.ts";
-import { UsageError } from "../errors.ts";
-import type { Layout } from "../layout.ts";
-import type { Effect, Injected } from "./injected.ts";
 
 /** Certificates are valid for a year, so one that was made this long ago has expired. */
 const AGE_MS = 400 * 86_400_000;

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Clock, Timer } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { AgentReport, AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
-import { UsageError } from "../errors.ts";
 
 export interface FaultAgentPorts {
   clock: Clock;

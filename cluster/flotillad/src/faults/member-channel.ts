@@ -1,11 +1,10 @@
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
+import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
+import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
-import { forwardServer } from "../access/index.ts";
 import type { StoreAccess } from "../certificates/index.ts";
-import type { MachineSpec } from "../config/index.ts";
-import type { Layout } from "../layout.ts";
 
 /** On the first port a member serves its peers and its faults, and on the second one its clients. */
 const PORTS = { peer: 2380, client: 2379 } as const;

@@ -1,8 +1,8 @@
 import type { Clock } from "@flotilla/base";
+import type { Effect, Injected } from "@flotilla/control";
+import { droppedPackets, networkRules, tableOf, withoutRules } from "@flotilla/control";
+import { run } from "@flotilla/process/command.ts";
 import type { NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { run } from "../command.ts";
-import type { Effect, Injected } from "./injected.ts";
-import { droppedPackets, networkRules, tableOf, withoutRules } from "./network-rules.ts";
 
 /** Loses packets on the bridge that joins the machines. The kernel goes on with it while no process of ours runs. */
 export class PacketLoss implements Injected {

@@ -1,4 +1,8 @@
 import type { Clock } from "@flotilla/base";
+import { controlPlanesOf } from "@flotilla/cluster-spec";
+import type { Injected } from "@flotilla/control";
+import { isLossOnly } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, readStat } from "@flotilla/process/proc.ts";
 import {
   type ContainerFault,
@@ -8,24 +12,20 @@ import {
   ProcessFault_State,
 } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import { controlPlanesOf } from "../config/index.ts";
-import { UsageError } from "../errors.ts";
 import { AgentFault } from "./agent-fault.ts";
+import { planAgent } from "./agent-plans.ts";
 import { cloudFault } from "./cloud-fault.ts";
+import type { FaultPorts } from "./dependencies.ts";
+import { MemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
-import type { Injected } from "./injected.ts";
 import { PacketLoss } from "./network-fault.ts";
-import { isLossOnly } from "./network-rules.ts";
 import { type PodContainer, podContainers, processesOf } from "./pod-containers.ts";
-import { hasSandbox } from "./pod-place.ts";
-import type { FaultPorts } from "./ports.ts";
+import { hasSandbox } from "./pod-sandbox.ts";
 import { MachineFault, type NamedProcess, ProcessesFault } from "./process-fault.ts";
 import { RestartFault } from "./restart-fault.ts";
 import { revisionsOf } from "./revisions.ts";
 import { StaleReads } from "./stale-reads.ts";
 import { StoppedContainers } from "./stopped-containers.ts";
-import { MemberFault } from "./store-fault.ts";
-import { planAgent } from "./with-agent.ts";
 
 /** Finds the targets of a fault. @throws UsageError if there are none */
 export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: string, { kind }: Fault): Promise<Injected> {

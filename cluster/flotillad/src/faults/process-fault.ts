@@ -1,9 +1,9 @@
 import { type Clock, sleep } from "@flotilla/base";
+import type { Effect, Injected } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Cluster } from "../cluster/index.ts";
-import type { Machine } from "../machines/index.ts";
-import type { Effect, Injected } from "./injected.ts";
+import type { Machine } from "../nodes/index.ts";
 
 /** How long to wait for the kernel to carry out a signal before looking at its result. */
 const SIGNAL_MS = 500;

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
-import type { Effect, Injected } from "./injected.ts";
+import type { Effect, Injected } from "@flotilla/control";
 
 /** The kubelet reads this file in its root directory (services/kubelet/src/actions/restart-delays.ts). */
 const FILE = "restart-at-once";

@@ -3,10 +3,10 @@ import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 import { loadKubeconfig } from "@flotilla/client";
+import type { MachineSpec } from "@flotilla/cluster-spec";
+import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { KVService, RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { connectInside } from "../access/index.ts";
-import type { MachineSpec } from "../config/index.ts";
-import type { FaultPorts } from "./ports.ts";
+import type { FaultPorts } from "./dependencies.ts";
 import type { Revisions } from "./stale-reads.ts";
 
 const API_PORT = 6443;

@@ -1,5 +1,5 @@
 import { errorMessage } from "@flotilla/base";
-import type { Effect, Injected } from "./injected.ts";
+import type { Effect, Injected } from "@flotilla/control";
 
 /** The revisions that prove the fault. */
 export interface Revisions {

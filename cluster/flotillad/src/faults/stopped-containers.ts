@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
+import type { Effect, Injected } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { replaceFile } from "@flotilla/process";
 import type { ContainerFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { UsageError } from "../errors.ts";
-import type { Effect, Injected } from "./injected.ts";
 
 /** If flotillad dies, the kubelet restarts the containers after this time. */
 const LEASE_MS = 20_000;

@@ -1,5 +1,5 @@
 /**
- * For docker-compose.yml: each machine has a container that is its power switch. `switch.ts` decides what a container means, and `follow.ts`
+ * For docker-compose.yml: each machine has a container that is its power switch. `switch.ts` decides what a container means, and `watch.ts`
  * does it.
  */
-export { followSwitches } from "./follow.ts";
+export { followSwitches } from "./watch.ts";

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { UsageError } from "@flotilla/flotillad/errors.ts";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { Acted, Key, LiveTable } from "@flotilla/recording";
 import { type ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { BrowserCluster, PretendedMachine } from "./cluster.ts";

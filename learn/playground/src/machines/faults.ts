@@ -1,5 +1,5 @@
-import { UsageError } from "@flotilla/flotillad/errors.ts";
-import type { Effect, Injected } from "@flotilla/flotillad/faults/injected.ts";
+import type { Effect, Injected } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { LiveTable } from "@flotilla/recording";
 import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { onlyAtHome } from "./act.ts";

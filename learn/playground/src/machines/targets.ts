@@ -1,4 +1,4 @@
-import { resolveTarget, type Target } from "@flotilla/flotillad/targets.ts";
+import { resolveTarget, type Target } from "@flotilla/control";
 import type { LiveTable } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
 import type { Part } from "./part.ts";

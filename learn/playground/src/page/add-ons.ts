@@ -9,9 +9,7 @@ import {
 } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { runtimeClass } from "@flotilla/flotillad/addons/objects.ts";
-import { permissions } from "@flotilla/flotillad/addons/permissions.ts";
-import { standardStorageClass } from "@flotilla/flotillad/addons/storage-class.ts";
+import { permissions, runtimeClass, standardStorageClass } from "@flotilla/cluster-spec/addons/index.ts";
 
 const RETRY_MS = 500;
 const PROVISIONER = "flotilla:local-volume-provisioner";

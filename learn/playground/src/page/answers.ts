@@ -1,9 +1,6 @@
-import { simpleFault } from "@flotilla/flotillad/faults/break.ts";
-import { pageAnswers } from "@flotilla/flotillad/page/answers.ts";
-import { pageCommands, speller } from "@flotilla/flotillad/page/commands.ts";
-import { editorAnswers } from "@flotilla/flotillad/page/editor/answers.ts";
-import { apiServerOver } from "@flotilla/flotillad/page/editor/api-server.ts";
-import { type Answer, NotHere } from "@flotilla/flotillad/page/server/answer.ts";
+import { simpleFault } from "@flotilla/control";
+import { apiServerOver, editorAnswers, pageAnswers, pageCommands, speller } from "@flotilla/dashboard-server/core.ts";
+import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
 import type { Key, LogLine } from "@flotilla/recording";
 import { act, onlyAtHome } from "../machines/act.ts";
 import { podLines } from "../machines/pod-log.ts";

@@ -1,11 +1,15 @@
-import type { Collector, Sources } from "@flotilla/flotillad/page/collector.ts";
-import { apiProbe } from "@flotilla/flotillad/page/collectors/api-probe.ts";
-import { clusterState } from "@flotilla/flotillad/page/collectors/cluster.ts";
-import { faultList } from "@flotilla/flotillad/page/collectors/faults.ts";
-import { leaders } from "@flotilla/flotillad/page/collectors/leaders.ts";
-import { objects } from "@flotilla/flotillad/page/collectors/objects.ts";
-import { writeProbe } from "@flotilla/flotillad/page/collectors/write-probe.ts";
-import { COUNTED, type Counter, requestCounts } from "@flotilla/flotillad/page/request-counts.ts";
+import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
+import {
+  apiProbe,
+  COUNTED,
+  type Counter,
+  clusterState,
+  faultList,
+  leaders,
+  objects,
+  requestCounts,
+  writeProbe,
+} from "@flotilla/dashboard-server/core.ts";
 import type { Key, MachineEntry, MemberEntry } from "@flotilla/recording";
 import { partsOf, statusOf } from "../machines/targets.ts";
 import type { RunningServer } from "../parts/api-server.ts";

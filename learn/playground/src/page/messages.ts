@@ -1,5 +1,5 @@
-import { NoSuchFaultError, UsageError } from "@flotilla/flotillad/errors.ts";
-import { type Answer, HtmlPage, NotHere } from "@flotilla/flotillad/page/server/answer.ts";
+import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
+import { type Answer, HtmlPage, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
 import type { FromWorker, ToWorker } from "@flotilla/recording";
 
 /** What takes the place of a WebSocket of the page. */

@@ -1,4 +1,4 @@
-import type { FaultLeases } from "@flotilla/flotillad/faults/leases.ts";
+import type { FaultLeases } from "@flotilla/control";
 import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
 import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";

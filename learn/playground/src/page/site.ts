@@ -1,9 +1,8 @@
 import { type Clock, type Logger, type Random, silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { FaultLeases } from "@flotilla/flotillad/faults/leases.ts";
-import { settleTarget } from "@flotilla/flotillad/faults/settle.ts";
-import type { AnyCluster } from "@flotilla/flotillad/page/collector.ts";
-import { Observation } from "@flotilla/flotillad/page/observation.ts";
+import { FaultLeases, settleTarget } from "@flotilla/control";
+import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
+import { Observation } from "@flotilla/dashboard-server/core.ts";
 import { BrowserCluster } from "../machines/cluster.ts";
 import { prepareFault } from "../machines/faults.ts";
 import type { LoggingSimulator } from "../machines/logs.ts";

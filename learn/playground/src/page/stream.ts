@@ -1,4 +1,4 @@
-import type { Observation } from "@flotilla/flotillad/page/observation.ts";
+import type { Observation } from "@flotilla/dashboard-server/core.ts";
 import { extendFrame, type Frame } from "@flotilla/recording";
 import type { PageSocket } from "./messages.ts";
 

@@ -1,7 +1,6 @@
-import { look } from "@flotilla/cli/why/look.ts";
-import { toJson } from "@flotilla/cli/why/to-json.ts";
-import { kindOf } from "@flotilla/flotillad/page/kind-of.ts";
-import type { Answer } from "@flotilla/flotillad/page/server/answer.ts";
+import { look, toJson } from "@flotilla/cli/why/index.ts";
+import { kindOf } from "@flotilla/dashboard-server/core.ts";
+import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
 import { lookPorts, sessionOf } from "./control/session.ts";
 import type { Site } from "./site.ts";
 

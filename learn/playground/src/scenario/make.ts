@@ -1,6 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
-import type { ApiServer } from "@flotilla/flotillad/page/editor/api-server.ts";
-import { listedKinds, typeNamed } from "@flotilla/flotillad/page/editor/kinds.ts";
+import type { ApiServer } from "@flotilla/dashboard-server/core.ts";
+import { listedKinds, typeNamed } from "@flotilla/dashboard-server/core.ts";
 import { entriesOf, type FaultEntry, type Key, type LiveTable, type Table } from "@flotilla/recording";
 import { minimal } from "./minimal.ts";
 import type { Scenario } from "./scenario.ts";

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { Answer } from "@flotilla/flotillad/page/server/answer.ts";
+import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
 import { entriesOf, type LiveTable, type Outcome } from "@flotilla/recording";
 import { stringify } from "yaml";
 import type { Scenario } from "./scenario.ts";

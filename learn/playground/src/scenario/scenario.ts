@@ -1,5 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import { UsageError } from "@flotilla/flotillad/errors.ts";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { parse } from "yaml";
 import { pack, unpack } from "./packed.ts";
 import { readStep } from "./step.ts";

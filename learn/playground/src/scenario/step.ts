@@ -1,4 +1,4 @@
-import { UsageError } from "@flotilla/flotillad/errors.ts";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionRequest, FaultRequest } from "@flotilla/recording";
 
 /** Something that is done to the cluster: one of the page's requests. */

@@ -1,7 +1,7 @@
 import { KUBE_PROXY_HEALTH_PORT, type Node, type Service, sourceRangesOf, takesExternalTraffic } from "@flotilla/api";
 import { familyOf, type IpFamily, joinHostPort } from "@flotilla/base";
+import { ipv6Of } from "@flotilla/cluster-spec";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
-import { ipv6Of } from "../../config/index.ts";
 
 /**
  * Plans on which addresses and ports the load balancer listens, and to which node ports it forwards. Nodes are reached by the IP family

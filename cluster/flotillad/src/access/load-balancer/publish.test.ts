@@ -8,9 +8,9 @@ import { type TestContext, test } from "node:test";
 import { Nodes, Services } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { DEFAULT_NETWORK } from "@flotilla/cluster-spec";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
-import { DEFAULT_NETWORK } from "../../config/network.ts";
 import { publishLoadBalancers } from "./publish.ts";
 
 /** Takes the place of the relay, and keeps the lines that it gets. */

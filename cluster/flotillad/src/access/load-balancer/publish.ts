@@ -1,8 +1,8 @@
 import { Nodes, Services } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory } from "@flotilla/client";
+import { hostAddressOf, loadBalancerAddresses, type Network } from "@flotilla/cluster-spec";
 import { RuleChannel } from "@flotilla/forwarding";
-import { hostAddressOf, loadBalancerAddresses, type Network } from "../../config/index.ts";
 import { planLoadBalancers } from "./plan.ts";
 
 interface Ports {

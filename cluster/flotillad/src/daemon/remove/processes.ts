@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
 import { isAlive, namespaceOf, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
-import type { Layout } from "../../layout.ts";
 import {
   allPids,
   cgroupProcesses,
@@ -13,7 +13,7 @@ import {
   readRecord,
   runsBinaryIn,
   seesDirectory,
-} from "../../processes/index.ts";
+} from "@flotilla/supervisor";
 
 const POLL_INTERVAL_MS = 50;
 /** A process that is blocked in the kernel, for example on a dead network file system, doesn't even exit on SIGKILL. */

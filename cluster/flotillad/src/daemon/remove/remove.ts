@@ -1,16 +1,17 @@
 import { basename } from "node:path";
 import { type Clock, ignoreErrorCodes, type Logger, unlessErrorCode } from "@flotilla/base";
+import type { Layout } from "@flotilla/cluster-spec";
+import { type ClusterSpec, DEFAULT_NETWORK, type Network } from "@flotilla/cluster-spec";
 import { removeTree } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { claimDirectory, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
+import { removeCgroups, unmountForRemoval } from "@flotilla/supervisor";
 import { removeSharedImages } from "../../cluster/index.ts";
-import { type ClusterSpec, DEFAULT_NETWORK, type Network, readState } from "../../config/index.ts";
-import type { Layout } from "../../layout.ts";
-import { clusterLabels, type Docker, removeContainerdTraces, removeContainers, unmountForRemoval } from "../../machines/index.ts";
-import type { WayOut } from "../../outside/index.ts";
-import { removeCgroups } from "../../processes/index.ts";
-import { becomeSole, soleName } from "../sole.ts";
+import { readState } from "../../config/index.ts";
+import type { WayOut } from "../../egress/index.ts";
+import { clusterLabels, type Docker, removeContainerdTraces, removeContainers } from "../../nodes/index.ts";
+import { becomeSole, soleName } from "../singleton-lock.ts";
 import { findDaemon, findInNamespaces, findSupervised, killAll, machineNames } from "./processes.ts";
 
 export interface RemovalDependencies {

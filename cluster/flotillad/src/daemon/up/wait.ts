@@ -4,9 +4,9 @@ import { connect as connectTls } from "node:tls";
 import { isApiError, isConditionTrue, type Node as KubeNode, Nodes } from "@flotilla/api";
 import { type Clock, familyOf, joinHostPort, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { decode, encode, RECURSION_DESIRED } from "dns-packet";
-import { connectInside } from "../../access/index.ts";
-import { ComponentFailure } from "../../machines/index.ts";
+import { ComponentFailure } from "../../nodes/index.ts";
 
 const API_PORT = 6443;
 

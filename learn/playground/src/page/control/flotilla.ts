@@ -1,12 +1,13 @@
-import type { CommandSession } from "@flotilla/cli/command-context.ts";
-import { actCommands } from "@flotilla/cli/commands/act.ts";
-import { faultCommands } from "@flotilla/cli/commands/faults.ts";
-import { powerCommands } from "@flotilla/cli/commands/power.ts";
-import { serviceCommand } from "@flotilla/cli/commands/service.ts";
-import { statusCommands } from "@flotilla/cli/commands/status.ts";
-import { whyCommand } from "@flotilla/cli/commands/why.ts";
-import { runCommands } from "@flotilla/cli/run-commands.ts";
-import type { CommonOptions } from "@flotilla/cli/settings.ts";
+import type { CommandSession, CommonOptions } from "@flotilla/cli/portable-commands.ts";
+import {
+  actCommands,
+  faultCommands,
+  powerCommands,
+  runCommands,
+  serviceCommand,
+  statusCommands,
+  whyCommand,
+} from "@flotilla/cli/portable-commands.ts";
 import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
 import type { Dial } from "@flotilla/rpc";
 import type { Command } from "commander";

@@ -1,5 +1,5 @@
+import { UsageError } from "@flotilla/control/errors.ts";
 import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
-import { UsageError } from "@flotilla/flotillad/errors.ts";
 import { Container } from "../../containers/container.ts";
 import type { Place } from "../../network/pod-network.ts";
 import { File, FileTree, type Mount } from "../../shell/files.ts";

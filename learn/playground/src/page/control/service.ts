@@ -1,7 +1,5 @@
-import { leaseHolder } from "@flotilla/flotillad/cluster/leaders.ts";
-import { Steps } from "@flotilla/flotillad/cluster/progress.ts";
-import { HealedFaultError, NoSuchFaultError, UsageError } from "@flotilla/flotillad/errors.ts";
-import { simpleFault } from "@flotilla/flotillad/faults/break.ts";
+import { leaseHolder, Steps, simpleFault } from "@flotilla/control";
+import { HealedFaultError, NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
 import { Code, type Handlers, type Replies, RpcError } from "@flotilla/rpc";
 import { ClusterConfig, type ControlService, type Progress, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";

@@ -1,6 +1,6 @@
-import type { CommandSession } from "@flotilla/cli/command-context.ts";
 import { Control } from "@flotilla/cli/control.ts";
-import type { LookPorts } from "@flotilla/cli/why/look.ts";
+import type { CommandSession } from "@flotilla/cli/portable-commands.ts";
+import type { LookPorts } from "@flotilla/cli/why/index.ts";
 import { namespaceOf } from "../../terminal/kubeconfig.ts";
 import type { Site } from "../site.ts";
 import { controlOf } from "./connect.ts";

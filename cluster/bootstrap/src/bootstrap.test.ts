@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { createServer } from "node:net";
+import { test } from "node:test";
+import { GIT_VERSION, seededRandom } from "@flotilla/base";
+import { initialCluster } from "./etcd.ts";
+import { checkReady, clusterFacts } from "./join-control-plane.ts";
+import { type Check, portOpen, runChecks } from "./preflight.ts";
+import { flagsFile, flagsOf } from "./processes.ts";
+import { createCertificateKey, decrypt, encrypt } from "./shared-certificates.ts";
+import { tokenRows, tokenSecret } from "./tokens.ts";
+
+const terminal = () => {
+  const lines: string[] = [];
+  return { lines, say: (line: string) => void lines.push(line), warn: (line: string) => void lines.push(line), ask: async () => "" };
+};
+
+test("all failed checks are listed, and ignored ones are warnings", async () => {
+  const failing = (name: string): Check => ({ name, problem: async () => `${name} is wrong` });
+  const fine: Check = { name: "Fine", problem: async () => undefined };
+  const shown = terminal();
+  await assert.rejects(
+    runChecks([failing("One"), fine, failing("Two"), failing("Three")], ["two"], shown),
+    /^Error: preflight checks failed$/,
+  );
+  assert.deepEqual(shown.lines, [
+    "\t[WARNING Two]: Two is wrong",
+    "[preflight] Some fatal errors occurred:\n\t[ERROR One]: One is wrong\n\t[ERROR Three]: Three is wrong",
+    "[preflight] If you know what you are doing, you can make a check non-fatal with `--ignore-preflight-errors=...`",
+  ]);
+  await runChecks([failing("One")], ["all"], terminal());
+});
+
+test("a port that a program uses is noticed", async () => {
+  const server = createServer().listen(0);
+  const { port } = server.address() as { port: number };
+  assert.equal(await portOpen(port).problem(), `Port ${port} is in use`);
+  await new Promise((resolve) => server.close(resolve));
+  assert.equal(await portOpen(port).problem(), undefined);
+});
+
+test("the kubelet's flags are read from kubeadm's file, also after an edit", () => {
+  assert.deepEqual(flagsOf(flagsFile(["--a=1", "--b=2"])), ["--a=1", "--b=2"]);
+  assert.deepEqual(flagsOf('# mine\nKUBELET_KUBEADM_ARGS="--a=1   --c"\nOTHER=x\n'), ["--a=1", "--c"]);
+  assert.deepEqual(flagsOf(""), []);
+});
+
+test("tokens are listed as kubeadm does", () => {
+  const now_ms = Date.UTC(2026, 0, 1);
+  const token = { id: "abcdef", secret: "0123456789abcdef" };
+  const usual = tokenSecret({ token, ttl_ms: 86_399_000 }, now_ms);
+  const forever = tokenSecret({ token, ttl_ms: 0, description: "mine", usages: ["signing"], groups: [] }, now_ms);
+  assert.equal(usual.metadata.name, "bootstrap-token-abcdef");
+  const text = "abcdef.0123456789abcdef";
+  assert.deepEqual(tokenRows([usual, forever], now_ms).slice(1), [
+    [text, "23h", "2026-01-01T23:59:59Z", "authentication,signing", "<none>", "system:bootstrappers:kubeadm:default-node-token"],
+    [text, "<forever>", "<never>", "signing", "mine", "<none>"],
+  ]);
+  assert.deepEqual(tokenRows([], now_ms), []);
+});
+
+test("certificates are encrypted as kubeadm does, and can't be read with another key", () => {
+  const random = seededRandom(1);
+  const [key, other] = [0, 1].map(() => Buffer.from(createCertificateKey(random), "hex"));
+  const data = encrypt(Buffer.from("secret"), key!, random);
+  assert.equal(data.length, 12 + "secret".length + 16, "nonce, text and tag");
+  assert.equal(decrypt(data, key!).toString(), "secret");
+  assert.throws(() => decrypt(data, other!));
+});
+
+test("a new member of the store learns the names and addresses of all", () => {
+  const members = [
+    { ID: "1", name: "a", peerURLs: ["https://10.0.0.1:2380"] },
+    { ID: "2", name: "", peerURLs: ["https://10.0.0.2:2380"] },
+    { ID: "255", name: "", peerURLs: ["https://10.0.0.3:2380"] },
+  ];
+  const others = "a=https://10.0.0.1:2380,b=https://10.0.0.2:2380,ff=https://10.0.0.3:2380";
+  assert.equal(initialCluster(members, { name: "b", address: "10.0.0.2" }), others, "another host joins at the same time");
+});
+
+test("a cluster without a stable address, or of kubeadm, gets no further control plane of ours", () => {
+  const ours = `kubernetesVersion: ${GIT_VERSION}\nnetworking: {podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/12}\n`;
+  assert.deepEqual(clusterFacts(ours), { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", controlPlaneEndpoint: "" });
+  assert.throws(() => checkReady(ours, "key"), /a cluster that doesn't have a stable controlPlaneEndpoint address/);
+  checkReady(`${ours}controlPlaneEndpoint: a:6443`, "key");
+  assert.throws(() => checkReady("kubernetesVersion: v1.36.2\ncontrolPlaneEndpoint: a:6443", "key"), /made by kubeadm/);
+});

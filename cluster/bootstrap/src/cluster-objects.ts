@@ -1,0 +1,120 @@
+import {
+  ClusterRoleBindings,
+  ClusterRoles,
+  ConfigMaps,
+  type KubeObject,
+  type ResourceType,
+  RoleBindings,
+  Roles,
+  Secrets,
+} from "@flotilla/api";
+import type { Clock } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { type ClusterSpec, DNS_DOMAIN, dnsAddress } from "@flotilla/cluster-spec";
+import { putObject } from "@flotilla/cluster-spec/addons/index.ts";
+import { stringify } from "yaml";
+import { ADMINS } from "./certificates.ts";
+import { KUBERNETES } from "./layout.ts";
+import { NODE_GROUP } from "./tokens.ts";
+
+const GROUP = "rbac.authorization.k8s.io";
+const SYSTEM = "kube-system";
+const TYPES: Record<string, ResourceType<any>> = {
+  ClusterRole: ClusterRoles,
+  ClusterRoleBinding: ClusterRoleBindings,
+  ConfigMap: ConfigMaps,
+  Role: Roles,
+  RoleBinding: RoleBindings,
+  Secret: Secrets,
+};
+
+const group = (name: string) => ({ apiGroup: GROUP, kind: "Group", name });
+
+const binding = (name: string, role: string, ...subjects: object[]) => ({
+  apiVersion: `${GROUP}/v1`,
+  kind: "ClusterRoleBinding",
+  metadata: { name },
+  roleRef: { apiGroup: GROUP, kind: "ClusterRole", name: role },
+  subjects,
+});
+
+/** Lets the users of `admin.conf` do everything. */
+export const adminBinding = binding(ADMINS, "cluster-admin", group(ADMINS));
+
+const REQUESTS = "system:certificates.k8s.io:certificatesigningrequests";
+
+/** What machines with a bootstrap token may do: look at nodes, and get the certificate of one. The names are kubeadm's. */
+export const BOOTSTRAP_PERMISSIONS = [
+  {
+    apiVersion: `${GROUP}/v1`,
+    kind: "ClusterRole",
+    metadata: { name: "kubeadm:get-nodes" },
+    rules: [{ apiGroups: [""], resources: ["nodes"], verbs: ["get"] }],
+  },
+  binding("kubeadm:get-nodes", "kubeadm:get-nodes", group(NODE_GROUP)),
+  binding("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", group(NODE_GROUP)),
+  binding("kubeadm:node-autoapprove-bootstrap", `${REQUESTS}:nodeclient`, group(NODE_GROUP)),
+  binding("kubeadm:node-autoapprove-certificate-rotation", `${REQUESTS}:selfnodeclient`, group("system:nodes")),
+];
+
+/** The settings that all kubelets of the cluster share, as kubeadm writes them. */
+export const kubeletConfiguration = (spec: ClusterSpec): string =>
+  stringify({
+    apiVersion: "kubelet.config.k8s.io/v1beta1",
+    authentication: {
+      anonymous: { enabled: false },
+      webhook: { enabled: true },
+      x509: { clientCAFile: `${KUBERNETES}/pki/ca.crt` },
+    },
+    authorization: { mode: "Webhook" },
+    cgroupDriver: "systemd",
+    clusterDNS: [dnsAddress(spec)],
+    clusterDomain: DNS_DOMAIN,
+    // Ours start there anyway. Upstream's kubelets, which can join as well, refuse it unless they are told otherwise.
+    failCgroupV1: false,
+    healthzBindAddress: "127.0.0.1",
+    healthzPort: 10248,
+    kind: "KubeletConfiguration",
+    rotateCertificates: true,
+    staticPodPath: `${KUBERNETES}/manifests`,
+  });
+
+/** The ConfigMap with these settings, and the permission to read it. */
+export const kubeletConfigObjects = (configuration: string) => [
+  { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "kubelet-config", namespace: SYSTEM }, data: { kubelet: configuration } },
+  {
+    apiVersion: `${GROUP}/v1`,
+    kind: "Role",
+    metadata: { name: "kubeadm:kubelet-config", namespace: SYSTEM },
+    rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["kubelet-config"], verbs: ["get"] }],
+  },
+  {
+    apiVersion: `${GROUP}/v1`,
+    kind: "RoleBinding",
+    metadata: { name: "kubeadm:kubelet-config", namespace: SYSTEM },
+    roleRef: { apiGroup: GROUP, kind: "Role", name: "kubeadm:kubelet-config" },
+    subjects: [group("system:nodes"), group(NODE_GROUP)],
+  },
+];
+
+/** Lets machines with a bootstrap token read the encrypted certificates that all control planes share. */
+export const CERTS_PERMISSIONS = [
+  {
+    apiVersion: `${GROUP}/v1`,
+    kind: "Role",
+    metadata: { name: "kubeadm:kubeadm-certs", namespace: SYSTEM },
+    rules: [{ apiGroups: [""], resources: ["secrets"], resourceNames: ["kubeadm-certs"], verbs: ["get"] }],
+  },
+  {
+    apiVersion: `${GROUP}/v1`,
+    kind: "RoleBinding",
+    metadata: { name: "kubeadm:kubeadm-certs", namespace: SYSTEM },
+    roleRef: { apiGroup: GROUP, kind: "Role", name: "kubeadm:kubeadm-certs" },
+    subjects: [group(NODE_GROUP)],
+  },
+];
+
+/** Creates objects, or changes those that exist. */
+export async function putAll(client: ApiClient, clock: Clock, objects: readonly { kind?: string }[]): Promise<void> {
+  for (const object of objects) await putObject(client, clock, TYPES[object.kind!]!, object as KubeObject);
+}

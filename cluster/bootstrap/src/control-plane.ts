@@ -1,0 +1,99 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { joinHostPort } from "@flotilla/base";
+import { type ApiClient, loadKubeconfig } from "@flotilla/client";
+import { apiServiceAddress, type ClusterSpec } from "@flotilla/cluster-spec";
+import { componentImage, controlPlanePods, staticPodManifest } from "@flotilla/cluster-spec/manifests/index.ts";
+import { replaceFile } from "@flotilla/process";
+import { writeControlPlaneAccess } from "./certificates.ts";
+import type { HostPorts } from "./dependencies.ts";
+import { type HostLayout, KUBERNETES } from "./layout.ts";
+import { CONTROL_PLANE_LABELS, CONTROL_PLANE_TAINT, markControlPlane } from "./mark-control-plane.ts";
+import { PATIENCE_MS, waitForKubelet } from "./node-start.ts";
+import { goDuration } from "./output.ts";
+import { type Check, fileAvailable, folderAvailable, portOpen } from "./preflight.ts";
+import { isHealthy, retry } from "./wait.ts";
+
+export const API_PORT = 6443;
+const PORTS = [API_PORT, 10259, 10257, 2379, 2380];
+const COMPONENTS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
+
+export interface ClusterFacts {
+  podSubnet: string;
+  serviceSubnet: string;
+  /** Address (host:port) that stays when control planes come and go. Empty: there is none. */
+  controlPlaneEndpoint: string;
+}
+
+/** Describes a control plane on this host. It only knows itself: its API server uses its own member of the store. */
+export const specOf = (
+  node: { name: string; address: string },
+  { podSubnet, serviceSubnet, controlPlaneEndpoint }: ClusterFacts,
+): ClusterSpec => ({
+  name: "kubernetes",
+  machines: [{ ...node, role: "control-plane" }],
+  runtime: "process",
+  failover: "default",
+  apiPort: API_PORT,
+  loadBalancer: controlPlaneEndpoint ? controlPlaneEndpoint.slice(0, controlPlaneEndpoint.lastIndexOf(":")) : node.address,
+  dockerEndpoint: "",
+  network: { podSubnet, serviceSubnet, machineSubnet: "" },
+  flags: {},
+  onHosts: { controlPlaneEndpoint },
+});
+
+/** What a host needs to become a control plane, besides what every node needs. */
+export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
+  ...PORTS.map(portOpen),
+  ...COMPONENTS.map((component) => fileAvailable(join(host.manifests, `${component}.yaml`))),
+  folderAvailable(host.etcdData),
+];
+
+/** Writes the certificates and kubeconfigs. @param certificateNames further names and addresses for the API server's certificate */
+export function writeAccess({ clock, random, terminal }: HostPorts, spec: ClusterSpec, certificateNames: readonly string[]): void {
+  const { name: node, address } = spec.machines[0]!;
+  const extra = [...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames])].filter((name) => name !== address);
+  const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
+  const env = { now_ms: clock.now(), random };
+  writeControlPlaneAccess({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.say);
+}
+
+/** Writes the static pods of these components. */
+export function writeManifests({ terminal }: HostPorts, { host }: HostLayout, spec: ClusterSpec, components = COMPONENTS): void {
+  for (const folder of [host.manifests, host.etcdData]) mkdirSync(folder, { recursive: true });
+  for (const pod of controlPlanePods(spec, spec.machines[0]!, host).filter(({ component }) => components.includes(component))) {
+    terminal.say(`[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`);
+    replaceFile(join(host.manifests, `${pod.component}.yaml`), staticPodManifest(pod, componentImage(pod.component, spec)), 0o600);
+  }
+}
+
+/** Connects to the cluster by a kubeconfig of this host. */
+export const clientOf = ({ connect }: HostPorts, file: string): ApiClient =>
+  connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
+
+export async function waitForControlPlane(ports: HostPorts, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
+  const { clock, terminal } = ports;
+  await waitForKubelet(layout, ports, terminal);
+  terminal.say(`[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(PATIENCE_MS)}`);
+  const since_ms = clock.monotonic();
+  const server = `https://${machines[0]!.address}:${API_PORT}`;
+  const check = async (name: string, url: string) => {
+    terminal.say(`[control-plane-check] Checking ${name} at ${url}`);
+    await retry(clock, { limit_ms: PATIENCE_MS, pause_ms: 500 }, () => isHealthy(url));
+    terminal.say(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - since_ms)}`);
+  };
+  await Promise.all([
+    check("kube-apiserver", `${server}/livez`),
+    check("kube-controller-manager", "https://127.0.0.1:10257/healthz"),
+    check("kube-scheduler", "https://127.0.0.1:10259/livez"),
+  ]);
+  // On a busy machine, the API server lives for a while before the store answers it.
+  await retry(clock, { limit_ms: PATIENCE_MS, pause_ms: 500 }, () => isHealthy(`${server}/readyz`));
+}
+
+export async function mark({ clock, terminal }: HostPorts, client: ApiClient, name: string): Promise<void> {
+  const note = (what: string) => terminal.say(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
+  note(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
+  note(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);
+  await markControlPlane(client, clock, name);
+}

@@ -1,0 +1,21 @@
+import type { Node } from "@flotilla/api";
+import { joinHostPort } from "@flotilla/base";
+import { answers } from "../tcp-probe.ts";
+import { addressOf } from "./hosts.ts";
+import { machinesOf } from "./status.ts";
+
+const DEFAULT_PORT = 10250;
+
+/** Says for which hosts the API server of this host can't reach the kubelet, and what to do. Silent hosts are left out: they may be off. */
+export async function closedKubelets(nodes: readonly Node[]): Promise<string[]> {
+  const running = new Set(machinesOf(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])));
+  const warnings = nodes.map(async (node) => {
+    const name = node.metadata.name!;
+    const [host, port] = [addressOf(node), node.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT];
+    if (!running.has(name) || (await answers(host, port))) return [];
+    return [
+      `the kubelet of ${name} can't be reached at ${joinHostPort(host, port)}, so \`kubectl logs\` and \`exec\` don't work there. Open this port in its firewall. If it is behind a router with NAT, \`flotilla reset\` it, and join again with --behind-nat`,
+    ];
+  });
+  return (await Promise.all(warnings)).flat();
+}

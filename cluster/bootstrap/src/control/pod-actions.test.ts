@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Pods } from "@flotilla/api";
+import { silentLogger } from "@flotilla/base";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { FakeClock, until } from "@flotilla/testing";
+import type { Hosts } from "./hosts.ts";
+import { actOnPod, signalContainers } from "./pod-actions.ts";
+
+const ID = "5f1c0c3e9b7d4a2f8e6d0b1a3c5e7f90";
+
+test("the containers of a pod get the signal on the pod's host, and those that are slow to end are killed", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const running = { state: { running: {} }, containerID: `containerd://${ID}` };
+  const status = { containerStatuses: [running, { state: { waiting: {} }, containerID: "containerd://old" }] };
+  api.seed(Pods, { metadata: { name: "web", namespace: "default" }, spec: { nodeName: "madrid", containers: [] }, status } as never);
+  const sent: string[][] = [];
+  const run = async (host: string, command: readonly string[]) => {
+    sent.push([host, ...command.slice(4)]);
+    return "12\n13\n";
+  };
+  const said = await actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/web", ActRequest_Action.RESTART);
+  assert.equal(said, "restarted pod/default/web (pid 12, 13)");
+  await clock.advanceAsync(5_000);
+  assert.deepEqual(sent, [
+    ["madrid", "TERM", "-e", ID],
+    ["madrid", "KILL", "-e", ID],
+  ]);
+  await assert.rejects(
+    actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/gone", ActRequest_Action.KILL),
+    /no container of pod\/default\/gone runs just now/,
+  );
+});
+
+const HIERARCHY = ["/sys/fs/cgroup/cpu", "/sys/fs/cgroup"].find((folder) => existsSync(join(folder, "cgroup.procs")));
+
+test("only processes in the cgroup of the container get the signal", {
+  skip: process.getuid?.() !== 0 || !HIERARCHY ? "needs root and cgroups" : false,
+}, async () => {
+  const folder = join(HIERARCHY!, `flotilla-test-${ID}`);
+  mkdirSync(folder, { recursive: true });
+  const [inside, outside] = [spawn("sleep", ["100"]), spawn("sleep", ["100"])];
+  try {
+    writeFileSync(join(folder, "cgroup.procs"), `${inside.pid}`);
+    const [program, ...args] = signalContainers("KILL", [ID]);
+    const ended = once(inside, "exit");
+    assert.equal(execFileSync(program!, args, { encoding: "utf8" }).trim(), `${inside.pid}`);
+    await ended;
+    assert.equal(outside.exitCode ?? outside.signalCode, null);
+  } finally {
+    for (const child of [inside, outside]) child.kill("SIGKILL");
+    await until(() => rmdirSync(folder));
+  }
+});

@@ -1,0 +1,61 @@
+import { Pods, undefinedIfGone } from "@flotilla/api";
+import { type Clock, type Logger, sleep } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Hosts } from "./hosts.ts";
+
+/** Time that the containers of a pod get to end in order. */
+const GRACE_MS = 5_000;
+
+/**
+ * Sends a signal to all processes of some containers, and prints their numbers. Every container runtime puts the id of a container into the
+ * names of its cgroups.
+ */
+const SCRIPT = `signal=$1
+shift
+for process in $(grep -l "$@" /proc/[0-9]*/cgroup 2>/dev/null); do
+  process=\${process#/proc/}
+  kill -$signal \${process%/cgroup} 2>/dev/null && echo \${process%/cgroup}
+done
+true`;
+
+/** @param containers their ids */
+export const signalContainers = (signal: string, containers: readonly string[]): string[] => [
+  ...["sh", "-c", SCRIPT, "sh", signal],
+  ...containers.flatMap((id) => ["-e", id]),
+];
+
+const SIGNALS = {
+  [ActRequest_Action.KILL]: ["KILL", "killed"],
+  [ActRequest_Action.PAUSE]: ["STOP", "paused"],
+  [ActRequest_Action.RESUME]: ["CONT", "resumed"],
+  [ActRequest_Action.RESTART]: ["TERM", "restarted"],
+} as const;
+
+/** Kills, pauses or restarts the containers of a pod on any host. The kubelet starts them again if the pod wants that. @throws UsageError */
+export async function actOnPod(
+  { clock, log }: { clock: Clock; log: Logger },
+  api: ApiClient,
+  hosts: Hosts,
+  key: string,
+  action: ActRequest_Action,
+): Promise<string> {
+  const [, namespace = "", name = ""] = key.split("/");
+  const pod = await api.get(Pods, name, { namespace }).catch(undefinedIfGone);
+  const ids = (pod?.status?.containerStatuses ?? []).flatMap(
+    ({ state, containerID }) => (state?.running && containerID?.split("://")[1]) || [],
+  );
+  if (!pod || ids.length === 0) throw new UsageError(`no container of ${key} runs just now`);
+  const [signal, done] = SIGNALS[action];
+  const send = (signal: string) => hosts.run(pod.spec!.nodeName!, signalContainers(signal, ids));
+  const pids = (await send(signal)).trim().split("\n").filter(Boolean);
+  if (pids.length === 0) throw new UsageError(`the processes of ${key} were not found on ${pod.spec!.nodeName}`);
+  // A container that starts anew has another id, so this only hits what has not ended.
+  if (action === ActRequest_Action.RESTART) {
+    sleep(clock, GRACE_MS)
+      .then(() => send("KILL"))
+      .catch((error) => log.warn("could not kill the containers after their grace period", { pod: key, error }));
+  }
+  return `${done} ${key} (pid ${pids.join(", ")})`;
+}

@@ -1,0 +1,102 @@
+import { shellQuote } from "@flotilla/base";
+import { bundleOf } from "@flotilla/cluster-spec";
+import type { Target } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { run } from "@flotilla/process/command.ts";
+import { type ProcessFault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { hostInstall } from "../install.ts";
+import { hostLayout, KUBERNETES } from "../layout.ts";
+import type { Holding } from "./remote-fault.ts";
+import type { componentsOf } from "./status.ts";
+
+/** The signals that components get: KILL, TERM, STOP or CONT. */
+type Signal = "KILL" | "TERM" | "STOP" | "CONT";
+export type Component = ReturnType<typeof componentsOf>[number];
+
+/** What identifies the processes of a component on its host. */
+type Identity = Pick<Component, "component" | "podUid">;
+
+/**
+ * Defines `each SIGNAL BUNDLE NAME POD DIST`, which sends a signal to all processes of a component and prints their pids. A name proves
+ * nothing: the user may run an etcd too, in a pod or beside the cluster. So a process with that name must also do one of the following:
+ * - run the bundle that is installed on this host, and not a copy at the same path in a nested cluster
+ * - be in the cgroup of the component's pod
+ * - be the kubelet that has this host's network and credentials
+ */
+const EACH = `owned() {
+  case "$line" in *" $5/$2.mjs "*) [ "$process/root$5" -ef "/proc/1/root$5" ] && return ;; esac
+  [ -n "$4" ] && grep -q "$4" $process/cgroup && return
+  case "$3 $line" in "kubelet "*" --kubeconfig=${KUBERNETES}/kubelet.conf "*) [ $process/ns/net -ef /proc/1/ns/net ] && return ;; esac
+  return 1
+}
+each() {
+  for process in /proc/[0-9]*; do
+    line=$(tr '\\0' ' ' <$process/cmdline)
+    case "$line" in *"/$2.mjs "*) ;; *) case "\${line%% *}" in "$3" | */"$3") ;; *) continue ;; esac ;; esac
+    owned "$@" || continue
+    kill -$1 \${process#/proc/} && echo \${process#/proc/}
+  done 2>/dev/null
+}
+`;
+const ONCE = `${EACH}each "$@"`;
+/** Goes on until its input ends, since processes may start again. Then those that were paused go on. */
+const HELD = `${EACH}exec 3<&0
+cat <&3 >/dev/null &
+echo begun
+while kill -0 $! 2>/dev/null; do
+  each "$@"
+  sleep 0.3
+done
+[ "$1" != STOP ] || each CONT "$2" "$3" "$4" "$5"`;
+
+/**
+ * Waits until the caller has got the numbers. The kubelet passes them on, so it can't end before. The second shell has a session of its own,
+ * because all other processes of this command end with it.
+ */
+const SOON = `${EACH}each 0 "$2" "$3" "$4" "$5"
+setsid sh -c ${shellQuote(`sleep 0.5; ${ONCE}`)} sh "$@" >/dev/null 2>&1 </dev/null &`;
+
+function command(script: string, signal: Signal, { component, podUid }: Identity, dist = hostInstall(hostLayout("")).dist): string[] {
+  // The systemd cgroup driver writes the dashes of a UID as underscores.
+  const podPattern = podUid.replaceAll("-", "[-_]");
+  return ["sh", "-c", script, "sh", signal, bundleOf(component), component, podPattern, dist];
+}
+
+/** @param dist the directory of the installed bundles */
+export const signalCommand = (signal: Signal, component: Identity, dist?: string): string[] => command(ONCE, signal, component, dist);
+
+/** The same for a part of another host that this command itself needs to get there. */
+export const signalWay = (signal: Signal, component: Identity): string[] => command(SOON, signal, component);
+
+/** @throws UsageError if a component is the only way to its host, so that nobody could let it go on */
+export function checkWay({ component, machine }: Component, self: string): void {
+  if (component !== "kubelet" || machine === self) return;
+  throw new UsageError(`the kubelet of ${machine} is the only connection to this host, so it can only be killed or restarted from here`);
+}
+
+/** Ends a component of this host, which then starts again by itself. Resolves to the numbers of its processes. */
+export const stopHere = async (component: string): Promise<string> =>
+  (await run(signalCommand("TERM", { component, podUid: "" }))).trim().replaceAll("\n", ", ");
+
+/** Returns the components that a target means. @throws UsageError if it means none, or a whole host */
+export function componentsIn(target: Target<Component>): Component[] {
+  if (target.kind === "components") return target.components;
+  throw new UsageError(target.kind === "unknown" ? target.why : `${target.name} is a host of its own: switch it off or on there`);
+}
+
+/** Keeps a component paused, or kills it each time it comes back. */
+export function holdProcesses(component: Component, { state }: ProcessFault): Holding {
+  const { name, machine } = component;
+  const [signal, word] = state === ProcessFault_State.PAUSED ? (["STOP", "paused"] as const) : (["KILL", "killed"] as const);
+  return {
+    host: machine,
+    command: command(HELD, signal, component),
+    input: "",
+    hasBegun: (output) => output.startsWith("begun"),
+    async effect(output) {
+      const pids = [...new Set(output.split("\n").filter((line) => /^\d+$/.test(line)))];
+      const processes = pids.length === 1 ? `pid ${pids[0]}` : `${pids.length} processes`;
+      return { struck: pids.length, text: pids.length > 0 ? `${word} ${name} (${processes})` : `${word} nothing yet` };
+    },
+  };
+}

@@ -1,0 +1,73 @@
+import { isConditionTrue, type Node, type Pod } from "@flotilla/api";
+import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
+import type { Leaders } from "@flotilla/control";
+import type { StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { addressOf } from "./hosts.ts";
+
+const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
+
+/** What the API says about the hosts and the cluster's own pods. */
+export interface Seen {
+  nodes: readonly Node[];
+  /** The pods in kube-system. */
+  pods: readonly Pod[];
+  leaders: Leaders;
+}
+
+type Machine = StatusReply["machines"][number];
+type Component = StatusReply["components"][number];
+
+/** A host whose kubelet is silent may run or not: nobody can tell from here. */
+function stateOf({ status }: Node): string {
+  const ready = status?.conditions?.find(({ type }) => type === "Ready")?.status;
+  return ready === "True" ? "running" : ready === "False" ? "not ready" : "unreachable";
+}
+
+export const machinesOf = (nodes: readonly Node[]): Machine[] =>
+  nodes.map((node) => ({
+    name: node.metadata.name!,
+    role: CONTROL_PLANE in (node.metadata.labels ?? {}) ? "control-plane" : "worker",
+    address: addressOf(node),
+    state: stateOf(node),
+    runtime: node.status?.nodeInfo?.containerRuntimeVersion?.split("://")[0] ?? "",
+  }));
+
+/** Static pods have the label `component`, and add-ons `k8s-app`. */
+const nameOf = ({ metadata }: Pod): string | undefined => metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
+
+/** The UID by which the kubelet knows a pod. A mirror pod has another one than the static pod that it stands for. */
+function kubeletUidOf({ metadata }: Pod): string {
+  const uid = metadata.annotations?.["kubernetes.io/config.mirror"] ?? metadata.uid ?? "";
+  // It is searched for in the paths of cgroups, where a short text or a pattern would match other pods too.
+  return /^[0-9a-f-]{16,}$/.test(uid) ? uid : "";
+}
+
+/** `podUid` is empty for components that don't run in a pod. */
+export function componentsOf({ nodes, pods, leaders }: Seen): (Component & { podUid: string })[] {
+  const kubelets = machinesOf(nodes).map(({ name, state }) => ({ component: "kubelet", machine: name, state, restarts: 0, podUid: "" }));
+  const others = pods.flatMap((pod) => {
+    const [component, machine] = [nameOf(pod), pod.spec?.nodeName];
+    if (!component || !machine) return [];
+    const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
+    const restarts = (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount = 0 }) => sum + restartCount, 0);
+    return [{ component, machine, state, restarts, podUid: kubeletUidOf(pod) }];
+  });
+  const rank = (component: string) => (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) % (COMPONENT_ORDER.length + 1);
+  return [...others, ...kubelets]
+    .map((one) => ({
+      ...one,
+      name: `${one.component}-${one.machine}`,
+      pid: 0,
+      leader: leaders[one.component as keyof Leaders] === one.machine,
+    }))
+    .sort((a, b) => rank(a.component) - rank(b.component) || (a.machine < b.machine ? -1 : 1));
+}
+
+/** What to do about hosts that don't answer. */
+export const hostWarnings = (nodes: readonly Node[]): string[] =>
+  machinesOf(nodes)
+    .filter(({ state }) => state === "unreachable")
+    .map(
+      ({ name }) =>
+        `${name} has stopped reporting. If it runs, /var/log/flotilla/kubelet.log on it says why, and \`flotilla certs check-expiration\` whether its certificates have expired. If it is permanently gone: kubectl delete node ${name}`,
+    );

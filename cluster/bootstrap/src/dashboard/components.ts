@@ -1,0 +1,94 @@
+import { isConditionTrue, Leases, Nodes, type Pod, Pods } from "@flotilla/api";
+import type { Clock } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import type { MachineSpec } from "@flotilla/cluster-spec";
+import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
+import { entriesOf, type Key, type ProcessEntry } from "@flotilla/recording";
+import { machinesOf } from "../control/index.ts";
+import type { HostsCluster } from "./cluster.ts";
+
+const STATIC_PODS = { namespace: "kube-system", labelSelector: "tier=control-plane" };
+
+/** Each kubelet renews a Lease every ten seconds. This one has missed two renewals. */
+const SILENCE_MS = 25_000;
+
+/** Tells which kubelets are silent. Only changes of their Leases count, because the clocks of hosts may differ. */
+class Kubelets {
+  private readonly clock: Clock;
+  private heard = new Map<string, { renewTime: string | undefined; at_ms: number }>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  async look(api: ApiClient): Promise<void> {
+    const { items } = await api.list(Leases, { namespace: "kube-node-lease" });
+    const now_ms = this.clock.monotonic();
+    this.heard = new Map(
+      items.map(({ metadata: { name = "" }, spec }) => {
+        const before = this.heard.get(name);
+        return [name, before && before.renewTime === spec?.renewTime ? before : { renewTime: spec?.renewTime, at_ms: now_ms }];
+      }),
+    );
+  }
+
+  stateOf(node: string): ProcessEntry["state"] {
+    const at_ms = this.heard.get(node)?.at_ms ?? Number.NEGATIVE_INFINITY;
+    return this.clock.monotonic() - at_ms > SILENCE_MS ? "unreachable" : "running";
+  }
+}
+
+/** Hosts, their kubelets, and the parts of their control planes. All of it comes from the API, since nobody sees the processes of other hosts. */
+export function parts({ clock, live, nodes }: Sources): Collector<HostsCluster> {
+  const kubelets = new Kubelets(clock);
+  return {
+    name: "parts",
+    watched_ms: 1000,
+    idle_ms: 10_000,
+    async look(cluster) {
+      const api = cluster.apiClient();
+      const [all, pods] = await Promise.all([api.list(Nodes), api.list(Pods, STATIC_PODS), kubelets.look(api)]);
+      const present = new Set<Key>();
+      const set = <T extends "machine" | "process">(key: Key<T>, entry: Parameters<typeof live.set<T>>[1]) => {
+        present.add(key);
+        live.set(key, entry);
+      };
+      cluster.spec.machines = machinesOf(all.items).map(({ name, role, address }) => ({
+        name,
+        address,
+        role: role as MachineSpec["role"],
+      }));
+      for (const { name, address, role } of cluster.spec.machines) {
+        const { address: _, ...facts } = nodes.get(name) ?? { address };
+        // A host that is silent may run or not. The page shows that its node isn't ready.
+        set(`machine/${name}`, { role, address, state: "running", ...facts });
+        set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
+      }
+      for (const pod of pods.items) {
+        const key: Key<"process"> = `process/${pod.spec!.nodeName}/${pod.metadata.labels?.["component"]}`;
+        const before = live.get(key);
+        const entry = entryOf(pod);
+        set(key, entry);
+        if (!before || before.restarts >= entry.restarts) continue;
+        const ended = Date.parse(pod.status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt ?? "");
+        live.report({ type: "process-exited", at: Number.isNaN(ended) ? clock.now() : ended, process: key, pid: 0 });
+        live.report({ type: "process-started", at: entry.startedAt ?? clock.now(), process: key, pid: 0 });
+      }
+      for (const type of ["machine", "process"] as const) {
+        for (const [key] of [...entriesOf(live.table, type)]) if (!present.has(key)) live.delete(key);
+      }
+    },
+  };
+}
+
+function entryOf({ status }: Pod): ProcessEntry {
+  const [container] = status?.containerStatuses ?? [];
+  const startedAt = Date.parse(container?.state?.running?.startedAt ?? "");
+  const isRunning = container?.state?.running !== undefined || isConditionTrue(status?.conditions, "Ready");
+  return {
+    state: isRunning ? "running" : "exited",
+    pid: 0,
+    restarts: container?.restartCount ?? 0,
+    ...(Number.isNaN(startedAt) ? {} : { startedAt }),
+  };
+}

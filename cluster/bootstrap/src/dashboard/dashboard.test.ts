@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Nodes } from "@flotilla/api";
+import { seededRandom, silentLogger } from "@flotilla/base";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { ACTION_NAMES, FaultLeases } from "@flotilla/control";
+import { systemClock } from "@flotilla/process";
+import type { Frame } from "@flotilla/recording";
+import { type ActRequest_Action, NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { eventually } from "@flotilla/testing";
+import type { HostActor } from "../control/index.ts";
+import { openHostPage } from "./dashboard.ts";
+
+/** Hosts that only note what happens to them. */
+function fakeDesk(done: string[]) {
+  const api = new FakeApiClient(systemClock);
+  for (const [at, name] of ["berlin", "madrid"].entries())
+    api.seed(Nodes, { metadata: { name }, status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] } } as never);
+  const ports = { clock: systemClock, random: seededRandom(1), log: silentLogger };
+  const effect = async () => ({ struck: 3, text: "3 packets lost" });
+  const leases = new FaultLeases({
+    ...ports,
+    prepare: async () => ({
+      strike: async () => void done.push("struck"),
+      heal: async () => void done.push("healed"),
+      effect,
+      since_ms: 1,
+    }),
+    settle: async (fault) => fault,
+    save() {},
+  });
+  const cut = NetworkFault.create({ flows: [{ from: "berlin", to: "madrid", toPorts: [], fromPorts: [] }], lossPermille: 1000 });
+  const desk = {
+    ...{
+      api,
+      leases,
+      hosts: { self: "berlin", run: async (host: string) => `{"time":"2026-01-01T00:00:00Z","level":"info","msg":"hello from ${host}"}\n` },
+    },
+    act: async (action: ActRequest_Action, target: string) => ({
+      components: [],
+      message: `${ACTION_NAMES[action]} ${target}`,
+      atMs: 1,
+    }),
+    break: () => leases.inject({ kind: { $case: "network", value: cut } }, "test", 60_000),
+  } as unknown as HostActor;
+  return { desk, ports };
+}
+
+test("the page of a cluster over several hosts shows them, breaks links and reads logs", async (t) => {
+  const state = mkdtempSync(join(tmpdir(), "flotilla-host-page-"));
+  const done: string[] = [];
+  const { desk, ports } = fakeDesk(done);
+  const page = await openHostPage(ports, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, desk);
+  t.after(async () => {
+    await desk.leases.healAll();
+    page.close();
+    rmSync(state, { recursive: true, force: true });
+  });
+  const entrance = await fetch(page.url(false));
+  const [cookie = ""] = entrance.headers.getSetCookie();
+  const base = new URL(/url=(.*)/.exec(entrance.headers.get("refresh")!)![1]!, page.url(false));
+  const ask = async <T>(method: string, path: string, body?: object): Promise<T> => {
+    const headers = { cookie: cookie.split(";")[0]!, origin: base.origin };
+    const reply = await fetch(new URL(path, base), { method, headers, ...(body && { body: JSON.stringify(body) }) });
+    return (await reply.json()) as T;
+  };
+  const entries = async () => Object.entries((await ask<Frame>("GET", "table")).entries);
+
+  await eventually("both hosts are there", async () => (await entries()).filter(([key]) => key.startsWith("machine/")).length === 2);
+  const broken = await ask<object>("POST", "faults", { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 });
+  assert.deepEqual(broken, { command: "flotilla chaos inject cut berlin madrid --for 60s", message: "3 packets lost" });
+  const shown = await eventually("the fault is shown", async () => (await entries()).find(([key]) => key.startsWith("fault/")));
+  assert.deepEqual((shown[1] as { targets: string[] }).targets, ["machine/berlin", "machine/madrid"]);
+  assert.deepEqual(await ask("POST", "act", { action: "kill", target: "kubelet@madrid" }), {
+    command: "flotilla kill kubelet@madrid",
+    message: "kill kubelet@madrid",
+  });
+  assert.deepEqual(await ask("GET", "lines?key=process/madrid/kubelet"), [{ at: Date.parse("2026-01-01"), text: "hello from madrid" }]);
+  assert.match((await ask<{ message: string }>("POST", "act", { action: "stop", target: "madrid" })).message, /do it on the host itself/);
+  await ask("DELETE", "faults");
+  assert.deepEqual([...new Set(done)], ["struck", "healed"]);
+});

@@ -1,0 +1,40 @@
+import { UsageError } from "@flotilla/control/errors.ts";
+import { linesUntil } from "@flotilla/dashboard-server";
+import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import { type Hosts, seenByHost } from "../control/index.ts";
+
+const LINES = 200;
+const BYTES = 400_000;
+const NAME = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
+
+/** Prints the end of the newest of some files. */
+const SCRIPT = `file=$(ls -t $1 2>/dev/null | head -n 1); [ "$file" ] && exec tail -c ${BYTES} "$file"`;
+
+/** Returns where a host has the log of a process or a pod, with stars for what the page doesn't know. @throws UsageError */
+export function logFiles(key: string, container = "*"): string {
+  const [type, first = "", second = ""] = key.split("/");
+  // The names become part of a path in a command.
+  if (![first, second, container].every((name) => name === "*" || NAME.test(name))) throw new UsageError(`there is no log of ${key}`);
+  if (type === "process" && second === "kubelet") return "/var/log/flotilla/kubelet.log";
+  return type === "process"
+    ? `/var/log/pods/kube-system_${second}-${first}_*/*/*.log`
+    : `/var/log/pods/${first}_${second}_*/${container}/*.log`;
+}
+
+/** Reads logs on the hosts themselves. @param machineOf returns the host of a pod */
+export function hostLogs(hosts: Hosts, machineOf: (pod: string) => string | undefined): Record<"GET logs" | "GET lines", Answer> {
+  const read = async (query: URLSearchParams, until: number) => {
+    const key = query.get("key") ?? "";
+    const files = logFiles(key, query.get("container") ?? undefined);
+    const host = key.startsWith("process/") ? key.split("/")[1] : machineOf(key);
+    if (!host) throw new NotHere(`${key} is on no host`);
+    const text = await hosts.run(host, seenByHost(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
+      throw new NotHere(`${key} has no log that can be read now: ${(error as Error).message}`);
+    });
+    return linesUntil(text, until, LINES);
+  };
+  return {
+    "GET logs": async (query) => (await read(query, Number.POSITIVE_INFINITY)).map(({ text }) => text).join("\n"),
+    "GET lines": (query) => read(query, Number(query.get("until") ?? Number.POSITIVE_INFINITY)),
+  };
+}

@@ -1,0 +1,63 @@
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
+import { bundleOf, componentEnv, nodeCommand } from "@flotilla/cluster-spec";
+import { ADDON_COMPONENTS, componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
+import { copyProgram } from "@flotilla/oci/copy-program.ts";
+import { packImages } from "@flotilla/oci/pack-folder.ts";
+import { removeTree } from "@flotilla/process";
+import type { HostPorts } from "./dependencies.ts";
+
+/** The programs that kube-proxy and the pod network start. */
+const PROGRAMS = [
+  ...["sh", "cat", "grep", "sleep", "ip", "bridge", "nft", "iptables", "iptables-save"],
+  ...["nsenter", "unshare", "setsid", "mount", "tr", "tail"],
+];
+const PATH = "/bin";
+const DIST = "/opt/flotilla";
+
+const images = (): string[] => ADDON_COMPONENTS.map((component) => componentImage(component, {} as ClusterSpec));
+
+/** Prints the images that the cluster's own pods need on a host with another container runtime. */
+export const printImages = ({ terminal }: HostPorts): void => terminal.say(images().join("\n"));
+
+/**
+ * Writes these images to an archive, which `ctr images import` and `docker load` read. They contain programs of this machine, because they
+ * are in no registry. @throws Error if a program is missing
+ */
+export async function saveImages({ dist, path, terminal }: HostPorts, archive: string): Promise<void> {
+  const root = mkdtempSync(join(tmpdir(), "flotilla-images-"));
+  try {
+    for (const folder of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST])
+      mkdirSync(join(root, folder), { recursive: true });
+    for (const program of PROGRAMS) await copyProgram(root, programIn(path, program));
+    await copyProgram(root, process.execPath);
+    for (const component of ADDON_COMPONENTS) {
+      for (const ending of ["js", "mjs"]) {
+        const file = `${bundleOf(component)}.${ending}`;
+        copyFileSync(join(dist, file), join(root, DIST, file));
+      }
+    }
+    const install = { node: "/bin/node", dist: DIST, path: PATH };
+    const entries = ADDON_COMPONENTS.map((component, i) => ({
+      name: images()[i]!,
+      entrypoint: nodeCommand(install, component),
+      cmd: [],
+      env: { ...componentEnv(install, component), NODE_COMPILE_CACHE: "/tmp/compiled" },
+    }));
+    await packImages(root, entries, resolve(archive), process.arch);
+    for (const { name } of entries) terminal.say(`[config/images] Saved ${name}`);
+  } finally {
+    await removeTree(root);
+  }
+}
+
+function programIn(path: string, program: string): string {
+  const found = path
+    .split(":")
+    .map((folder) => join(folder, program))
+    .find(existsSync);
+  if (!found) throw new Error(`${program} not found in system path`);
+  return found;
+}

@@ -1,0 +1,205 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { GIT_VERSION } from "@flotilla/base";
+import { type ApiClient, loadKubeconfig } from "@flotilla/client";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
+import { foldersOf } from "@flotilla/cluster-spec";
+import { applyAddons, clusterInfo, ENCRYPTION_KEY, kubeadmConfig } from "@flotilla/cluster-spec/addons/index.ts";
+import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
+import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
+import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
+import { adminBinding, BOOTSTRAP_PERMISSIONS, kubeletConfigObjects, kubeletConfiguration, putAll } from "./cluster-objects.ts";
+import {
+  type ClusterFacts,
+  clientOf,
+  controlPlaneChecks,
+  mark,
+  specOf,
+  waitForControlPlane,
+  writeAccess,
+  writeManifests,
+} from "./control-plane.ts";
+import type { HostPorts } from "./dependencies.ts";
+import { hostInstall } from "./install.ts";
+import { joinText } from "./join-command.ts";
+import { type HostLayout, hostLayout, KUBERNETES } from "./layout.ts";
+import { startNode } from "./node-start.ts";
+import { phase } from "./output.ts";
+import { fileAvailable, isRoot, nodeChecks, runChecks } from "./preflight.ts";
+import { createCertificateKey, uploadCertificates } from "./shared-certificates.ts";
+import { tokenSecret } from "./tokens.ts";
+
+export interface InitOptions extends ClusterFacts {
+  nodeName: string;
+  /** The address of this host at which others reach the API server. */
+  address: string;
+  certificateNames: readonly string[];
+  token: BootstrapToken | undefined;
+  tokenTtl_ms: number;
+  skipTokenPrint: boolean;
+  /** Whether further control planes can get the certificates that all of them share. By default only for two hours, as with kubeadm. */
+  uploadCerts: boolean | "for good";
+  /** The key that encrypts uploaded certificates. Undefined: a new one. */
+  certificateKey: string | undefined;
+  /** Whether packets between the pods of different hosts are encrypted. */
+  encryptPodNetwork: boolean;
+  ignored: readonly string[];
+}
+
+/** The key of the pod network has as many bytes as AES-256 needs. */
+const KEY_BYTES = 32;
+
+/** Makes this host the first control plane of a new cluster, with the phases of `kubeadm init`. */
+export async function init(ports: HostPorts, options: InitOptions): Promise<void> {
+  const { terminal, clock } = ports;
+  const layout = hostLayout(options.nodeName);
+  const node = { name: options.nodeName, address: options.address };
+  const { encryptPodNetwork } = options;
+  const spec = { ...specOf(node, options), onHosts: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
+  const token = options.token ?? createBootstrapToken(ports.random);
+  const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(ports.random)) : undefined;
+  terminal.say(`[init] Using Kubernetes version: ${GIT_VERSION}`);
+  await phase("preflight", () => preflight(ports, layout, options.ignored));
+  await phase("preflight", () => claimHost(terminal, layout, node.name, true));
+  await phase("certs", () => writeAccess(ports, spec, options.certificateNames));
+  terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
+  await phase("control-plane", () => writeManifests(ports, layout, spec));
+  const configuration = kubeletConfiguration(spec);
+  await phase("kubelet-start", () => startNode(layout, { node, configuration, dist: ports.dist }, ports));
+  const client = clientOf(ports, "super-admin.conf");
+  try {
+    await phase("wait-control-plane", () => {
+      const folder = JSON.stringify(layout.host.manifests);
+      terminal.say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${folder}`);
+      return waitForControlPlane(ports, layout, spec);
+    });
+    await phase("upload-config", async () => {
+      await putAll(client, clock, [adminBinding]);
+      terminal.say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace');
+      await putAll(client, clock, [{ ...kubeadmConfig(spec), kind: "ConfigMap" }]);
+      terminal.say(
+        '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
+      );
+      await putAll(client, clock, kubeletConfigObjects(configuration));
+    });
+    await phase("upload-certs", async () => {
+      if (certificateKey) await uploadCertificates(ports, client, certificateKey, options.uploadCerts !== "for good");
+      else terminal.say("[upload-certs] Skipping phase. Please see --upload-certs");
+    });
+    await phase("mark-control-plane", () => mark(ports, client, node.name));
+    await phase("bootstrap-token", () => createToken(ports, client, options, spec, token));
+    await phase("addon", async () => {
+      if (encryptPodNetwork) await putAll(client, clock, [encryptionKey(ports)]);
+      await installAddons(ports, client, layout, spec);
+    });
+  } finally {
+    client.close();
+  }
+  // In a log, the words to join by hand would only give secrets away.
+  if (options.uploadCerts !== "for good") terminal.say(doneText(ports, options, token, certificateKey));
+}
+
+async function preflight({ terminal, path }: HostPorts, layout: HostLayout, ignored: readonly string[]): Promise<void> {
+  terminal.say("[preflight] Running pre-flight checks");
+  await runChecks([isRoot], ignored, terminal);
+  const checks = [...controlPlaneChecks(layout), fileAvailable(join(KUBERNETES, "kubelet.conf")), ...nodeChecks(path)];
+  await runChecks([...checks, ...foreignNodeChecks(layout), ...foreignKeyChecks(layout, false)], ignored, terminal);
+}
+
+async function createToken(
+  { clock, terminal }: HostPorts,
+  client: ApiClient,
+  { tokenTtl_ms, skipTokenPrint }: InitOptions,
+  spec: ClusterSpec,
+  token: BootstrapToken,
+): Promise<void> {
+  const note = (line: string) => terminal.say(`[bootstrap-token] ${line}`);
+  if (!skipTokenPrint) note(`Using token: ${token.id}.${token.secret}`);
+  note("Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles");
+  const description = "The default bootstrap token generated by 'flotilla init'.";
+  await putAll(client, clock, [tokenSecret({ token, ttl_ms: tokenTtl_ms, description }, clock.now())]);
+  note("Configured RBAC rules to allow Node Bootstrap tokens to get nodes");
+  note("Configured RBAC rules to allow Node Bootstrap tokens to post CSRs in order for nodes to get long term certificate credentials");
+  note("Configured RBAC rules to allow the csrapprover controller automatically approve CSRs from a Node Bootstrap Token");
+  note("Configured RBAC rules to allow certificate rotation for all node client certificates in the cluster");
+  await putAll(client, clock, BOOTSTRAP_PERMISSIONS);
+  note('Creating the "cluster-info" ConfigMap in the "kube-public" namespace');
+  const metadata = { name: "cluster-info", namespace: "kube-public" };
+  await putAll(client, clock, [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { kubeconfig: publicKubeconfig(spec) } } as object]);
+}
+
+/** What everybody may know about the cluster. */
+const publicKubeconfig = (spec: ClusterSpec): string =>
+  clusterInfo(readFileSync(join(KUBERNETES, "admin.conf"), "utf8"), spec.loadBalancer);
+
+const encryptionKey = ({ random }: HostPorts): object => ({
+  apiVersion: "v1",
+  kind: "Secret",
+  metadata: { name: ENCRYPTION_KEY, namespace: "kube-system" },
+  data: { key: Buffer.from(random.bytes(KEY_BYTES)).toString("base64") },
+});
+
+/** How many DNS servers there are. Each needs a node of its own, so the second one starts when a host has joined. */
+const DNS_REPLICAS = 2;
+
+async function installAddons({ clock, terminal }: HostPorts, client: ApiClient, layout: HostLayout, spec: ClusterSpec): Promise<void> {
+  const facts = {
+    spec,
+    machines: "",
+    image: (component: string) => componentImage(component, spec),
+    installFolders: foldersOf(hostInstall(layout)),
+    dnsReplicas: DNS_REPLICAS,
+  };
+  await applyAddons(client, clock, facts, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });
+  for (const name of ["DNS", "kube-proxy", "pod-network"]) terminal.say(`[addons] Applied essential addon: ${name}`);
+}
+
+function doneText(
+  { program }: HostPorts,
+  { skipTokenPrint, controlPlaneEndpoint }: InitOptions,
+  token: BootstrapToken,
+  certificateKey: string | undefined,
+): string {
+  const access = loadKubeconfig(join(KUBERNETES, "admin.conf"), (path) => readFileSync(path, "utf8"));
+  const facts = { access, token: skipTokenPrint ? "<value withheld>" : `${token.id}.${token.secret}` };
+  const more = controlPlaneEndpoint
+    ? `\n${controlPlaneText(joinText(program, { ...facts, certificateKey: certificateKey ?? "" }), certificateKey)}`
+    : "";
+  return `
+Your Kubernetes control-plane has initialized successfully!
+
+To start using your cluster, you need to run the following as a regular user:
+
+  mkdir -p $HOME/.kube
+  sudo cp -i ${KUBERNETES}/admin.conf $HOME/.kube/config
+  sudo chown $(id -u):$(id -g) $HOME/.kube/config
+
+Alternatively, if you are the root user, you can run:
+
+  export KUBECONFIG=${KUBERNETES}/admin.conf
+
+The cluster has a pod network already: the DaemonSet pod-network in kube-system.
+${more}
+Then you can join any number of worker nodes by running the following on each as root:
+
+${joinText(program, facts)}
+`;
+}
+
+function controlPlaneText(command: string, certificateKey: string | undefined): string {
+  if (!certificateKey) {
+    return `You can now join any number of control-plane nodes by copying certificate authorities
+and service account keys on each node and then running the following as root:
+
+  ${command}
+`;
+  }
+  return `You can now join any number of control-plane nodes running the following command on each as root:
+
+  ${command}
+
+Please note that the certificate-key gives access to cluster sensitive data, keep it secret!
+As a safeguard, uploaded-certs will be deleted in two hours; If necessary, you can use
+"flotilla init phase upload-certs --upload-certs" to reload certs afterward.
+`;
+}

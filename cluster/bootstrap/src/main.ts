@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { createInterface } from "node:readline/promises";
+import { fileURLToPath } from "node:url";
+import { createClient } from "@flotilla/client";
+import { type BasePorts, createLogger, runMain, systemClock, systemRandom } from "@flotilla/process";
+import { CommanderError, InvalidArgumentError } from "commander";
+import { hostCommands } from "./commands.ts";
+import type { HostPorts } from "./dependencies.ts";
+import { hostLayout } from "./layout.ts";
+import { readNode } from "./node-file.ts";
+import type { Terminal } from "./output.ts";
+import { POD_FLAGS, startPodMachine } from "./pod/pod-node.ts";
+import { createKeeper } from "./supervisor.ts";
+
+const terminal: Terminal = {
+  say: (line) => void process.stdout.write(`${line}\n`),
+  warn: (line) => void process.stderr.write(`${line}\n`),
+  async ask(question) {
+    const lines = createInterface({ input: process.stdin, output: process.stdout });
+    // Without a terminal, the input may end before there is an answer.
+    const ended = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
+    return Promise.race([lines.question(question), ended]).finally(() => lines.close());
+  },
+};
+
+function hostPorts(base: BasePorts): HostPorts {
+  const { env } = process;
+  return {
+    ...base,
+    terminal,
+    dist: dirname(fileURLToPath(import.meta.url)),
+    path: `${env["PATH"] ?? ""}:/usr/sbin:/sbin`,
+    program: env["FLOTILLA_COMMAND"] || "flotilla",
+    connect: (config) => createClient({ ...base, readFile: (path) => readFileSync(path, "utf8") }, { ...config, userAgent: "flotilla" }),
+  };
+}
+
+/** Runs one of the commands. Failures end with 1, as in kubeadm. */
+async function runCommand(): Promise<void> {
+  const ports = hostPorts({ clock: systemClock, random: systemRandom, log: createLogger("host", -1) });
+  let level = 0;
+  try {
+    await hostCommands(ports, (text) => (level = Number(text))).parseAsync(process.argv);
+    process.exit(0);
+  } catch (error) {
+    // Commander has printed its errors already, but not those of arguments that the commands read themselves.
+    if (error instanceof CommanderError && !(error instanceof InvalidArgumentError)) process.exit(error.exitCode);
+    const { message, stack } = error as Error;
+    terminal.warn(`error: ${level < 5 ? `${message}\nTo see the stack trace of this error execute with --v=5 or higher` : stack}`);
+    process.exit(1);
+  }
+}
+
+const [, , service] = process.argv;
+if (service === "run" || service === "pod") process.argv.splice(2, 1);
+if (service === "pod") {
+  await runMain("pod", "Runs a node of the cluster in this pod of a Kubernetes.", POD_FLAGS, (flags, ports) =>
+    startPodMachine(hostPorts(ports), flags),
+  );
+} else if (service === "run") {
+  await runMain("host", "Keeps the kubelet and the container runtime of this host running.", {}, async (_, ports) => {
+    const { nodeFile } = hostLayout("");
+    const node = readNode(nodeFile);
+    if (!node) throw new Error(`${nodeFile} is missing: this host isn't a node. Run 'flotilla join' first`);
+    return createKeeper(hostLayout(node.name), node.name, ports);
+  });
+} else {
+  await runCommand();
+}

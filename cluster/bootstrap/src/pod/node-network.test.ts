@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { test } from "node:test";
+import { systemClock } from "@flotilla/process";
+import { clusterExists } from "./existing-cluster.ts";
+import { translation } from "./nat.ts";
+import { checkSurroundings } from "./node-network.ts";
+import { addressOf, placeOf } from "./ordinals.ts";
+import { findOthers, ownDomain } from "./peers.ts";
+
+const RANGE = "10.200.0.0/16";
+
+test("a machine's address follows from the name of its pod", () => {
+  const addresses = ["flotilla-cp-0", "my-flotilla-cp-2", "flotilla-worker-0", "flotilla-worker-300"].map((pod) =>
+    addressOf(RANGE, placeOf(pod)!),
+  );
+  assert.deepEqual(addresses, ["10.200.0.11", "10.200.0.13", "10.200.1.1", "10.200.2.45"]);
+  assert.equal(placeOf("flotilla-0"), undefined);
+  assert.throws(() => addressOf("10.200.0.0/24", placeOf("x-worker-0")!), /has no address for worker 0/);
+});
+
+test("ranges that are in use around the pod are refused", () => {
+  const ranges = { machines: RANGE, pods: "10.201.0.0/16", services: "10.202.0.0/16" };
+  checkSurroundings(ranges, ["10.1.2.3", "10.96.0.10"]);
+  assert.throws(() => checkSurroundings(ranges, ["10.202.0.10"]), /^Error: ranges\.services: 10\.202\.0\.0\/16 contains 10\.202\.0\.10/);
+  assert.throws(() => checkSurroundings({ ...ranges, pods: "10.200.0.0/14" }, []), /ranges\.machines and ranges\.pods overlap/);
+});
+
+test("the other machines are found by DNS, also while some of their pods come and go", async () => {
+  const names = ["flotilla-cp-0", "flotilla-worker-0", "flotilla-worker-1"];
+  const asked: string[] = [];
+  const dns = {
+    resolveSrv: async (name: string) => {
+      asked.push(name);
+      return names.map((pod) => ({ name: `${pod}.machines.lab.svc.example` }));
+    },
+    resolve4: async (name: string) => {
+      if (name.startsWith("flotilla-worker-1")) throw Object.assign(new Error("no such name"), { code: "ENOTFOUND" });
+      return ["10.1.9.2"];
+    },
+  };
+  const domain = ownDomain("nameserver 10.96.0.10\nsearch lab.svc.example svc.example example\n");
+  const found = await findOthers(dns, `machines.${domain}`, "kubelet", RANGE, "flotilla-cp-0");
+  assert.deepEqual(found, [{ lasting: "10.200.1.1", pod: "10.1.9.2", role: "worker" }]);
+  assert.deepEqual(asked, ["_kubelet._tcp.machines.lab.svc.example"]);
+});
+
+/** Two pods, whose machines have the addresses .11 and .12. Behind the first one is a pod of the cluster in them. */
+test("machines reach each other at lasting addresses, also from their own pods and after a move", {
+  skip: process.getuid?.() !== 0 && "not root",
+}, async (t) => {
+  const spaces: ChildProcess[] = [];
+  t.after(() => spaces.forEach((space) => void space.kill("SIGKILL")));
+  for (const _ of [1, 2, 3]) {
+    const space = spawn("unshare", ["--net", "sh", "-c", "ip link set lo up; echo ready; exec sleep infinity"], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    spaces.push(space);
+    await once(space.stdout!, "data");
+  }
+  const [one, two, inner] = spaces as [ChildProcess, ChildProcess, ChildProcess];
+  const inside = ({ pid }: ChildProcess, script: string, input = "") =>
+    execFileSync("nsenter", [`--net=/proc/${pid}/ns/net`, "sh", "-ec", script], { encoding: "utf8", input });
+  inside(
+    one,
+    `ip link add eth0 type veth peer name eth0 netns ${two.pid}; ip link add pods type veth peer name eth0 netns ${inner.pid}
+ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.0.1/24 dev pods; ip link set pods up; echo 1 >/proc/sys/net/ipv4/ip_forward`,
+  );
+  inside(two, "ip address add 10.1.0.2/24 dev eth0; ip link set eth0 up");
+  inside(inner, "ip address add 10.201.0.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.201.0.1");
+  const first = { lasting: "10.200.0.11", pod: "10.1.0.1" };
+  const second = { lasting: "10.200.0.12", pod: "10.1.0.2" };
+  const settle = (space: ChildProcess, own: typeof first, other: typeof first) => {
+    inside(space, `ip address replace ${own.lasting}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${own.lasting}`);
+    inside(space, "nft -f -", translation({ range: RANGE, own, others: [other] }));
+  };
+  settle(one, first, second);
+  settle(two, second, first);
+
+  // The server answers with the address from which it was asked.
+  const ask = (space: ChildProcess, address: string) => inside(space, `busybox nc -w 3 ${address} 8080 </dev/null`).trim();
+  const server = `require("node:net").createServer((s) => s.end(s.remoteAddress + " " + s.localAddress)).listen(8080, "0.0.0.0", () => console.log("ready"))`;
+  const listening = spawn("nsenter", [`--net=/proc/${two.pid}/ns/net`, process.execPath, "-e", server], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  spaces.push(listening);
+  await once(listening.stdout!, "data");
+  assert.equal(ask(one, second.lasting), `${first.lasting} ${second.lasting}`);
+  assert.equal(ask(inner, second.lasting), `${first.lasting} ${second.lasting}`, "from a pod of the cluster in the pods");
+  assert.equal(ask(two, second.lasting), `${second.lasting} ${second.lasting}`, "from the machine itself");
+
+  inside(two, "ip address del 10.1.0.2/24 dev eth0; ip address add 10.1.0.7/24 dev eth0");
+  const moved = { ...second, pod: "10.1.0.7" };
+  settle(two, moved, first);
+  settle(one, first, moved);
+  assert.equal(ask(one, second.lasting), `${first.lasting} ${second.lasting}`, "after a move");
+});
+
+test("a cluster exists if another control plane has a kubelet, and not if nobody is there", async () => {
+  const clock = systemClock;
+  assert.equal(await clusterExists(clock, []), false);
+  const kubelet = createServer().listen(10_250, "127.0.0.250");
+  await once(kubelet, "listening");
+  assert.equal(await clusterExists(clock, ["127.0.0.249", "127.0.0.250"]), true);
+  kubelet.close();
+});

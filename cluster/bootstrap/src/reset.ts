@@ -1,0 +1,139 @@
+import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { errorMessage, unlessErrorCode } from "@flotilla/base";
+import { mountPoints } from "@flotilla/cri/mount-table.ts";
+import { removeTree } from "@flotilla/process";
+import { Channel } from "@flotilla/rpc";
+import { RuntimeServiceService as Cri } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { removeCgroups, unmountAll } from "@flotilla/supervisor";
+import type { HostPorts } from "./dependencies.ts";
+import { removeMember } from "./etcd.ts";
+import { type HostLayout, hostLayout } from "./layout.ts";
+import { networkObjects, removeMarkedRules, removeNetworkObject, stopForwarding } from "./network-objects.ts";
+import { readNode } from "./node-file.ts";
+import { phase, type Terminal } from "./output.ts";
+import { nodePaths, OWNERSHIP_FILE, type Ownership, ownedPaths, readOwnership } from "./ownership.ts";
+import { isMember } from "./pod/first-start.ts";
+import { isRoot, runChecks } from "./preflight.ts";
+import { stopKubelet, stopRuntime } from "./supervisor.ts";
+
+export interface ResetOptions {
+  force: boolean;
+  ignored: readonly string[];
+}
+
+const HINT = `
+The reset process does not remove the node from the cluster. Run 'kubectl delete node' with its name for that.
+It does not remove kubeconfig files of users either, such as $HOME/.kube/config.
+`;
+
+/** Removes everything that `init` or `join` has made on this host, with the phases of `kubeadm reset`. */
+export async function reset(ports: HostPorts, { force, ignored }: ResetOptions): Promise<void> {
+  const { terminal } = ports;
+  await phase("preflight", async () => {
+    if (isMember()) throw new Error("this node is a pod of an existing Kubernetes, and is removed there, by the Helm chart");
+    if (!force) {
+      terminal.warn(`[reset] WARNING: Changes made to this host by 'flotilla init' or 'flotilla join' will be reverted.`);
+      const answer = await terminal.ask("[reset] Are you sure you want to proceed? [y/N]: ");
+      if (!/^y(es)?$/i.test(answer)) throw new Error("won't proceed; the user didn't answer (Y|y) in order to continue");
+    }
+    terminal.say("[preflight] Running pre-flight checks");
+    await runChecks([isRoot], ignored, terminal);
+  });
+  const ownership = await phase("cleanup-node", () => readOwnership() ?? ownershipOfOlderNode());
+  if (!ownership) {
+    terminal.say(`[reset] Nothing was changed: 'flotilla init' and 'flotilla join' have not run on this host (no ${OWNERSHIP_FILE})`);
+    return;
+  }
+  await phase("cleanup-node", () => cleanUp(ports, ownership));
+  terminal.say(HINT);
+}
+
+/** Earlier versions wrote no record. Their node file proves that this host is a node, but not what was on it before. */
+function ownershipOfOlderNode(): Ownership | undefined {
+  const node = readNode(hostLayout("").nodeFile);
+  if (!node) return undefined;
+  const layout = hostLayout(node.name);
+  const isControlPlane = existsSync(join(layout.host.manifests, "etcd.yaml"));
+  return { node: node.name, paths: nodePaths(layout, isControlPlane), foreign: [], foreignNetwork: [], wasForwarding: true };
+}
+
+async function cleanUp(ports: HostPorts, ownership: Ownership): Promise<void> {
+  const layout = hostLayout(ownership.node);
+  const { clock, terminal } = ports;
+  const { host } = layout;
+  await leaveStore(ports, layout);
+  terminal.say("[reset] Stopping the kubelet service");
+  await stopKubelet(layout, ports);
+  if (existsSync(host.criSocket)) {
+    terminal.say("[reset] Removing Kubernetes-managed containers");
+    await removePods(ports, host.criSocket).catch((error) => terminal.warn(`[reset] Failed to remove containers: ${error.message}`));
+  }
+  await stopRuntime(layout, ports);
+  // If the runtime could not remove a pod, its processes end here.
+  await removeCgroups(clock, layout.cgroup);
+  await removeNetwork(terminal, ownership);
+  await removeFiles(ports, layout, ownership);
+  // This comes last, so that a reset that has failed can be repeated.
+  rmSync(OWNERSHIP_FILE, { force: true });
+  for (const directory of [host.kubernetes, layout.state]) {
+    unlessErrorCode(["ENOENT", "ENOTEMPTY", "ENOTDIR", "EBUSY"], () => rmdirSync(directory));
+  }
+}
+
+async function removeNetwork(terminal: Terminal, { foreignNetwork, wasForwarding }: Ownership): Promise<void> {
+  terminal.say("[reset] Removing network interfaces, routes and firewall rules of the pod network");
+  const warn = (error: unknown) => terminal.warn(`[reset] Failed to clean up the network: ${errorMessage(error)}`);
+  for (const object of await networkObjects()) {
+    if (foreignNetwork.includes(object)) terminal.say(`[reset] Keeping ${object}, which existed before`);
+    else await removeNetworkObject(object).catch(warn);
+  }
+  await removeMarkedRules().catch(warn);
+  if (!wasForwarding) stopForwarding();
+}
+
+async function removeFiles({ terminal, log }: HostPorts, { host }: HostLayout, ownership: Ownership): Promise<void> {
+  const paths = ownedPaths(ownership);
+  for (const directory of [host.kubelet, host.cri]) {
+    terminal.say(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
+    for (const path of paths.filter((each) => isWithin(directory, each))) await unmountAll(path, log);
+  }
+  // A recursive delete would go on into whatever is mounted, such as a hostPath volume or a disk of the user's.
+  const realPaths = paths.map((path) => join(realpathSync(dirname(path)), basename(path)));
+  const mounted = mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) =>
+    realPaths.some((path) => isWithin(path, point)),
+  );
+  if (mounted.length > 0) throw new Error(`no files were deleted, because these paths are still mounted: ${mounted.join(", ")}`);
+  terminal.say(`[reset] Deleting files and directories: [${paths.join(" ")}]`);
+  for (const path of paths) await removeTree(path);
+  const kept = ownership.foreign.filter((path) => ownership.paths.includes(path) && existsSync(path));
+  if (kept.length > 0) terminal.say(`[reset] Keeping what existed before in: [${kept.join(" ")}]`);
+}
+
+const isWithin = (directory: string, path: string): boolean => path === directory || path.startsWith(`${directory}/`);
+
+/** The store keeps its majority if its other members know that this one is gone. */
+async function leaveStore({ clock, terminal }: HostPorts, { nodeFile, host }: HostLayout): Promise<void> {
+  if (!existsSync(join(host.manifests, "etcd.yaml"))) return;
+  try {
+    const node = readNode(nodeFile);
+    if (node) await removeMember(clock, node.address);
+  } catch (error) {
+    const hint = "please manually remove this etcd member using etcdctl";
+    terminal.warn(`[reset] Failed to remove etcd member: ${errorMessage(error)}, ${hint}`);
+  }
+}
+
+/** Stops and removes all pods by the container runtime. */
+async function removePods({ clock }: HostPorts, socket: string): Promise<void> {
+  const runtime = new Channel(`unix://${socket}`, { clock });
+  try {
+    const { items } = await runtime.call(Cri.listPodSandbox, { filter: undefined });
+    for (const { id: podSandboxId } of items) {
+      await runtime.call(Cri.stopPodSandbox, { podSandboxId });
+      await runtime.call(Cri.removePodSandbox, { podSandboxId });
+    }
+  } finally {
+    runtime.close();
+  }
+}

@@ -1,0 +1,104 @@
+import { createCipheriv, createDecipheriv } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { isNotFound, type OwnerReference, type Secret, Secrets } from "@flotilla/api";
+import type { Clock, Random } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { createBootstrapToken } from "@flotilla/pki";
+import { replaceFile } from "@flotilla/process";
+import { PKI, SHARED_FILES } from "./certificates.ts";
+import { CERTS_PERMISSIONS, putAll } from "./cluster-objects.ts";
+import type { HostPorts } from "./dependencies.ts";
+import { tokenSecret } from "./tokens.ts";
+
+const NAMESPACE = "kube-system";
+const NAME = "kubeadm-certs";
+const TTL_MS = 2 * 3_600_000;
+const KEY_BYTES = 32;
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
+
+export const createCertificateKey = (random: Random): string => Buffer.from(random.bytes(KEY_BYTES)).toString("hex");
+
+/** Encrypts as kubeadm does: AES-GCM, with the nonce in front and the tag at the end. */
+export function encrypt(data: Uint8Array, key: Buffer, random: Random): Buffer {
+  const nonce = Buffer.from(random.bytes(NONCE_BYTES));
+  const cipher = createCipheriv("aes-256-gcm", key, nonce);
+  return Buffer.concat([nonce, cipher.update(data), cipher.final(), cipher.getAuthTag()]);
+}
+
+/** @throws Error if the key is wrong or the data was changed */
+export function decrypt(data: Buffer, key: Buffer): Buffer {
+  const end = data.length - TAG_BYTES;
+  const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(0, NONCE_BYTES)).setAuthTag(data.subarray(end));
+  return Buffer.concat([cipher.update(data.subarray(NONCE_BYTES, end)), cipher.final()]);
+}
+
+const keyOf = (file: string): string => file.replaceAll("/", "-");
+
+/**
+ * Stores the certificates that all control planes share, encrypted.
+ * @param expire whether they disappear after two hours, together with a token
+ */
+export async function uploadCertificates(
+  { clock, random, terminal }: HostPorts,
+  client: ApiClient,
+  certificateKey: string,
+  expire = true,
+): Promise<void> {
+  terminal.say(`[upload-certs] Storing the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`);
+  if (expire) terminal.say(`[upload-certs] Using certificate key:\n${certificateKey}`);
+  const key = Buffer.from(certificateKey, "hex");
+  const encrypted = SHARED_FILES.map((file) => [keyOf(file), encrypt(readFileSync(join(PKI, file)), key, random).toString("base64")]);
+  const ownerReferences = expire ? [ownerRefTo(await createOwner(client, clock, random))] : [];
+  const metadata = { name: NAME, namespace: NAMESPACE, ownerReferences };
+  await putAll(client, clock, [
+    { apiVersion: "v1", kind: "Secret", metadata, data: Object.fromEntries(encrypted) } as object,
+    ...CERTS_PERMISSIONS,
+  ]);
+}
+
+const ownerRefTo = ({ metadata }: Secret): OwnerReference => ({
+  ...{ apiVersion: "v1", kind: "Secret", name: metadata.name!, uid: metadata.uid! },
+  ...{ controller: true, blockOwnerDeletion: true },
+});
+
+/** Creates a token that nobody can use. The control plane deletes it in time, and then the Secret that it owns. */
+function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<Secret> {
+  const description = "Proxy for managing TTL for the kubeadm-certs secret";
+  return client.create(
+    Secrets,
+    tokenSecret({ token: createBootstrapToken(random), ttl_ms: TTL_MS, description, usages: [], groups: [] }, clock.now()),
+  );
+}
+
+/** Writes the certificates that all control planes share to this host. @throws Error if they are gone, or the key is wrong */
+export async function downloadCertificates({ terminal }: HostPorts, client: ApiClient, certificateKey: string): Promise<void> {
+  terminal.say(
+    `[download-certs] Downloading the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
+  );
+  const { data = {} } = await client.get(Secrets, NAME, { namespace: NAMESPACE }).catch((error) => {
+    if (!isNotFound(error)) throw error;
+    throw new Error(
+      `error downloading the secret: Secret ${JSON.stringify(NAME)} was not found in the ${JSON.stringify(NAMESPACE)} Namespace. This Secret might have expired. Please, run 'flotilla init phase upload-certs --upload-certs' on a control plane to generate a new one`,
+    );
+  });
+  const key = Buffer.from(certificateKey, "hex");
+  const files = SHARED_FILES.map((file) => {
+    const text = data[keyOf(file)];
+    if (!text) throw new Error(`the Secret does not include the required certificate or key - name: ${file}, path: ${join(PKI, file)}`);
+    try {
+      return { path: join(PKI, file), content: decrypt(Buffer.from(text, "base64"), key) };
+    } catch (error) {
+      throw new Error("error decoding secret data with provided key: cipher: message authentication failed", { cause: error });
+    }
+  });
+  terminal.say(`[download-certs] Saving the certificates to the folder: ${JSON.stringify(PKI)}`);
+  for (const { path, content } of files) {
+    mkdirSync(dirname(path), { recursive: true });
+    replaceFile(path, content, path.endsWith(".key") ? 0o600 : 0o644);
+  }
+}
+
+/** Names a shared file that users would have had to copy to this host. Undefined if all are there. */
+export const missingCertificate = (): string | undefined => SHARED_FILES.map((file) => join(PKI, file)).find((path) => !existsSync(path));

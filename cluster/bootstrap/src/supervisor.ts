@@ -1,0 +1,101 @@
+import { spawn } from "node:child_process";
+import { closeSync, existsSync, mkdirSync, openSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Clock } from "@flotilla/base";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import type { LivePageOptions } from "@flotilla/dashboard-server";
+import { type BasePorts, type Component, replaceFile } from "@flotilla/process";
+import { run } from "@flotilla/process/command.ts";
+import { isAlive } from "@flotilla/process/proc.ts";
+import { endProcess, readRecord, Supervised, writeRecord } from "@flotilla/supervisor";
+import { type HostActor, serveDesk } from "./control/index.ts";
+import { openHostPage } from "./dashboard/dashboard.ts";
+import { hostInstall } from "./install.ts";
+import { CLUSTER, type HostLayout } from "./layout.ts";
+import { nodeProcesses } from "./processes.ts";
+
+const UNIT = "flotilla-node";
+const UNIT_FILE = `/etc/systemd/system/${UNIT}.service`;
+const GRACE_MS = 5_000;
+const KEEP_ALIVE_MS = 3_600_000;
+
+const hasSystemd = (): boolean => existsSync("/run/systemd/system");
+const command = (layout: HostLayout): string[] => {
+  const { node, dist } = hostInstall(layout);
+  return [node, "--max-old-space-size=256", join(dist, "bootstrap.mjs"), "run"];
+};
+
+/** The unit ends only its own process, so pods go on while it starts again. */
+export const unitText = (layout: HostLayout): string => `[Unit]
+Description=Keeps this machine's kubelet and container runtime running (flotilla join)
+Wants=network-online.target
+After=network-online.target
+
+[Service]
+ExecStart=${command(layout).join(" ")}
+Restart=always
+RestartSec=1
+KillMode=process
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+/** Where `flotilla status` and others ask on a host of the control plane. The command line knows this path, too. */
+const HOST_SOCKET = "/run/flotilla/control.sock";
+
+/** Keeps the node's processes running. They go on if this process ends, and the next one takes them over. */
+export function createKeeper(layout: HostLayout, node: string, ports: BasePorts, page: LivePageOptions = {}): Component {
+  mkdirSync(layout.run, { recursive: true });
+  mkdirSync(layout.logs, { recursive: true });
+  for (const spec of nodeProcesses(layout)) new Supervised(spec, ports).start();
+  if (!existsSync(layout.adminKubeconfig)) {
+    // A worker serves nothing here, and supervised processes don't keep Node's event loop alive. Without a timer this process would exit.
+    const keepAlive = ports.clock.setInterval(() => {}, KEEP_ALIVE_MS);
+    return { stop: async () => keepAlive.cancel() };
+  }
+  const openPage = (actor: HostActor) => openHostPage(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, page);
+  const desk = serveDesk(ports, HOST_SOCKET, node, openPage);
+  desk.catch((error) => ports.log.error("commands such as `flotilla status` don't work", { error }));
+  // A failure to start has been logged above.
+  return { stop: async () => (await desk.catch(() => undefined))?.stop() };
+}
+
+const recordFile = (layout: HostLayout): string => join(layout.run, "host.json");
+
+/** Starts the process that keeps the node running. Resolves to what the user has to know about that. */
+export async function startKeeper(layout: HostLayout): Promise<string | undefined> {
+  if (hasSystemd()) {
+    replaceFile(UNIT_FILE, unitText(layout));
+    await run(["systemctl", "daemon-reload"]);
+    await run(["systemctl", "enable", "--now", UNIT]);
+    return undefined;
+  }
+  for (const folder of [layout.run, layout.logs]) mkdirSync(folder, { recursive: true });
+  const log = openSync(join(layout.logs, "host.log"), "a");
+  const [program, ...args] = command(layout);
+  const child = spawn(program!, args, { detached: true, stdio: ["ignore", log, log], cwd: "/", env: { PATH: hostInstall(layout).path } });
+  closeSync(log);
+  child.unref();
+  writeRecord(recordFile(layout), child.pid!, 0);
+  return `No supported init system detected. After a reboot, start this node by: ${command(layout).join(" ")}`;
+}
+
+/** Ends the process that keeps the node running, and then the kubelet. Pods and their runtime go on. */
+export async function stopKubelet(layout: HostLayout, ports: BasePorts): Promise<void> {
+  if (existsSync(UNIT_FILE)) {
+    await run(["systemctl", "disable", "--now", UNIT]);
+    rmSync(UNIT_FILE);
+    await run(["systemctl", "daemon-reload"]);
+  }
+  const keeper = readRecord(recordFile(layout));
+  if (keeper && isAlive(keeper)) await endProcess(ports.clock, keeper, GRACE_MS);
+  await stopProcess("kubelet", layout, ports);
+}
+
+export const stopRuntime = (layout: HostLayout, ports: BasePorts): Promise<void> => stopProcess("container-runtime", layout, ports);
+
+async function stopProcess(component: string, layout: HostLayout, { clock }: { clock: Clock }): Promise<void> {
+  const running = readRecord(join(layout.run, `${component}.json`));
+  if (running && isAlive(running)) await endProcess(clock, running, GRACE_MS);
+}

@@ -1,0 +1,57 @@
+import { readFileSync } from "node:fs";
+import { isAlreadyExists, Secrets } from "@flotilla/api";
+import { table } from "@flotilla/base";
+import { type ApiClient, type ClientConfig, loadKubeconfig } from "@flotilla/client";
+import { type BootstrapToken, createBootstrapToken, isBootstrapTokenId, parseBootstrapToken } from "@flotilla/pki";
+import type { HostPorts } from "./dependencies.ts";
+import { joinLine } from "./join-command.ts";
+import { because } from "./output.ts";
+import { ID_PATTERN, listTokens, PATTERN, secretName, type TokenOptions, tokenRows, tokenSecret } from "./tokens.ts";
+
+const readFile = (path: string): string => readFileSync(path, "utf8");
+
+/** Calls the API server of a kubeconfig. */
+async function withApi(
+  ports: HostPorts,
+  kubeconfig: string,
+  work: (client: ApiClient, access: ClientConfig) => Promise<void>,
+): Promise<void> {
+  const access = loadKubeconfig(kubeconfig, readFile);
+  const client = ports.connect(access);
+  await work(client, access).finally(() => client.close());
+}
+
+export interface CreateToken extends Omit<TokenOptions, "token"> {
+  kubeconfig: string;
+  token: BootstrapToken | undefined;
+  printJoinCommand: boolean;
+  certificateKey: string | undefined;
+}
+
+export const createToken = (ports: HostPorts, { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken): Promise<void> =>
+  withApi(ports, kubeconfig, async (client, access) => {
+    const token = options.token ?? createBootstrapToken(ports.random);
+    const text = `${token.id}.${token.secret}`;
+    await client.create(Secrets, tokenSecret({ ...options, token }, ports.clock.now())).catch((error) => {
+      throw isAlreadyExists(error) ? new Error(`a token with id ${JSON.stringify(token.id)} already exists`) : error;
+    });
+    ports.terminal.say(printJoinCommand ? joinLine(ports.program, { access, token: text, certificateKey }) : text);
+  });
+
+export const printTokens = (ports: HostPorts, kubeconfig: string): Promise<void> =>
+  withApi(ports, kubeconfig, async (client) => {
+    const rows = tokenRows(await listTokens(client), ports.clock.now());
+    if (rows.length > 0) ports.terminal.say(table(rows).trimEnd());
+  });
+
+export const deleteTokens = (ports: HostPorts, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
+  withApi(ports, kubeconfig, async (client) => {
+    for (const text of tokens) {
+      const id = isBootstrapTokenId(text) ? text : parseBootstrapToken(text)?.id;
+      if (!id) throw new Error(`given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`);
+      await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
+        throw because(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
+      });
+      ports.terminal.say(`bootstrap token ${JSON.stringify(id)} deleted`);
+    }
+  });

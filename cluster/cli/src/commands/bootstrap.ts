@@ -1,0 +1,38 @@
+import { join } from "node:path";
+import type { Command } from "commander";
+import type { Context } from "../context.ts";
+import { runHere } from "../run-local.ts";
+
+const COMMANDS = {
+  init: "Set up this host as the first control plane node of a multi-host cluster",
+  join: "Join this host to a multi-host cluster",
+  certs: "Check the expiration of this host's certificates, or renew them",
+  config: "List and save the images for hosts with another container runtime",
+  token: "Manage bootstrap tokens",
+  reset: "Revert the changes that init or join made to this host",
+};
+
+const HOSTS = "hosts";
+
+/** Whether a command is about this host itself, and not about a cluster on it. */
+export const isHostCommand = (name: string | undefined): boolean => name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
+
+/** Adds the commands for clusters over several hosts. A program of its own knows their options and does what they say. */
+export function hostCommands(program: Command, context: Context): void {
+  const add = (name: string, summary: string, argv: readonly string[]) =>
+    program
+      .command(name)
+      .summary(summary)
+      .helpOption(false)
+      .allowUnknownOption()
+      .allowExcessArguments()
+      .passThroughOptions()
+      .argument("[arguments...]")
+      .action(async (words: string[]) => {
+        const { code } = await runHere([...argv, ...words], true);
+        process.exitCode = code;
+      });
+  const { dist } = context.around;
+  for (const [name, summary] of Object.entries(COMMANDS)) add(name, summary, [process.execPath, join(dist, "bootstrap.mjs"), name]);
+  add(HOSTS, "Create simulated hosts to try init and join", ["sh", join(dist, "../examples/hosts/hosts.sh")]);
+}

@@ -1,0 +1,11 @@
+/** The control API (flotilla.control.v1), as far as it is the same for every kind of cluster. */
+export { ACTION_NAMES } from "./faults/action-names.ts";
+export type { Effect, Injected } from "./faults/injected.ts";
+export { FaultLeases, type FaultLeasesPorts, type SavedFault } from "./faults/leases.ts";
+export { droppedPackets, isLossOnly, networkRules, portMatches, tableOf, withoutRules } from "./faults/network-rules.ts";
+export { settleTarget } from "./faults/pin-target.ts";
+export { simpleFault } from "./faults/simple-fault.ts";
+export { streamHandler, unaryHandler } from "./grpc-errors.ts";
+export { leaseHolder } from "./lease-holder.ts";
+export { Steps } from "./progress.ts";
+export { type Component, isLed, type Leaders, ledComponent, resolveTarget, type Target } from "./targets.ts";

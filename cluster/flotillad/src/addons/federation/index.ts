@@ -1,1 +1,0 @@
-export { failoverPolicy, federationApi } from "./definitions.ts";

@@ -1,5 +1,0 @@
-/** The objects that every cluster has from the beginning: kube-proxy, DNS, Ingress, permissions. Start with `apply.ts`. */
-export { ADDON_RECORD, applyAddons, putObject } from "./apply.ts";
-export { clusterInfo, installAddons } from "./install.ts";
-export { kubeadmConfig, POD_NETWORK } from "./kubeadm.ts";
-export { ENCRYPTION_KEY, podNetworkObjects } from "./on-hosts.ts";

@@ -1,0 +1,128 @@
+import { isDeepStrictEqual } from "node:util";
+import {
+  type Asked,
+  type ClusterSpec,
+  COMPONENT_NAMES,
+  COMPONENTS,
+  type ComponentName,
+  changeFlags,
+  chooseNetwork,
+  cloudOf,
+  componentEnv,
+  type FlagCheck,
+  type FlagValues,
+  flagProblem,
+  gatewayOf,
+  type Install,
+  inSubnet,
+  machinesOf,
+  parseClusterFile,
+  plainMachines,
+  programOf,
+  resize,
+  SpecError,
+} from "@flotilla/cluster-spec";
+import { run } from "@flotilla/process/command.ts";
+import type { ClusterConfig } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+
+const DEFAULT_COUNT = 3;
+const DEFAULT_API_PORT = 6443;
+
+/** Translates the message of a `flotilla up`, with the cluster file in it, to what it asks for. @throws SpecError */
+export function askedOf(config: ClusterConfig): Asked {
+  const file = config.configFile ? parseClusterFile(config.configFile, config.folder || "/") : undefined;
+  return {
+    file,
+    controlPlanes: config.controlPlanes || undefined,
+    workers: config.workers < 0 ? undefined : config.workers,
+    runtime: (config.runtime || undefined) as Asked["runtime"],
+    failover: (config.failover || undefined) as Asked["failover"],
+    apiPort: config.apiPort || file?.apiPort,
+    servicesPort: config.servicesPort || file?.servicesPort,
+    etcdProgram: config.etcdProgram || file?.etcdProgram,
+    cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
+    ...(config.federation ? { federation: true } : {}),
+    flags: config.flags.map(({ component, name, value, remove }) => {
+      if (!COMPONENT_NAMES.includes(component as ComponentName)) throw new SpecError(`there is no component "${component}"`);
+      return { component: component as ComponentName, name, value: remove ? undefined : value };
+    }),
+  };
+}
+
+/**
+ * The spec of a new cluster: what the user asked for, completed with defaults.
+ * @param taken ranges of addresses that the host or other clusters use
+ * @throws SpecError
+ */
+export function firstSpec(
+  config: Pick<ClusterConfig, "name" | "dockerEndpoint">,
+  asked: Asked,
+  runtime: ClusterSpec["runtime"],
+  taken: readonly string[] = [],
+): ClusterSpec {
+  const { file } = asked;
+  if (file?.machines && asked.controlPlanes !== undefined)
+    throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
+  const given = file?.machines ?? plainMachines(...countsOf(asked));
+  const sized = asked.workers === undefined ? { machines: given, leaving: [] } : resize(given, asked.workers);
+  if (asked.federation && sized.machines.some(({ role }) => role === "worker")) {
+    throw new SpecError("--federation: a federation runs no pods itself, so it has no workers");
+  }
+  const network = chooseNetwork(file?.network ?? {}, taken);
+  const staying = sized.machines.filter(({ name }) => !sized.leaving.includes(name));
+  return {
+    name: config.name,
+    machines: inSubnet(staying, network.machineSubnet),
+    runtime,
+    failover: asked.failover ?? file?.failover ?? "default",
+    apiPort: asked.apiPort ?? DEFAULT_API_PORT,
+    ...(asked.servicesPort && { servicesPort: asked.servicesPort }),
+    ...(asked.cloud ? { cloud: asked.cloud } : {}),
+    ...(asked.federation ? { federation: true } : {}),
+    loadBalancer: gatewayOf(network),
+    dockerEndpoint: config.dockerEndpoint,
+    network,
+    flags: changeFlags(file?.flags ?? {}, asked.flags),
+  };
+}
+
+/** The numbers of control planes and workers. A federation has one control plane by default. */
+const countsOf = ({ controlPlanes, workers, federation }: Asked): [number, number] =>
+  federation ? [controlPlanes ?? 1, workers ?? 0] : [controlPlanes ?? DEFAULT_COUNT, workers ?? DEFAULT_COUNT];
+
+/**
+ * Has each component check the flags that are new or changed since `before`, so that a wrong flag is reported at once
+ * and not by a component that ends again and again.
+ * @throws SpecError with the component's own message
+ */
+export async function checkFlags(spec: ClusterSpec, install: Install, before?: ClusterSpec): Promise<void> {
+  const check = componentCheck(install, spec);
+  const machines = machinesOf(spec).flatMap(({ name, kubeletFlags }) =>
+    kubeletFlags ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }] : [],
+  );
+  const all = COMPONENT_NAMES.map((component) => ({ where: component as string, component, flags: spec.flags[component] ?? {} }));
+  const known = before
+    ? Object.values(before.flags).concat(machinesOf(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
+    : [];
+  const fresh = [...all, ...machines].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
+  await Promise.all(
+    fresh.map(async ({ where, component, flags }) => {
+      const problem = await flagProblem(component, flags, check);
+      if (problem) throw new SpecError(`${where} rejected these flags (--${COMPONENTS[component].option}): ${problem}`);
+    }),
+  );
+}
+
+/** Runs the component with these flags and --help: it then reads and checks all flags, and ends without doing anything else. */
+function componentCheck(install: Install, spec: ClusterSpec): FlagCheck {
+  return async (component: ComponentName, flags: FlagValues) => {
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    try {
+      await run([...programOf(component, install, spec), ...args, "--help"], { env: componentEnv(install) });
+      return undefined;
+    } catch (error) {
+      const { message } = error as Error;
+      return /(?:Error: |(?=flag provided))(.*)/.exec(message)?.[1] ?? message;
+    }
+  };
+}

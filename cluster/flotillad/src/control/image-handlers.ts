@@ -1,0 +1,40 @@
+import { Steps, streamHandler, unaryHandler } from "@flotilla/control";
+import type { Handlers } from "@flotilla/rpc";
+import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Daemon } from "../daemon/index.ts";
+import { containerdPaths } from "../nodes/index.ts";
+import { ContainerdImages } from "./containerd-images.ts";
+import { Images } from "./images.ts";
+
+const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
+
+/** Brings images into the cluster, lists and removes them. */
+export function imageCalls(daemon: Daemon): Handlers<typeof ControlService> {
+  const { clock } = daemon.ports;
+  const images = () => {
+    const cluster = daemon.cluster();
+    const running = cluster.all().filter((machine) => machine.state === "running");
+    const sockets = running.map(({ name }) => containerdPaths(cluster.layout.machine(name)).socket);
+    const containerd = new ContainerdImages(sockets, { clock, path: daemon.ports.install.path });
+    return new Images(cluster.layout, daemon.ports, cluster.spec.runtime === "containerd" ? containerd : undefined);
+  };
+  return {
+    addImage: unaryHandler((request) => images().add(request)),
+    listImages: unaryHandler(async () => ({ images: await images().list() })),
+    removeImage: unaryHandler(async (request) => {
+      await images().remove(request.name);
+      return {};
+    }),
+    pullImage: streamHandler(async ({ name }, send) => {
+      const steps = new Steps(clock, send);
+      const image = await steps.step("pull", `Pulling ${name}`, (say) =>
+        images().pull(name, ({ done_bytes, total_bytes }) => {
+          if (total_bytes > 0) say(`Pulling ${name}: ${megabytes(done_bytes)} of ${megabytes(total_bytes)} MB`);
+        }),
+      );
+      steps.info(image.digest);
+    }),
+    loadImages: unaryHandler(async ({ path }) => ({ images: await images().load(path) })),
+    pruneImages: unaryHandler(() => images().prune()),
+  };
+}

@@ -1,0 +1,62 @@
+import type { KubeObject } from "@flotilla/api";
+import type { Clock } from "@flotilla/base";
+import { ACTION_NAMES, simpleFault } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { Key, LiveTable, Recording } from "@flotilla/recording";
+import type { ActiveFault, ActReply, ActRequest_Action, BreakRequest } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { act } from "../faults/index.ts";
+import type { Site } from "./daemon.ts";
+import { actOnPod } from "./pod-actions.ts";
+
+export interface ActorPorts {
+  clock: Clock;
+  daemon: Site;
+  live: LiveTable;
+  recording: Recording;
+  /** Called before anything is broken, so that the effect is seen from the first moment on. */
+  stir(): void;
+}
+
+/** Breaks and mends parts of the cluster, for the command line and the page alike, and notes that on the page's time axis. */
+export class Actor {
+  private readonly ports: ActorPorts;
+
+  constructor(ports: ActorPorts) {
+    this.ports = ports;
+  }
+
+  /** @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1" @throws UsageError */
+  async act(action: ActRequest_Action, target: string): Promise<ActReply> {
+    const { clock, daemon, stir } = this.ports;
+    stir();
+    if (target.startsWith("pod/")) {
+      const atMs = clock.now();
+      const message = await this.actOnPod(action, target as Key<"pod">);
+      this.note(atMs, action, [target as Key<"pod">]);
+      return { components: [], message, atMs };
+    }
+    const reply = await act(daemon.cluster(), clock, action, target);
+    const parts = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
+    this.note(reply.atMs, action, parts.length > 0 ? parts : [`machine/${target}`]);
+    return reply;
+  }
+
+  /** Injects a fault that ends by itself. @throws UsageError */
+  break(request: BreakRequest): Promise<ActiveFault> {
+    this.ports.stir();
+    return this.ports.daemon.faults.leases.inject(simpleFault(request), request.owner, request.durationMs);
+  }
+
+  private note(at: number, action: ActRequest_Action, targets: Key[]): void {
+    this.ports.live.report({ type: "acted", at, action: ACTION_NAMES[action], targets });
+  }
+
+  private async actOnPod(action: ActRequest_Action, key: Key<"pod">): Promise<string> {
+    const { clock, daemon, live, recording } = this.ports;
+    const machine = daemon.cluster().machine(live.get(key)?.machine ?? "");
+    // The recording knows the pod even if no API server answers.
+    const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
+    if (!machine || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any machine; see: kubectl get pods -A`);
+    return actOnPod(clock, machine, daemon.faults.runtime(machine.name), pod.metadata.uid!, key, action);
+  }
+}

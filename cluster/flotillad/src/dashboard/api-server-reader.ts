@@ -1,0 +1,54 @@
+import { rmSync } from "node:fs";
+import https from "node:https";
+import type { Server } from "node:net";
+import { join } from "node:path";
+import type { ClientConfig } from "@flotilla/client";
+import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
+import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
+import { listenUnix } from "@flotilla/process/unix-socket.ts";
+
+const API_PORT = 6443;
+const TIMEOUT_MS = 1000;
+const ANSWER_BYTES_MAX = 8 * 1024 * 1024;
+
+/** Reads pages of one particular API server through the relay, over a connection that stays open. */
+export class ApiServerPages {
+  private readonly server: Server;
+  private readonly socket: string;
+  private readonly agent: https.Agent;
+  private readonly listening: Promise<void>;
+
+  constructor(layout: Layout, { name, address }: MachineSpec, { tls }: ClientConfig) {
+    this.socket = join(layout.run, `api-${name}.sock`);
+    this.server = forwardServer(layout.forwardSocket, () => [`${address}:${API_PORT}`]);
+    this.listening = listenUnix(this.server, this.socket);
+    this.listening.catch(() => {}); // `read` rejects with the error
+    this.agent = new https.Agent({ keepAlive: true, maxSockets: 1, ca: tls.ca, cert: tls.cert, key: tls.key, servername: name });
+  }
+
+  /** @throws Error if there is no good answer within a second */
+  async read(path: string): Promise<string> {
+    await this.listening;
+    return new Promise((resolve, reject) => {
+      const request = https.get({ socketPath: this.socket, agent: this.agent, path, timeout: TIMEOUT_MS }, (response) => {
+        let text = "";
+        response.setEncoding("utf8").on("data", (chunk: string) => {
+          text += chunk;
+          if (text.length > ANSWER_BYTES_MAX) request.destroy(new Error(`${path}: the answer is too long`));
+        });
+        response.on("end", () =>
+          response.statusCode === 200 ? resolve(text) : reject(new Error(`${path} answers ${response.statusCode}`)),
+        );
+        response.on("error", reject);
+      });
+      request.on("timeout", () => request.destroy(new Error(`${path}: no answer within ${TIMEOUT_MS} ms`)));
+      request.on("error", reject);
+    });
+  }
+
+  close(): void {
+    this.agent.destroy();
+    this.server.close();
+    rmSync(this.socket, { force: true });
+  }
+}

@@ -1,0 +1,127 @@
+import { CONTROL_PLANE_COMPONENTS } from "@flotilla/cluster-spec/manifests/index.ts";
+import { type Collector, type Sources, Turns } from "@flotilla/dashboard-server/core.ts";
+import { type ProcessId, readStat, startTime_ms } from "@flotilla/process/proc.ts";
+import type { Key, ProcessEntry } from "@flotilla/recording";
+import type { Cluster } from "../../cluster/index.ts";
+import type { ComponentStatus, Machine } from "../../nodes/index.ts";
+import { noteMachines } from "./nodes.ts";
+
+/** Time after which a machine's container runtime is asked again although nothing has happened. */
+const REFRESH_MS = { watched: 2000, idle: 30_000 };
+/** The runtime is asked this often while a component doesn't run, because its kubelet will soon start it again. */
+const MISSING_MS = 100;
+
+const STATIC_PODS = new Set<string>(CONTROL_PLANE_COMPONENTS);
+
+interface Known {
+  id: ProcessId | undefined;
+  entry: ProcessEntry;
+}
+
+/** Machines, and the processes of the cluster itself. */
+export function processes(sources: Sources): Collector<Cluster> {
+  const table = new ProcessTable(sources);
+  return {
+    name: "processes",
+    watched_ms: 80,
+    idle_ms: 2000,
+    look(cluster) {
+      table.look(cluster);
+      noteMachines(sources, cluster);
+    },
+  };
+}
+
+/**
+ * The state of known processes comes from /proc, which costs very little. Container runtimes are only asked for new ones, after a process
+ * has ended and from time to time.
+ */
+class ProcessTable {
+  private readonly sources: Sources;
+  private readonly known = new Map<Key<"process">, Known>();
+  private readonly asked_ms = new Map<string, number>();
+  private readonly turns = new Turns();
+
+  constructor(sources: Sources) {
+    this.sources = sources;
+  }
+
+  look(cluster: Cluster): void {
+    const { clock, isWatched } = this.sources;
+    const missing = this.check(cluster);
+    const refresh_ms = isWatched() ? REFRESH_MS.watched : REFRESH_MS.idle;
+    for (const machine of cluster.all()) {
+      const age_ms = clock.monotonic() - (this.asked_ms.get(machine.name) ?? Number.NEGATIVE_INFINITY);
+      if (age_ms > (missing.has(machine.name) && machine.state === "running" ? MISSING_MS : refresh_ms))
+        this.turns.run(machine.name, () => this.ask(machine));
+    }
+  }
+
+  /** Looks whether known processes have ended or were paused. Returns the machines on which one is missing. */
+  private check(cluster: Cluster): Set<string> {
+    const missing = new Set<string>();
+    for (const [key, process] of this.known) {
+      const machine = key.split("/")[1]!;
+      if (!cluster.machine(machine)) {
+        this.forget(key);
+        continue;
+      }
+      this.update(key, process);
+      if (process.entry.state === "exited") missing.add(machine);
+    }
+    return missing;
+  }
+
+  /** Reads the state of a known process, and reports if it has ended. */
+  private update(key: Key<"process">, process: Known): void {
+    const { clock, live } = this.sources;
+    const { id, entry } = process;
+    const state = stateOf(id);
+    if (state === entry.state) return;
+    if (state === "exited") live.report({ type: "process-exited", at: clock.now(), process: key, pid: entry.pid });
+    process.entry = { ...entry, state };
+    live.set(key, process.entry);
+  }
+
+  private async ask(machine: Machine): Promise<void> {
+    const isFirst = !this.asked_ms.has(machine.name);
+    this.asked_ms.set(machine.name, this.sources.clock.monotonic());
+    // Parts that run in ordinary pods, such as kube-proxy, are shown as pods.
+    const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || machine.find(component) !== undefined;
+    const found = (await machine.components()).filter(isProcess);
+    // A process may have ended during the call. This is reported first, because the answer replaces what is known about it.
+    const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${machine.name}/`));
+    for (const [key, process] of earlier) this.update(key, process);
+    for (const status of found) this.note(status, isFirst);
+    const present = new Set(found.map(({ component }) => `process/${machine.name}/${component}`));
+    for (const [key] of earlier) if (!present.has(key)) this.forget(key);
+  }
+
+  private note(status: ComponentStatus, isFirst: boolean): void {
+    const { clock, live, since_ms } = this.sources;
+    const key: Key<"process"> = `process/${status.machine}/${status.component}`;
+    const before = this.known.get(key);
+    const { pid, restarts, state } = status;
+    const id = pid > 0 ? readStat(pid) : undefined;
+    // The container runtime may not have noticed yet that a process has ended.
+    if (!id && before?.entry.state === "exited") return;
+    const startedAt = id ? startTime_ms(id, clock.now()) : before?.entry.startedAt;
+    const isSame = id !== undefined && before?.id?.pid === id.pid && before.id.start_ticks === id.start_ticks;
+    const entry = isSame ? { ...before!.entry, state, restarts } : { state: id ? state : "exited", pid, startedAt, restarts };
+    this.known.set(key, { id, entry });
+    live.set(key, entry);
+    if (!isSame && id && !(isFirst && startedAt! < since_ms)) live.report({ type: "process-started", at: startedAt!, process: key, pid });
+  }
+
+  private forget(key: Key<"process">): void {
+    this.known.delete(key);
+    this.sources.live.delete(key);
+  }
+}
+
+function stateOf(id: ProcessId | undefined): ProcessEntry["state"] {
+  const stat = id && readStat(id.pid);
+  // Another process may have got the same number since. A zombie has ended.
+  if (!stat || stat.start_ticks !== id.start_ticks || stat.state === "Z") return "exited";
+  return stat.state === "T" ? "paused" : "running";
+}

@@ -1,0 +1,34 @@
+import { controlPlanesOf } from "@flotilla/cluster-spec";
+import { auditLogOf } from "@flotilla/cluster-spec/manifests/index.ts";
+import { requestEvent, Tail } from "@flotilla/dashboard-server";
+import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
+import type { Cluster } from "../../cluster/index.ts";
+
+/** What clients have written, from the audit logs of the API servers. They only have writes, so they cost little. */
+export function requests({ live }: Sources): Collector<Cluster> {
+  const logs = new Map<string, Tail>();
+  let isFirst = true;
+  const close = () => {
+    for (const log of logs.values()) log.close();
+    logs.clear();
+  };
+  return {
+    name: "requests",
+    watched_ms: 100,
+    idle_ms: 2000,
+    look({ spec, layout }) {
+      for (const { name } of controlPlanesOf(spec)) {
+        const path = auditLogOf(spec.flags["kube-apiserver"], layout.machine(name));
+        if (!path) continue;
+        const log = logs.get(path) ?? new Tail(path, !isFirst);
+        logs.set(path, log);
+        for (const line of log.read()) {
+          const event = requestEvent(line, name);
+          if (event) live.report(event);
+        }
+      }
+      isFirst = false;
+    },
+    close,
+  };
+}

@@ -1,0 +1,61 @@
+import { readFileSync } from "node:fs";
+import { loadKubeconfig } from "@flotilla/client";
+import { controlPlanesOf } from "@flotilla/cluster-spec";
+import { type Collector, countersOn, type RequestCounts, requestCounts, type Sources, Turns } from "@flotilla/dashboard-server/core.ts";
+import type { Key } from "@flotilla/recording";
+import type { Cluster } from "../../cluster/index.ts";
+import { ApiServerPages } from "../api-server-reader.ts";
+
+const PAGE = "/metrics?name[]=apiserver_request_total&name[]=apiserver_longrunning_requests";
+
+/** How many requests each API server answers. Reading its counters takes it a few milliseconds, so this is only done while somebody watches. */
+export function traffic({ clock, live }: Sources): Collector<Cluster> {
+  const servers = new Map<string, ApiServerPages>();
+  const before = new Map<string, RequestCounts & { at_ms: number }>();
+  const turns = new Turns();
+
+  const ask = async (cluster: Cluster, name: string) => {
+    const key: Key<"traffic"> = `traffic/${name}`;
+    try {
+      const counts = requestCounts(countersOn(await connected(cluster, name).read(PAGE)));
+      const at_ms = clock.monotonic();
+      const last = before.get(name);
+      before.set(name, { ...counts, at_ms });
+      // A server that was restarted counts from 0 again.
+      if (!last || counts.reads < last.reads) return;
+      const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (at_ms - last.at_ms));
+      live.set(key, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
+    } catch {
+      // An API server that fails in any way shows no traffic. Another collector reports that it is down.
+      before.delete(name);
+      live.delete(key);
+    }
+  };
+  const connected = (cluster: Cluster, name: string): ApiServerPages => {
+    const known = servers.get(name);
+    if (known) return known;
+    const machine = controlPlanesOf(cluster.spec).find((one) => one.name === name)!;
+    const config = loadKubeconfig(cluster.layout.adminKubeconfig, (path) => readFileSync(path, "utf8"));
+    const pages = new ApiServerPages(cluster.layout, machine, config);
+    servers.set(name, pages);
+    return pages;
+  };
+  const rest = () => {
+    for (const [name, pages] of servers) {
+      pages.close();
+      live.delete(`traffic/${name}`);
+    }
+    servers.clear();
+    before.clear();
+  };
+  return {
+    name: "traffic",
+    watched_ms: 1000,
+    idle_ms: undefined,
+    look(cluster) {
+      for (const { name } of controlPlanesOf(cluster.spec)) turns.run(name, () => ask(cluster, name));
+    },
+    rest,
+    close: rest,
+  };
+}

@@ -1,0 +1,73 @@
+import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { linesUntil } from "@flotilla/dashboard-server";
+import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import type { Key, LiveTable } from "@flotilla/recording";
+import { CRI_PREFIX } from "@flotilla/supervisor";
+import type { Site } from "./daemon.ts";
+
+const LINES = 200;
+const LINES_MAX = 10_000;
+const READ_BYTES_MAX = 1024 * 1024;
+/** Kubelets begin a new file at 10 MiB. */
+const PAST_BYTES_MAX = 12 * 1024 * 1024;
+
+/** Returns the last lines of the log of a process or a pod. They are files on this host, so no API server is needed. */
+export function logAnswers(daemon: Site, live: LiveTable): Record<"GET logs" | "GET lines", Answer> {
+  const fileOf = (query: URLSearchParams): string => {
+    const key = query.get("key") ?? "";
+    const [type, first = "", second = ""] = key.split("/");
+    const file =
+      type === "process" ? daemon.cluster().machine(first)?.logFile(second) : podLog(daemon, live, first, second, query.get("container"));
+    if (!file || !existsSync(file)) throw new NotHere(`${key} has not written a log yet`);
+    return file;
+  };
+  return {
+    "GET logs": async (query) => {
+      const lines = Number(query.get("lines") ?? LINES);
+      if (!Number.isInteger(lines) || lines < 1 || lines > LINES_MAX) throw new UsageError(`lines: use a number from 1 to ${LINES_MAX}`);
+      const text = readEnd(fileOf(query), READ_BYTES_MAX).replace(CRI_PREFIX, "");
+      return text
+        .split("\n")
+        .slice(-lines - 1)
+        .join("\n");
+    },
+    "GET lines": async (query) => {
+      const until = Number(query.get("until") ?? Number.POSITIVE_INFINITY);
+      if (Number.isNaN(until)) throw new UsageError("until: use a time in Unix milliseconds");
+      return linesUntil(readEnd(fileOf(query), query.has("until") ? PAST_BYTES_MAX : READ_BYTES_MAX), until, LINES);
+    },
+  };
+}
+
+/** The kubelet's folders are named NAMESPACE_NAME_UID, with a folder for each container and a file for each of its runs. */
+function podLog(daemon: Site, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
+  const key: Key<"pod"> = `pod/${namespace}/${name}`;
+  const machine = live.get(key)?.machine;
+  const folder = machine && daemon.cluster().layout.machine(machine).podLogs;
+  if (!folder || !existsSync(folder)) return undefined;
+  const pods = readdirSync(folder).filter((pod) => pod.startsWith(`${namespace}_${name}_`));
+  const files = pods.flatMap((pod) =>
+    readdirSync(join(folder, pod))
+      .filter((one) => container === null || one === container)
+      .flatMap((one) => readdirSync(join(folder, pod, one)).map((run) => join(folder, pod, one, run))),
+  );
+  const dated = files.flatMap((path) => {
+    const mtime_ms = statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+    return mtime_ms === undefined ? [] : [{ path, mtime_ms }];
+  });
+  return dated.sort((a, b) => b.mtime_ms - a.mtime_ms)[0]?.path;
+}
+
+function readEnd(file: string, bytesMax: number): string {
+  const fd = openSync(file, "r");
+  try {
+    const { size } = fstatSync(fd);
+    const bytes = Buffer.alloc(Math.min(size, bytesMax));
+    const length = readSync(fd, bytes, 0, bytes.length, size - bytes.length);
+    return bytes.toString("utf8", 0, length);
+  } finally {
+    closeSync(fd);
+  }
+}

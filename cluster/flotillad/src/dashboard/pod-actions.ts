@@ -1,0 +1,38 @@
+import type { Clock } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { signal } from "@flotilla/process/proc.ts";
+import type { Channel } from "@flotilla/rpc";
+import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { endProcess } from "@flotilla/supervisor";
+import { podContainers, processesOf } from "../faults/index.ts";
+import type { Machine } from "../nodes/index.ts";
+
+const GRACE_MS = 5000;
+
+/** Acts on the containers of an ordinary pod. The kubelet starts them again if the pod wants that. @throws UsageError */
+export async function actOnPod(
+  clock: Clock,
+  host: Machine,
+  runtime: Pick<Channel, "call">,
+  uid: string,
+  name: string,
+  action: ActRequest_Action,
+): Promise<string> {
+  const containers = await podContainers(runtime, uid, []);
+  if (containers.length === 0) throw new UsageError(`no container of ${name} runs just now`);
+  const everything = containers.flatMap((container) => processesOf(container, host.processNamespace));
+  switch (action) {
+    case ActRequest_Action.KILL:
+      for (const { main } of containers) signal(main, "SIGKILL");
+      return `killed ${containers.map((container) => `${container.name} (pid ${container.main.pid})`).join(", ")} of ${name}`;
+    case ActRequest_Action.PAUSE:
+      for (const id of everything) signal(id, "SIGSTOP");
+      return `paused ${name}`;
+    case ActRequest_Action.RESUME:
+      for (const id of everything) signal(id, "SIGCONT");
+      return `resumed ${name}`;
+    case ActRequest_Action.RESTART:
+      await Promise.all(containers.map(({ main }) => endProcess(clock, main, GRACE_MS)));
+      return `ended the containers of ${name}, which start again now`;
+  }
+}

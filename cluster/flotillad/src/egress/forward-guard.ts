@@ -1,0 +1,53 @@
+// IP forwarding is one switch for the whole host. A cluster needs it for its own link, but it also makes the host a router between all of its
+// other networks, such as a public Wi-Fi and a company's VPN. So whoever turns it on installs a guard first, which all clusters share.
+import { ROUTED_PREFIXES } from "@flotilla/forwarding/ip-forwarding.ts";
+
+const TABLE = "ip flotilla_forward_guard";
+const CHAIN = "FLOTILLA-FORWARD-GUARD";
+const MANGLE = "iptables -w -t mangle";
+const HAS_NFT = "command -v nft >/dev/null";
+/** `iptables-save` only lists, whereas iptables would create the table that it is asked about. */
+const HAS_CHAIN = `iptables-save 2>/dev/null | grep -q '^:${CHAIN} '`;
+
+/**
+ * A script for sh that drops all forwarded packets but these: those from the interfaces above, replies, connections to ports that somebody
+ * has published, and frames that only cross a bridge (which br_netfilter shows to this hook). It may run again at any time.
+ */
+export const INSTALL_GUARD = `
+if ${HAS_NFT}; then
+  nft -f - <<'END'
+table ${TABLE}
+delete table ${TABLE}
+table ${TABLE} {
+  chain forward {
+    type filter hook forward priority -150; policy drop;
+${ROUTED_PREFIXES.map((prefix) => `    iifname "${prefix}*" accept`).join("\n")}
+    ct state established,related accept
+    ct status dnat accept
+    meta iifkind "bridge" meta oifkind "bridge" accept
+  }
+}
+END
+elif command -v iptables >/dev/null; then
+  ${HAS_CHAIN} || ${MANGLE} -N ${CHAIN}
+  for rule in ${ROUTED_PREFIXES.map((prefix) => `"-i ${prefix}+ -j RETURN"`).join(" ")} \\
+    "-m conntrack --ctstate ESTABLISHED,RELATED,DNAT -j RETURN" "-i br+ -o br+ -j RETURN" "-j DROP"; do
+    ${MANGLE} -C ${CHAIN} $rule 2>/dev/null || ${MANGLE} -A ${CHAIN} $rule
+  done
+  ${MANGLE} -C FORWARD -j ${CHAIN} 2>/dev/null || ${MANGLE} -A FORWARD -j ${CHAIN}
+else
+  echo "neither nft nor iptables is installed" >&2
+  exit 1
+fi`;
+
+/** A script for sh that prints "yes" if the guard is installed. */
+export const FIND_GUARD = `if nft list table ${TABLE} >/dev/null 2>&1 || ${HAS_CHAIN}; then echo yes; fi`;
+
+/** A script for sh that removes the guard. It succeeds if there is none. */
+export const REMOVE_GUARD = `
+if nft list table ${TABLE} >/dev/null 2>&1; then nft delete table ${TABLE}; fi
+if ${HAS_CHAIN}; then
+  ${MANGLE} -D FORWARD -j ${CHAIN} 2>/dev/null || true
+  ${MANGLE} -F ${CHAIN}
+  ${MANGLE} -X ${CHAIN}
+fi`;

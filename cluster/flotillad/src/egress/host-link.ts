@@ -1,0 +1,163 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
+import { familiesOf, gatewayOf, hostAddressOf, ipv6MachineSubnet, type Network, rangesOf } from "@flotilla/cluster-spec";
+import { FORWARDING, LINK_PREFIX, needsForwarding } from "@flotilla/forwarding/ip-forwarding.ts";
+import { run } from "@flotilla/process/command.ts";
+import { closeFirewall, type FirewallScope, openFirewall } from "./firewall.ts";
+import { FIND_GUARD, INSTALL_GUARD, REMOVE_GUARD } from "./forward-guard.ts";
+import { overlapsAny, routedRanges } from "./host-routes.ts";
+import type { WayOut } from "./uplink.ts";
+
+const DEVICES = "/sys/class/net";
+const FORWARDING_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
+/** Text in a link's alias. It says that the host didn't forward packets before, so the last cluster turns that off again. */
+const TURNED_ON = "turned on ip_forward";
+/** Our routes give way to others to the same range, such as those of a VPN. */
+const METRIC = 4096;
+
+/**
+ * For clusters of root: a pair of virtual network cards (veth) connects the outer namespace with the host.
+ *
+ *   host:  [flt-1a2b3c4d, 172.30.0.254] ── [uplink, 172.30.0.1]  outer namespace, with the bridge to the machines
+ *
+ * Owns on the host: that network card, the routes through it, and rules in the firewall (firewall.ts). All carry the card's
+ * name, which follows from the state folder. So `down` also finds what an earlier flotillad has left.
+ */
+export class HostLink implements WayOut {
+  readonly name: string;
+  private readonly outer: string;
+  private readonly log: Logger;
+
+  /**
+   * @param id the cluster's, as in its layout
+   * @param outer file on which the outer namespace is mounted
+   */
+  constructor(id: string, outer: string, log: Logger) {
+    this.name = LINK_PREFIX + id;
+    this.outer = outer;
+    this.log = log;
+  }
+
+  async open(network: Network): Promise<string[]> {
+    const [gateway, host] = [gatewayOf(network, "IPv4"), hostAddressOf(network, "IPv4")];
+    const taken = await routedRanges(this.name);
+    const ranges = rangesOf(network, "IPv4");
+    const blocked = ranges.filter((range) => overlapsAny(range, taken));
+    const routes = [network.machineSubnet, ...ranges.filter((range) => !blocked.includes(range))];
+    const inside = `nsenter --net=${shellQuote(this.outer)}`;
+    await run(["sh", "-eu"], {
+      stdin: `
+if ! [ -e ${DEVICES}/${this.name} ]; then
+  ip link add ${this.name} type veth peer name uplink netns ${shellQuote(this.outer)}
+fi
+ip link set ${this.name} addrgenmode none up
+ip address replace ${host}/32 dev ${this.name}
+${inside} ip -batch - <<'END'
+link set uplink addrgenmode none up
+address replace ${gateway}/32 dev uplink
+route replace ${host} dev uplink src ${gateway}
+route replace default via ${host} dev uplink
+END
+${inside} sh -c 'echo 1 > ${FORWARDING}'
+${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.name} onlink src ${host} metric ${METRIC}`).join("\n")}`,
+    });
+    const changes = [`network interface ${this.name}`, `routes to ${routes.join(", ")}`];
+    const ipv6 = familiesOf(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
+    const messages = blocked.map((range) => `The host has other routes to ${range}, so it can't reach these addresses of the cluster`);
+    try {
+      await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, machineSubnet: network.machineSubnet }) });
+      changes.push("firewall rules for this interface");
+      if (await this.forwardPackets()) changes.push("IP forwarding, with a rule against routing between the host's other networks");
+    } catch (error) {
+      this.log.warn("could not set up the firewall", { error });
+      messages.push(`Pods reach this host but nothing beyond it: ${reasonOf(error as Error)}`);
+    }
+    return [`Changes to this host while the cluster runs: ${changes.join("; ")}`, ...messages, ...(ipv6 ? [ipv6] : [])];
+  }
+
+  /**
+   * Gives the link IPv6 addresses, and the host routes to the cluster's IPv6 ranges. Packets only go beyond the host if it forwards
+   * IPv6 already. We don't turn that on, because such a host no longer learns its own routes from the network. Returns what doesn't work.
+   */
+  private async openIPv6(network: Network): Promise<string | undefined> {
+    const [gateway, host] = [gatewayOf(network, "IPv6"), hostAddressOf(network, "IPv6")];
+    const ranges = [ipv6MachineSubnet(network.machineSubnet), ...rangesOf(network, "IPv6")];
+    // Routers need link-local addresses (fe80::) to find their neighbours. This link would have none of its own.
+    const script = `
+ip -6 -batch - <<'END'
+address replace fe80::2/64 dev ${this.name} nodad
+address replace ${host}/128 dev ${this.name} nodad
+END
+nsenter --net=${shellQuote(this.outer)} ip -6 -batch - <<'END'
+address replace fe80::1/64 dev uplink nodad
+address replace ${gateway}/128 dev uplink nodad
+route replace ${host} dev uplink src ${gateway}
+END
+${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.name} onlink src ${host} metric ${METRIC}`).join("\n")}`;
+    try {
+      await run(["sh", "-eu"], { stdin: script });
+    } catch (error) {
+      return `This host can't reach the cluster's IPv6 addresses: ${reasonOf(error as Error)}`;
+    }
+    const forwards = readFileSync(FORWARDING_IPV6, "utf8").trim() === "1";
+    try {
+      await run(["sh", "-eu"], { stdin: openFirewall(this.linkIPv6(network)) });
+      const route = forwards ? `replace default via ${host} dev uplink` : "flush default";
+      await run(["nsenter", `--net=${this.outer}`, "ip", "-6", "route", ...route.split(" ")]);
+    } catch (error) {
+      this.log.warn("could not set up the firewall for IPv6", { error });
+      if (forwards) return `Pods reach nothing beyond this host by IPv6: ${reasonOf(error as Error)}`;
+    }
+    return undefined;
+  }
+
+  /** With IPv6, pods leave their machine with their own addresses. */
+  private linkIPv6(network: Network): FirewallScope {
+    const [podSubnet] = rangesOf(network, "IPv6");
+    return { name: this.name, machineSubnet: ipv6MachineSubnet(network.machineSubnet), podSubnet: podSubnet! };
+  }
+
+  async close(network: Network): Promise<void> {
+    const links: FirewallScope[] = [{ name: this.name, machineSubnet: network.machineSubnet }];
+    if (familiesOf(network).includes("IPv6")) links.push(this.linkIPv6(network));
+    for (const link of links) {
+      await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));
+    }
+    await this.stopForwarding().catch((error) => this.log.warn("could not turn IP forwarding off", { error }));
+    if (existsSync(`${DEVICES}/${this.name}`)) await run(["ip", "link", "delete", this.name]); // its routes go with it
+  }
+
+  /** Whether this cluster or another one has turned forwarding on. The guard outlasts a crash, and the alias a reload of the firewall. */
+  private async ownsForwarding(): Promise<boolean> {
+    const alias = unlessErrorCode(["ENOENT"], () => readFileSync(aliasOf(this.name), "utf8"));
+    return alias?.trim() === TURNED_ON || (await run(["sh", "-c", FIND_GUARD])) !== "";
+  }
+
+  /** Turns forwarding on for the clusters only. Returns false if the host forwards packets by its own settings, which stay as they are. */
+  private async forwardPackets(): Promise<boolean> {
+    if (readFileSync(FORWARDING, "utf8").trim() === "1" && !(await this.ownsForwarding())) return false;
+    await run(["sh", "-eu"], { stdin: INSTALL_GUARD });
+    writeFileSync(aliasOf(this.name), TURNED_ON);
+    writeFileSync(FORWARDING, "1");
+    return true;
+  }
+
+  /** Turns forwarding off if a cluster has turned it on and nobody else needs it: neither clusters nor containers nor virtual machines. */
+  private async stopForwarding(): Promise<void> {
+    if (!(await this.ownsForwarding())) return;
+    const others = readdirSync(DEVICES).filter((device) => device !== this.name);
+    const heir = others.find((device) => device.startsWith(LINK_PREFIX));
+    if (heir) return writeFileSync(aliasOf(heir), TURNED_ON);
+    if (!others.some(needsForwarding)) writeFileSync(FORWARDING, "0");
+    await run(["sh", "-eu"], { stdin: REMOVE_GUARD });
+  }
+}
+
+const aliasOf = (link: string): string => `${DEVICES}/${link}/ifalias`;
+
+/** The last line of a command's error, which has the reason. */
+const reasonOf = ({ message }: Error): string =>
+  message
+    .split("\n")
+    .at(-1)!
+    .replace(/^.*exited with \S+ /, "");

@@ -1,0 +1,47 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { familyOf, parseCidr, rangesOverlap } from "@flotilla/base";
+import { allRangesOf } from "@flotilla/cluster-spec";
+import { run } from "@flotilla/process/command.ts";
+import { readState } from "../config/index.ts";
+import { hostNameServers } from "./host-dns.ts";
+
+interface Route {
+  dst: string;
+  dev?: string;
+  type?: string;
+}
+
+/**
+ * The ranges to which the host has routes of its own, in any table, since VPNs often use a separate one. The host's name servers belong to
+ * them, though they may be behind the default route: in a pod of another Kubernetes cluster, they have an address of its Services.
+ */
+export async function routedRanges(except?: string): Promise<string[]> {
+  // Without iproute2 no routes are known. The commands that need it report that it is missing.
+  const text = await run(["ip", "-4", "-json", "route", "show", "table", "all"]).catch(() => "[]");
+  const nameServers = hostNameServers().filter((address) => familyOf(address) === "IPv4");
+  return [...rangesOf(JSON.parse(text || "[]"), except), ...nameServers.map((address) => `${address}/32`)];
+}
+
+/** Leaves out default routes, which lead to every address, and the device `except`. */
+export function rangesOf(routes: readonly Route[], except?: string): string[] {
+  return routes
+    .filter(({ dev, type }) => (!dev || dev !== except) && type !== "multicast" && type !== "broadcast")
+    .map(({ dst }) => (dst.includes("/") ? dst : `${dst}/32`))
+    .filter((dst) => (parseCidr(dst)?.prefix ?? 0) > 1); // some VPNs use 0.0.0.0/1 and 128.0.0.0/1 as their default route
+}
+
+/** The ranges of all clusters in the folder `home`, whether they run or not. */
+export function clusterRanges(home: string): string[] {
+  return readdirSync(home).flatMap((name) => {
+    try {
+      const network = readState(join(home, name, "cluster.json"))?.spec.network;
+      return network ? allRangesOf(network) : [];
+    } catch {
+      return []; // a file that can't be read belongs to a cluster that is being made or removed
+    }
+  });
+}
+
+export const overlapsAny = (range: string, others: readonly string[]): boolean =>
+  others.some((other) => rangesOverlap(parseCidr(other)!, parseCidr(range)!));

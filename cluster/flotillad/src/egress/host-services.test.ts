@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { silentLogger } from "@flotilla/base";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
+import { clusterLayout, DEFAULT_NETWORK } from "@flotilla/cluster-spec";
+import { systemClock, systemRandom } from "@flotilla/process";
+import type { RegistryAccess } from "../config/registry-access.ts";
+import { HostServices } from "./host-services.ts";
+
+test("a cluster's sockets for names and registries answer until they are closed, and can be opened again", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-host-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const layout = clusterLayout(join(folder, "c"));
+  mkdirSync(layout.run, { recursive: true });
+  const registries = { proxies: {} } as RegistryAccess; // the test connects to no registry
+  const services = new HostServices(layout, { clock: systemClock, random: systemRandom, log: silentLogger, registries });
+  const spec = { runtime: "process", network: DEFAULT_NETWORK } as ClusterSpec; // nothing else is read
+  const answers = () =>
+    Promise.all(
+      [layout.dnsSocket, layout.registrySocket].map(
+        (path) =>
+          new Promise<boolean>((resolve) => {
+            const socket = connect(path, () => resolve(true));
+            socket.on("error", () => resolve(false));
+            socket.on("connect", () => socket.destroy());
+          }),
+      ),
+    );
+  for (let i = 0; i < 2; i++) {
+    await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
+    await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
+    assert.deepEqual(await answers(), [true, true]);
+    services.close();
+    assert.deepEqual(await answers(), [false, false]);
+  }
+});

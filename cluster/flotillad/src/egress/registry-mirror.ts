@@ -1,0 +1,19 @@
+import type { Server } from "node:net";
+import type { Layout } from "@flotilla/cluster-spec";
+import { pauseBinary } from "@flotilla/cri";
+import { dialDirectly, programImage, serveMirror } from "@flotilla/oci";
+import { listenUnix } from "@flotilla/process/unix-socket.ts";
+import type { RegistryAccess } from "../config/index.ts";
+import { PAUSE } from "../nodes/index.ts";
+
+/**
+ * Serves the images of all registries to the machines' containerds, whose own network doesn't reach them. The relay passes their
+ * connections on to this server.
+ */
+export async function openMirror(layout: Layout, { dockerConfig, proxies }: RegistryAccess): Promise<Server> {
+  const made = new Map([[PAUSE.repository, await programImage("/pause", pauseBinary(process.arch), process.arch)]]);
+  const config = { registriesFile: layout.registriesFile, dockerConfigFile: dockerConfig };
+  const server = serveMirror({ dial: dialDirectly(proxies), config, made });
+  await listenUnix(server, layout.mirrorSocket);
+  return server;
+}

@@ -1,0 +1,102 @@
+import { access, constants } from "node:fs/promises";
+import { basename, join } from "node:path";
+import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Install, Layout } from "@flotilla/cluster-spec";
+import { hostAddressOf, isIPv6Only, type Network } from "@flotilla/cluster-spec";
+import { run } from "@flotilla/process/command.ts";
+import { Supervised } from "@flotilla/supervisor";
+import { type Driver, natScript } from "../nodes/index.ts";
+import type { WayOut } from "./uplink.ts";
+
+/**
+ * Addresses between the outer namespace and the program that makes the connections. They are link-local, so they hide no address
+ * that pods may want to reach. The program connects HOST to the host's own 127.0.0.1.
+ */
+const LINK = { range: "169.254.77.0/24", own: "169.254.77.100", host: "169.254.77.2" };
+
+interface Namespaces {
+  net: string;
+  user: string;
+}
+
+/** The programs that can do it, with their arguments. The first that is installed is used. */
+const PROGRAMS: Record<string, (namespaces: Namespaces) => string[]> = {
+  slirp4netns: ({ net, user }) => [
+    ...["--configure", "--mtu=65520", `--cidr=${LINK.range}`, "--netns-type=path", `--userns-path=${user}`],
+    ...[net, "uplink"],
+  ],
+  pasta: ({ net, user }) => [
+    ...["--foreground", "--quiet", "--config-net", "--ns-ifname", "uplink", "--netns", net, "--userns", user],
+    ...["--address", LINK.own, "--netmask", "24", "--gateway", LINK.host, "--ipv4-only"],
+    // By default pasta would open each port that the outer namespace listens on, also on the host.
+    ...["--tcp-ports", "none", "--udp-ports", "none", "--tcp-ns", "none", "--udp-ns", "none"],
+  ],
+};
+
+const ADVICE =
+  "Pods reach neither this host nor the Internet: without root that takes slirp4netns or pasta. Install one and run `flotilla up` again";
+
+/** udev lets every user open it. Machines without udev may keep it for root. */
+const TUN = "/dev/net/tun";
+
+const CLOSED_TUN = `Pods reach neither this host nor the Internet: this user cannot open ${TUN}. Run \`sudo chmod 666 ${TUN}\`, then \`flotilla up\` again`;
+
+const IPV4_ONLY = "Pods reach neither this host nor the Internet: without root, only pods with IPv4 addresses do";
+
+/**
+ * For clusters without root: slirp4netns or pasta takes the packets from the outer namespace and makes the connections as an
+ * ordinary program of this user. Rootless Docker and Podman use them, too.
+ */
+export class UserModeNetwork implements WayOut {
+  private readonly driver: Driver;
+  private readonly env: { PATH: string };
+  private readonly process: Supervised;
+  private program = "";
+
+  /** @param namespaces returns the files of the outer namespace and its user namespace, as this process sees them */
+  constructor(
+    layout: Layout,
+    namespaces: () => Namespaces,
+    ports: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
+  ) {
+    this.driver = ports.driver;
+    this.env = { PATH: ports.install.path };
+    this.process = new Supervised(
+      {
+        component: "uplink",
+        argv: () => [this.program, ...PROGRAMS[this.program]!(namespaces())],
+        env: this.env,
+        logFile: join(layout.logs, "uplink.log"),
+        recordFile: join(layout.run, "uplink.json"),
+      },
+      ports,
+    );
+  }
+
+  async open(network: Network): Promise<string[]> {
+    // The command fails if neither program is installed.
+    const found = await run(["sh", "-c", `command -v ${Object.keys(PROGRAMS).join(" || command -v ")}`], { env: this.env }).catch(() => "");
+    if (!found) return [ADVICE];
+    const mayOpen = await access(TUN, constants.R_OK | constants.W_OK).then(
+      () => true,
+      () => false,
+    );
+    if (!mayOpen) return [CLOSED_TUN];
+    this.program = basename(found.trim());
+    const host = hostAddressOf(network, "IPv4");
+    const toHost = { nft: `ip daddr ${host} dnat to ${LINK.host}`, iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}` };
+    const rules = natScript([
+      { chain: "prerouting", ...toHost },
+      { chain: "output", ...toHost },
+      { chain: "postrouting", nft: 'oifname "uplink" masquerade', iptables: "-o uplink -j MASQUERADE" },
+    ]);
+    await run([...this.driver.enter(undefined), "sh", "-eu"], { stdin: `echo 1 > /proc/sys/net/ipv4/ip_forward\n${rules}` });
+    this.process.start();
+    return isIPv6Only(network) ? [IPV4_ONLY] : [];
+  }
+
+  async close(): Promise<void> {
+    if (this.process.adoptable()) this.process.start(); // an earlier flotillad may have started it
+    await this.process.stop(0);
+  }
+}

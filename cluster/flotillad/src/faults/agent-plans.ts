@@ -1,0 +1,169 @@
+import { lookup } from "node:dns/promises";
+import { join } from "node:path";
+import { type Clock, errorMessage } from "@flotilla/base";
+import { controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import type {
+  ClockFault,
+  DnsFault,
+  HttpFault,
+  NetworkFault,
+  PodPlace,
+  StaleReadsFault,
+  StressFault,
+} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type Cluster, findTarget } from "../cluster/index.ts";
+import { HOST_NAME } from "../egress/index.ts";
+import type { AgentPlan, Task } from "./agent-fault.ts";
+import { limitsOf } from "./container-limits.ts";
+import type { FaultPorts } from "./dependencies.ts";
+import { listensAt } from "./listening.ts";
+import { once } from "./memoize.ts";
+import { cardsOf, isAddressOrRange } from "./network-interfaces.ts";
+import { type PodContainer, podContainers } from "./pod-containers.ts";
+import { holderOf, networkOf } from "./pod-sandbox.ts";
+import { tlsFiles } from "./tls-files.ts";
+import { findCables } from "./veth-pairs.ts";
+
+const DNS_PORT = 53;
+const STORE_PORT = 2379;
+
+export type AgentKind =
+  | { $case: "network"; value: NetworkFault }
+  | { $case: "http"; value: HttpFault }
+  | { $case: "dns"; value: DnsFault }
+  | { $case: "stress"; value: StressFault }
+  | { $case: "clock"; value: ClockFault }
+  | { $case: "staleReads"; value: StaleReadsFault };
+
+const identify = (processes: readonly (ProcessId | string | undefined)[]): string =>
+  processes.map((each) => (typeof each === "object" ? `${each.pid}/${each.start_ticks}` : each)).join(" ");
+
+/** Tasks name network namespaces by a pid. If its process has ended meanwhile, the rules could end up in a foreign network. */
+function requireAlive(processes: readonly ProcessId[]): void {
+  if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
+}
+
+/** Finds the targets of a fault that an agent carries out. @throws UsageError if there are none */
+export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: AgentKind): Promise<AgentPlan> {
+  const { driver } = ports;
+  const holder = once(
+    (pod: PodPlace) => {
+      if (!cluster.machine(pod.machine)) throw new UsageError(`there is no node "${pod.machine}"`);
+      return holderOf(ports.runtime(pod.machine), pod);
+    },
+    ({ uid }) => uid,
+  );
+  switch (kind.$case) {
+    case "network": {
+      const fault = kind.value;
+      const pods = await Promise.all(fault.podFlows.map(({ pod }) => holder(pod!)));
+      const machines = new Set(fault.flows.flatMap(({ from, to }) => [from, to]).filter(Boolean));
+      const networks = [...machines].map((name) => driver.network(cluster.machine(name)!.facts.machine));
+      const task = async (): Promise<Task> => {
+        const podFlows = await Promise.all(
+          fault.podFlows.map(async (flow) => ({
+            ...flow,
+            addresses: await resolve(flow.addresses, driver.hostAddress(cluster.spec.network)),
+          })),
+        );
+        const cards = await cardsOf({ ...fault, podFlows }, findCables(cluster, driver, holder));
+        requireAlive(pods);
+        return { $case: "link", value: { cards, fault } };
+      };
+      return { identity: identify([...pods, ...networks]), task };
+    }
+    case "http": {
+      const fault = kind.value;
+      const process = await holder(fault.pod!);
+      const task = async (): Promise<Task> => {
+        if (!listensAt(process.pid, fault.port)) {
+          throw new UsageError(`nothing listens on port ${fault.port} of the pod; name the port of its container, not that of a Service`);
+        }
+        const tls = fault.tls && (await tlsFiles(cluster.apiClient(), fault.tls));
+        requireAlive([process]);
+        return { $case: "http", value: { fault, tls, network: networkOf(process) } };
+      };
+      return { identity: identify([process]), task };
+    }
+    case "dns": {
+      const fault = kind.value;
+      const pod = fault.pod!;
+      const task = async (): Promise<Task> => {
+        const { inside, outside } = await findCables(cluster, driver, holder).pod(pod);
+        const questions = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
+        requireAlive([await holder(pod)]);
+        return { $case: "dns", value: { questions, answers: { ...outside, matches: [] }, fault } };
+      };
+      return { identity: identify([await holder(pod)]), task };
+    }
+    case "stress": {
+      const found = await containersOf(cluster, ports, kind.value);
+      const task = async (): Promise<Task> => ({
+        $case: "stress",
+        value: { containers: found.map(({ name, main }) => limitsOf(name, main.pid)), fault: kind.value },
+      });
+      return { identity: identify(found.map(({ main }) => main)), task };
+    }
+    case "clock": {
+      const found = await containersOf(cluster, ports, kind.value);
+      const processes = found.map(({ main }) => ({ pid: main.pid, startTicks: main.start_ticks }));
+      const value = { processes, offsetMs: kind.value.offsetMs };
+      return { identity: identify(found.map(({ main }) => main)), task: async () => ({ $case: "clock", value }) };
+    }
+    case "staleReads": {
+      const machine = cluster.machine(kind.value.machine)!.facts.machine;
+      return { identity: identify([driver.network(machine)]), task: async () => storeWatchTask(cluster, ports, machine) };
+    }
+  }
+}
+
+/** The agent has the certificates of both sides, so that neither of them notices it. */
+function storeWatchTask({ spec }: Cluster, { layout, driver }: FaultPorts, machine: MachineSpec): Task {
+  const file = (name: string, path: string) => join(layout.machine(name).pki, path);
+  const pair = (name: string, path: string) => ({ cert: file(name, `${path}.crt`), key: file(name, `${path}.key`) });
+  const value = {
+    network: driver.networkFile(machine),
+    address: spec.loadBalancer,
+    client: pair(machine.name, "apiserver-etcd-client"),
+    ca: file(machine.name, "etcd/ca.crt"),
+    members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: STORE_PORT, server: pair(name, "etcd/server") })),
+  };
+  return { $case: "storeWatch", value };
+}
+
+/**
+ * Replaces names by their addresses. The host looks them up; the caller has replaced the names of Services. HOST_NAME, by which
+ * pods reach the host, is known as well.
+ */
+async function resolve(texts: readonly string[], hostAddress: string): Promise<string[]> {
+  const found = texts.map(async (text) => {
+    if (isAddressOrRange(text)) return [text];
+    if (text === HOST_NAME) return [hostAddress];
+    const addresses = await lookup(text, { all: true }).catch((cause) => {
+      throw new UsageError(`"${text}" is not a Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
+    });
+    return addresses.map(({ address }) => address);
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** Finds the running containers of an ordinary pod, or of components of the control plane. */
+async function containersOf(cluster: Cluster, ports: FaultPorts, { target, pod, containers }: StressFault | ClockFault) {
+  const found = pod
+    ? await podContainers(ports.runtime(pod.machine), pod.uid, containers)
+    : await componentsOf(cluster, ports.clock, target);
+  if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.machine}` : `${target} doesn't run`);
+  return found;
+}
+
+async function componentsOf(cluster: Cluster, clock: Clock, text: string): Promise<PodContainer[]> {
+  const target = await findTarget(cluster, clock, text);
+  if (target.kind === "unknown") throw new UsageError(target.why);
+  if (target.kind === "machine") throw new UsageError(`${text} is a whole node; name a component on it, such as kube-apiserver@${text}`);
+  return target.components.flatMap(({ name, pid }) => {
+    const main = pid > 0 ? readStat(pid) : undefined;
+    return main ? [{ name, main }] : [];
+  });
+}

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Channel } from "@flotilla/rpc";
+import type { FaultSet, SetFaultsRequest } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import { FakeClock } from "@flotilla/testing/sim/clock.ts";
+import { MemberFault } from "./etcd-fault.ts";
+
+const NONE: FaultSet = { disk: undefined, network: undefined, clock: undefined };
+const runs = async () => true;
+const HEALTHY: FaultSet = {
+  disk: { syncDelayMs: 0, syncFailurePermille: 0, full: false, fullAfterBytes: 0 },
+  network: { links: [] },
+  clock: { offsetMs: 0, driftPpm: 0 },
+};
+
+test("two faults of one member prove only their own effect, and return one by one after a restart", async () => {
+  const clock = new FakeClock();
+  let faults = HEALTHY;
+  const struck = { "sync-delayed": 0 };
+  const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
+    const given = Object.entries(request.faults ?? {}).filter(([, part]) => part !== undefined);
+    faults = { ...faults, ...Object.fromEntries(given) };
+    return { faults, struck: { ...struck } };
+  };
+  const channel = { call } as unknown as Channel;
+  const slow = new MemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, runs);
+  const skewed = new MemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, runs);
+  await slow.strike();
+  await skewed.strike();
+  struck["sync-delayed"] = 3;
+  assert.deepEqual(await slow.effect(), { struck: 3, text: "sync-delayed 3 times" });
+  assert.deepEqual(await skewed.effect(), { struck: 1, text: "clock off by 1000 ms" });
+
+  faults = HEALTHY; // the member has restarted
+  clock.advance(1000);
+  await slow.strike();
+  await skewed.strike();
+  assert.deepEqual([faults.disk?.syncDelayMs, faults.clock?.offsetMs], [50, 1000]);
+  await slow.heal();
+  assert.deepEqual([faults.disk?.syncDelayMs, faults.clock?.offsetMs], [0, 1000]);
+});
+
+test("a member that its full disk has ended proves the fault, and is healed when it runs again", async () => {
+  const clock = new FakeClock();
+  let faults = HEALTHY;
+  let isUp = true;
+  const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
+    if (!isUp) throw new Error("no connection");
+    faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, part]) => part !== undefined)) };
+    return { faults, struck: {} };
+  };
+  const full = new MemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
+  await full.strike();
+  faults = HEALTHY; // the member has ended and started again
+  clock.advance(1000);
+  await full.strike();
+  assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
+  isUp = false;
+  const healed = full.heal();
+  await clock.advanceAsync(500);
+  isUp = true;
+  await clock.advanceAsync(500);
+  await healed;
+  assert.equal(faults.disk?.full, false);
+});
+
+test("a member that its disk has ended proves the fault and is healed at once, though its kubelet may start it much later", async () => {
+  const clock = new FakeClock();
+  let isUp = true;
+  const call = async () => (isUp ? { faults: HEALTHY, struck: {} } : Promise.reject(new Error("no connection")));
+  const disk = { ...HEALTHY.disk!, full: true };
+  const full = new MemberFault({ ...NONE, disk }, { call } as unknown as Channel, clock, async () => isUp);
+  await full.strike();
+  isUp = false;
+  clock.advance(1000);
+  await full.strike();
+  assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
+  await full.heal();
+});

@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Code, RpcError } from "@flotilla/rpc";
+import { machineRuntime } from "./node-runtime.ts";
+import { podContainers } from "./pod-containers.ts";
+
+test("an error about a machine that is silent names it", async () => {
+  const failing = (code: Code) => ({
+    call: () => Promise.reject(new RpcError(code, "no answer within 5000 ms")),
+  });
+  const ask = (code: Code) => podContainers(machineRuntime("worker1", failing(code)), "uid", []);
+  await assert.rejects(ask(Code.DEADLINE_EXCEEDED), /^UsageError: the container runtime of worker1 is not responding$/);
+  await assert.rejects(ask(Code.INTERNAL), /no answer within 5000 ms$/);
+});

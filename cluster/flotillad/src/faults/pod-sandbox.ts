@@ -1,0 +1,29 @@
+import { UsageError } from "@flotilla/control/errors.ts";
+import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import type { Channel } from "@flotilla/rpc";
+import { RuntimeServiceService as Cri, PodSandboxState } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+
+const TIMEOUT_MS = 5000;
+
+async function readySandboxes(runtime: Pick<Channel, "call">, uid: string) {
+  const filter = { id: "", state: { state: PodSandboxState.SANDBOX_READY }, labelSelector: { "io.kubernetes.pod.uid": uid } };
+  return (await runtime.call(Cri.listPodSandbox, { filter }, { timeout_ms: TIMEOUT_MS })).items;
+}
+
+export const hasSandbox = async (runtime: Pick<Channel, "call">, uid: string): Promise<boolean> =>
+  (await readySandboxes(runtime, uid)).length > 0;
+
+/** Finds the process that holds the network of a pod, also while none of its containers runs. @throws UsageError if the pod is gone */
+export async function holderOf(runtime: Pick<Channel, "call">, { uid, machine }: PodPlace): Promise<ProcessId> {
+  const items = await readySandboxes(runtime, uid);
+  if (items[0]) {
+    const { info } = await runtime.call(Cri.podSandboxStatus, { podSandboxId: items[0].id, verbose: true }, { timeout_ms: TIMEOUT_MS });
+    const { pid = 0 } = JSON.parse(info["info"] ?? "{}") as { pid?: number };
+    const holder = pid > 0 ? readStat(pid) : undefined;
+    if (holder) return holder;
+  }
+  throw new UsageError(`the pod does not run on ${machine}`);
+}
+
+export const networkOf = ({ pid }: ProcessId): string => `/proc/${pid}/ns/net`;

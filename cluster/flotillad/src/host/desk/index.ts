@@ -1,6 +1,0 @@
-/** What the control plane's hosts answer to the commands of `flotilla`. Start with `service.ts`. */
-export type { DeskPage, HostActor } from "./actor.ts";
-export { type Hosts, seenByHost } from "./hosts.ts";
-export { stopHere } from "./processes.ts";
-export { serveDesk } from "./service.ts";
-export { machinesOf } from "./status.ts";

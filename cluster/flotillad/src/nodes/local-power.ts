@@ -1,0 +1,126 @@
+import { mkdirSync } from "node:fs";
+import { type Clock, type Logger, parseDuration } from "@flotilla/base";
+import { machineFolders } from "@flotilla/cluster-spec";
+import { type ProcessId, signal } from "@flotilla/process/proc.ts";
+import { cgroupProcesses, endProcess, everyProcess, type Supervised, type SystemContainers } from "@flotilla/supervisor";
+import { containerdCgroup, type MachineFacts, machineLabels } from "./components.ts";
+import { type Docker, eachContainer } from "./docker.ts";
+import type { Power, PowerState } from "./power.ts";
+import { shareMounts } from "./share-mounts.ts";
+
+/** Time that processes get to end by themselves when a machine is stopped. Then they are killed. */
+const STOP_GRACE_MS = 3000;
+
+const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
+
+/** Switches a machine whose processes this flotillad itself starts and ends. */
+export class OwnPower implements Power {
+  private readonly facts: MachineFacts;
+  private readonly ports: { clock: Clock; log: Logger; docker: Docker };
+  private readonly supervised: readonly Supervised[];
+  private readonly containers: SystemContainers;
+  private paused = false;
+  private up = false;
+  /** False until this flotillad starts or ends the machine. Until then, the processes of an earlier flotillad may run there. */
+  private touched = false;
+
+  constructor(
+    facts: MachineFacts,
+    ports: { clock: Clock; log: Logger; docker: Docker },
+    supervised: readonly Supervised[],
+    containers: SystemContainers,
+  ) {
+    this.facts = facts;
+    this.ports = ports;
+    this.supervised = supervised;
+    this.containers = containers;
+  }
+
+  get state(): PowerState {
+    if (!this.touched) return this.supervised.some((each) => each.process) ? "running" : "dead";
+    return !this.up ? "dead" : this.paused ? "paused" : "running";
+  }
+
+  async start(): Promise<void> {
+    if (this.up) return;
+    this.touched = true;
+    for (const folder of machineFolders(this.folder)) mkdirSync(folder, { recursive: true });
+    this.up = true;
+    await shareMounts(this.folder.kubelet, this.ports.log);
+    if (!this.up) return; // somebody has switched it off meanwhile
+    for (const process of this.supervised) process.start();
+  }
+
+  async kill(): Promise<void> {
+    this.touched = true;
+    this.up = false;
+    this.paused = false;
+    await Promise.all([
+      ...this.supervised.map((process) => process.stop(0)),
+      this.endRest(0),
+      this.eachContainer((id) => this.ports.docker.kill(id)),
+    ]);
+    // A process that was just being started may have been missed.
+    await this.endRest(0);
+  }
+
+  async quiesce(): Promise<void> {
+    this.touched = true;
+    if (!this.up) return;
+    if (this.paused) await this.resume();
+    this.up = false;
+    // The kubelet must end first, because it would restart the others.
+    const kubelet = this.supervised.find(({ spec }) => spec.component === "kubelet");
+    await kubelet?.stop(STOP_GRACE_MS + shutdownPeriod_ms(this.facts), "SIGPWR");
+    const holders = (await this.containers.list()).filter(({ component }) => LEASE_HOLDERS.has(component));
+    await Promise.all(holders.flatMap(({ main }) => (main ? [endProcess(this.ports.clock, main, STOP_GRACE_MS)] : [])));
+  }
+
+  async stop(): Promise<void> {
+    await this.quiesce();
+    await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
+    await Promise.all([this.endRest(STOP_GRACE_MS), this.eachContainer((id) => this.ports.docker.kill(id))]);
+    await this.endRest(0);
+  }
+
+  async pause(): Promise<void> {
+    this.paused = true;
+    for (const id of this.everything()) signal(id, "SIGSTOP");
+    await this.eachContainer((id) => this.ports.docker.pause(id));
+  }
+
+  async resume(): Promise<void> {
+    this.paused = false;
+    await this.eachContainer((id) => this.ports.docker.unpause(id));
+    // Children come first: nsenter(1), which is the parent of many containers, stops again if its child still is.
+    for (const id of this.everything().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
+  }
+
+  private get folder() {
+    return this.facts.layout.machine(this.facts.machine.name);
+  }
+
+  private everything(): ProcessId[] {
+    const own = this.supervised.flatMap((process) => process.process ?? []);
+    const { spec, machine, layout, hosts } = this.facts;
+    const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, machine.name)) : [];
+    const all = new Map([...own, ...everyProcess(hosts.network(machine), this.folder.cri), ...rest].map((id) => [id.pid, id]));
+    all.delete(process.pid);
+    return [...all.values()];
+  }
+
+  private async endRest(grace_ms: number): Promise<void> {
+    await Promise.all(this.everything().map((id) => endProcess(this.ports.clock, id, grace_ms)));
+  }
+
+  private async eachContainer(act: (id: string) => Promise<void>): Promise<void> {
+    if (this.facts.spec.runtime === "docker") await eachContainer(this.ports, machineLabels(this.facts), act);
+  }
+}
+
+/** Returns how long the pods of a machine get to end when it is stopped, by the kubelet's flags. */
+function shutdownPeriod_ms({ spec, machine }: MachineFacts): number {
+  const flags = { ...spec.flags.kubelet, ...machine.kubeletFlags };
+  const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
+  return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);
+}

@@ -1,0 +1,97 @@
+import type { Clock, Logger, Random } from "@flotilla/base";
+import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
+import { type MachineFacts, machineProcesses } from "./components.ts";
+import type { Docker } from "./docker.ts";
+import type { View } from "./driver.ts";
+import { OwnPower } from "./local-power.ts";
+import type { Power, PowerState } from "./power.ts";
+
+export interface ComponentStatus {
+  name: string;
+  component: string;
+  machine: string;
+  pid: number;
+  state: "running" | "paused" | "exited";
+  restarts: number;
+}
+
+export interface MachinePorts {
+  clock: Clock;
+  random: Random;
+  log: Logger;
+  docker: Docker;
+}
+
+/** A machine of the cluster. `power` switches it on and off; everything else looks at what runs on it. */
+export class Machine {
+  readonly facts: MachineFacts;
+  readonly power: Power;
+  private readonly supervised: readonly Supervised[];
+  private readonly containers: SystemContainers;
+
+  constructor(facts: MachineFacts, ports: MachinePorts) {
+    this.facts = facts;
+    const { name } = facts.machine;
+    const folder = facts.layout.machine(name);
+    const log = ports.log.with({ machine: name });
+    this.supervised = machineProcesses(facts).map((spec) => new Supervised(spec, { ...ports, log }));
+    this.containers = new SystemContainers(folder.criSocket, folder.podLogs, ports.clock);
+    this.power = new OwnPower(facts, { ...ports, log }, this.supervised, this.containers);
+  }
+
+  get name(): string {
+    return this.facts.machine.name;
+  }
+
+  get state(): PowerState {
+    return this.power.state;
+  }
+
+  /** Returns the start of a command line that runs a program on the machine. */
+  enter(view?: View): string[] {
+    return this.facts.hosts.enter(this.facts.machine, view);
+  }
+
+  /** The file of the machine's process namespace, if it has one. */
+  get processNamespace(): string | undefined {
+    return this.facts.hosts.processes(this.facts.machine);
+  }
+
+  /** Path of a component's log. For a component that runs in a container this is the log of its newest container. */
+  logFile(component: string): string | undefined {
+    return this.logFiles(component)[0];
+  }
+
+  /** Paths of a component's logs. If it runs in containers, the newest one's comes first. */
+  logFiles(component: string): string[] {
+    const own = this.find(component)?.spec.logFile;
+    return own ? [own] : containerLogs(this.facts.layout.machine(this.name).podLogs, component);
+  }
+
+  /** Closes what this object has open. The machine itself goes on running. */
+  release(): void {
+    this.containers.close();
+  }
+
+  find(component: string): Supervised | undefined {
+    return this.supervised.find((process) => process.spec.component === component);
+  }
+
+  async components(): Promise<ComponentStatus[]> {
+    const status = (component: string, rest: Pick<ComponentStatus, "pid" | "state" | "restarts">): ComponentStatus => ({
+      name: `${component}-${this.name}`,
+      component,
+      machine: this.name,
+      ...rest,
+    });
+    const own = this.supervised.map((each) => {
+      const id = each.process;
+      const state = !id ? "exited" : isPaused(id) ? "paused" : "running";
+      return status(each.spec.component, { pid: id?.pid ?? 0, state, restarts: each.restartCount });
+    });
+    const pods = (await this.containers.list()).map(({ component, main, state, attempt }) =>
+      status(component, { pid: main?.pid ?? 0, state, restarts: attempt }),
+    );
+    return [...pods, ...own];
+  }
+}

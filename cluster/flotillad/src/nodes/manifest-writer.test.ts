@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { OwnManifests } from "./manifest-writer.ts";
+
+test("a manifest is written when it is new or still ours; an edited one stays", (t) => {
+  const root = mkdtempSync(join(tmpdir(), "flotilla-manifests-"));
+  t.after(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, "manifests"));
+  const file = join(root, "manifests/etcd.yaml");
+  const own = () => new OwnManifests(join(root, "manifests"), join(root, "manifests.json"));
+
+  assert.equal(own().put("etcd.yaml", "1", false), "written");
+  assert.equal(own().put("etcd.yaml", "1", false), "same");
+  assert.equal(own().put("etcd.yaml", "2", false), "written");
+  assert.equal(own().isEdited("etcd.yaml"), false);
+
+  writeFileSync(file, "2 and more");
+  assert.equal(own().isEdited("etcd.yaml"), true);
+  assert.equal(own().put("etcd.yaml", "2", true), "edited");
+  assert.equal(own().put("etcd.yaml", "3", true), "edited");
+  assert.equal(readFileSync(file, "utf8"), "2 and more");
+
+  writeFileSync(file, "3"); // changed back to what we would write
+  assert.equal(own().put("etcd.yaml", "3", false), "same");
+  assert.equal(own().put("etcd.yaml", "4", false), "written");
+
+  rmSync(file);
+  assert.equal(own().put("etcd.yaml", "4", false), "removed");
+  assert.equal(own().put("etcd.yaml", "4", true), "written");
+});

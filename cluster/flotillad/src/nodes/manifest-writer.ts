@@ -1,0 +1,65 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { replaceFile } from "@flotilla/process";
+import { readOptionalJson } from "@flotilla/process/optional-json.ts";
+
+/** What `put` found or did: the wanted text was there already, was written, or the user has edited or removed the file. */
+export type Outcome = "same" | "written" | "edited" | "removed";
+
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+/**
+ * Writes static pod manifests into a machine's folder without overwriting what users have changed there.
+ *
+ * Owns the file `record`, which holds a hash of each manifest as it was last written. Invariants:
+ * 1. A manifest whose text doesn't match its hash was edited by a user and stays as it is.
+ * 2. The manifest is written before its hash. After a crash in between, the next start finds the wanted text and adds the hash.
+ */
+export class OwnManifests {
+  private readonly folder: string;
+  private readonly record: string;
+
+  constructor(folder: string, record: string) {
+    this.folder = folder;
+    this.record = record;
+  }
+
+  /**
+   * Writes `text` to the manifest `name`, unless a user has edited it. A manifest that a user has removed is written again
+   * only with `restore`, because moving a manifest away is the usual way to stop a component.
+   */
+  put(name: string, text: string, restore: boolean): Outcome {
+    const file = join(this.folder, name);
+    const hashes = this.hashes();
+    const known = hashes[name];
+    if (!existsSync(file)) {
+      if (known !== undefined && !restore) return "removed";
+    } else {
+      const present = readFileSync(file, "utf8");
+      if (present === text) {
+        if (known !== hashOf(text)) this.remember(hashes, name, text);
+        return "same";
+      }
+      if (known !== hashOf(present)) return "edited";
+    }
+    replaceFile(file, text);
+    this.remember(hashes, name, text);
+    return "written";
+  }
+
+  /** Whether a user has changed the manifest since it was written. */
+  isEdited(name: string): boolean {
+    const file = join(this.folder, name);
+    return existsSync(file) && this.hashes()[name] !== hashOf(readFileSync(file, "utf8"));
+  }
+
+  private hashes(): Record<string, string> {
+    // Without hashes, every manifest that differs counts as edited and is kept.
+    return readOptionalJson<Record<string, string>>(this.record) ?? {};
+  }
+
+  private remember(hashes: Record<string, string>, name: string, text: string): void {
+    replaceFile(this.record, `${JSON.stringify({ ...hashes, [name]: hashOf(text) }, null, 2)}\n`);
+  }
+}

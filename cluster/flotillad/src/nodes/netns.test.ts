@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { silentLogger } from "@flotilla/base";
+import { DEFAULT_NETWORK, type MachineSpec } from "@flotilla/cluster-spec";
+import { run } from "@flotilla/process/command.ts";
+import { NetnsDriver } from "./netns.ts";
+
+const skip = process.getuid?.() === 0 ? false : "needs root";
+const [CP1, WORKER1]: MachineSpec[] = [
+  { name: "cp1", role: "control-plane", address: "172.30.0.11" },
+  { name: "worker1", role: "worker", address: "172.30.0.21" },
+];
+
+test("a machine whose network was only half made gets a whole one, and the others keep theirs", { skip }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-netns-"));
+  const driver = new NetnsDriver(folder, true, { log: silentLogger });
+  const addresses = (machine: MachineSpec) => run([...driver.enter(machine), "ip", "-4", "-brief", "address"]);
+  try {
+    await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
+    const untouched = driver.network(WORKER1!);
+    // This is how a killed shell leaves the network of cp1 behind.
+    await run([...driver.enter(CP1), "ip", "address", "flush", "dev", "eth0"]);
+    writeFileSync(join(folder, "cp1.making"), "");
+
+    await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
+    assert.match(await addresses(CP1!), /eth0@\S+ +UP +172\.30\.0\.11\/24/);
+    assert.equal(driver.network(WORKER1!), untouched);
+    const connect = `net.connect(9, "${WORKER1!.address}").on("error", ({ code }) => console.log(code))`;
+    assert.equal(await run([...driver.enter(CP1), process.execPath, "-e", connect]), "ECONNREFUSED\n", "the other machine answers");
+  } finally {
+    await driver.destroy();
+    rmSync(folder, { recursive: true, force: true });
+  }
+});

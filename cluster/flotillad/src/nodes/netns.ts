@@ -1,0 +1,278 @@
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { hasErrorCode, type Logger, shellQuote } from "@flotilla/base";
+import {
+  familiesOf,
+  gatewayOf,
+  hostAddressOf,
+  ipv6Of,
+  localAddressCommands,
+  type MachineSpec,
+  type Network,
+  rangesOf,
+} from "@flotilla/cluster-spec";
+import { mountPoints } from "@flotilla/cri/mount-table.ts";
+import { run } from "@flotilla/process/command.ts";
+import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
+import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
+import { BELOW_SHELL, readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
+import type { CardTo, Driver, View } from "./driver.ts";
+import { masqueradePods } from "./nat.ts";
+import { ProcessNamespaces } from "./process-namespaces.ts";
+
+/** Every machine subnet is a /24. */
+const PREFIX_LENGTH = 24;
+
+const FORWARD_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
+/** If this is on, a new network card, such as the pods' bridge, can't ask for its neighbours' addresses for a second. */
+const SEARCH_FOR_DUPLICATES = "/proc/sys/net/ipv6/conf/default/accept_dad";
+
+/**
+ * Mounts the /proc of a machine's own processes for a single program. All other mounts are the host's, and new ones reach the host if
+ * it shares its mounts. The new /proc never does.
+ */
+const OWN_PROC = ["unshare", "--mount", "--propagation", "unchanged", "--mount-proc", "--"];
+
+/**
+ * Makes machines from network namespaces. Each is joined by a pair of virtual network cards (veth) to a bridge in the
+ * cluster's outer namespace:
+ *
+ *   outer namespace:  [bridge machines, 172.30.0.1]
+ *                       │ m-cp1          │ m-worker1
+ *                     [eth0 of cp1]    [eth0 of worker1]
+ *
+ * Owns `<run>/ns/outer.net` and `<run>/ns/<machine>.{net,uts}`. A namespace is mounted on each of these files, which keeps
+ * it alive. Without root it also owns a process that holds the user and mount namespaces in which these mounts exist.
+ * Invariants:
+ * 1. Nothing is created outside of the outer namespace. The way from there to the host is a `WayOut`.
+ * 2. These namespaces need no process in them, so flotillad and all components may die without harm to the network.
+ * 3. `<run>/ns/<machine>.making` exists while the machine's network is made. If that was interrupted, it is made anew.
+ */
+export class NetnsDriver implements Driver {
+  private readonly folder: string;
+  private readonly isRoot: boolean;
+  private readonly log: Logger;
+  private readonly processNamespaces: ProcessNamespaces;
+
+  constructor(folder: string, isRoot: boolean, ports: { log: Logger }) {
+    this.folder = folder;
+    this.isRoot = isRoot;
+    this.log = ports.log;
+    this.processNamespaces = new ProcessNamespaces(join(folder, "processes"), () => this.enter(undefined));
+  }
+
+  async ensure(machines: readonly MachineSpec[], network: Network): Promise<void> {
+    mkdirSync(this.folder, { recursive: true });
+    if (!this.isRoot) await this.ensureHolder();
+    for (const name of this.interrupted()) {
+      // The kernel removes a namespace's cards only some time later, and a new card can't have the same name until then.
+      await run([...this.enter(undefined), "ip", "link", "delete", `m-${name}`]).catch((error) =>
+        this.log.debug("an incomplete network had no veth pair to delete", { name, error }),
+      );
+      await this.unpin(name);
+    }
+    const pinned = await this.pinned();
+    const missing = machines.filter((machine) => !pinned.has(this.file(machine.name, "net")));
+    const outer = pinned.has(this.file("outer", "net")) ? [] : this.outerScript(network);
+    // The shell creates all machines at the same time, and then waits for each. It fails if one of them has failed.
+    const each = missing.flatMap((machine) => ["(", ...this.machineScript(machine, network), ") &", 'jobs="$jobs $!"']);
+    const script = [...outer, "jobs=", ...each, "for job in $jobs; do wait $job; done"];
+    if (outer.length + missing.length > 0) await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
+  }
+
+  hostAddress(network: Network): string {
+    return hostAddressOf(network);
+  }
+
+  limits(): string[] {
+    if (this.isRoot || hasOtherUsers(this.holder().pid)) return [];
+    const reason = subordinateIdsProblem();
+    if (!reason) return ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"];
+    return [
+      `Containers can only run as root, because ${reason}. Images that change to another user fail, such as nginx and most databases`,
+      "To allow other users: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER, flotilla stop, flotilla start",
+    ];
+  }
+
+  async routeThrough(machine: MachineSpec, network: Network): Promise<void> {
+    const route = (range: string, via: string) => `route replace ${range} via ${via} onlink dev machines`;
+    const routes = [
+      ...rangesOf(network, "IPv4").map((range) => route(range, machine.address)),
+      ...rangesOf(network, "IPv6").map((range) => route(range, ipv6Of(machine.address))),
+    ];
+    await run([...this.enter(undefined), "ip", "-batch", "-"], { stdin: routes.join("\n") });
+  }
+
+  /** The files of the outer namespace and of the user namespace that owns it, as processes outside of both see them. */
+  outside(): { net: string; user: string } {
+    const outer = this.file("outer", "net");
+    const pid = this.isRoot ? undefined : this.holder().pid;
+    return pid === undefined
+      ? { net: outer, user: "/proc/self/ns/user" }
+      : { net: `/proc/${pid}/root${outer}`, user: `/proc/${pid}/ns/user` };
+  }
+
+  enter(machine: MachineSpec | undefined, view?: View): string[] {
+    if (!machine) return [...this.privileged(), "nsenter", `--net=${this.file("outer", "net")}`];
+    const network = [...this.privileged(), "nsenter", `--net=${this.file(machine.name, "net")}`, `--uts=${this.file(machine.name, "uts")}`];
+    if (!view) return network;
+    const inside = [...network, `--pid=${this.processes(machine)}`];
+    return view === "visitor" ? [...inside, ...OWN_PROC] : [...inside, "--no-fork", ...BELOW_SHELL];
+  }
+
+  processes(machine: MachineSpec): string {
+    return this.processNamespaces.open(machine.name);
+  }
+
+  network(machine: MachineSpec): string | undefined {
+    try {
+      // Without root, the namespace is only mounted on this file for the processes in the cluster's mount namespace.
+      const root = this.isRoot ? "" : `/proc/${readRecord(this.holderFile)?.pid}/root`;
+      return `net:[${statSync(root + this.file(machine.name, "net")).ino}]`;
+    } catch (error) {
+      if (!hasErrorCode(error, ...PROCESS_GONE_OR_FOREIGN)) throw error;
+      return undefined;
+    }
+  }
+
+  networkFile(machine: MachineSpec | undefined): string {
+    return this.file(machine?.name ?? "outer", "net");
+  }
+
+  cardTo({ name }: MachineSpec): CardTo {
+    return { network: this.networkFile(undefined), device: `m-${name}` };
+  }
+
+  async remove(machine: MachineSpec): Promise<void> {
+    this.processNamespaces.remove(machine.name);
+    await this.unpin(machine.name);
+  }
+
+  private async unpin(name: string): Promise<void> {
+    const files = [this.file(name, "net"), this.file(name, "uts")];
+    const pinned = await this.pinned();
+    // The kernel removes the namespace with its network card, and then the card's other end on the bridge.
+    for (const file of files) if (pinned.has(file)) await run([...this.privileged(), "umount", file]);
+    for (const file of [...files, this.file(name, "making")]) rmSync(file, { force: true });
+  }
+
+  /** The names of machines, and "outer", whose networks are incomplete. */
+  private interrupted(): string[] {
+    return readdirSync(this.folder).flatMap((name) => (name.endsWith(".making") ? [name.slice(0, -".making".length)] : []));
+  }
+
+  async destroy(): Promise<void> {
+    if (!existsSync(this.folder)) return;
+    const holder = readRecord(this.holderFile);
+    for (const name of readdirSync(this.folder)) if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
+    if (!this.isRoot) {
+      signal(holder, "SIGKILL");
+    } else {
+      // The kernel removes the bridge and all network cards once their namespaces are no longer mounted anywhere.
+      for (const file of await this.pinned()) await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
+    }
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  private file(name: string, kind: "net" | "uts" | "making"): string {
+    return join(this.folder, `${name}.${kind}`);
+  }
+
+  private outerScript(network: Network): string[] {
+    const outer = shellQuote(this.file("outer", "net"));
+    const making = shellQuote(this.file("outer", "making"));
+    const inside = `nsenter --net=${outer}`;
+    const hasIPv6 = familiesOf(network).includes("IPv6");
+    return [
+      `: > ${making}`,
+      `: > ${outer}`,
+      `unshare --net=${outer} true`,
+      `${inside} ip -batch - <<'END'`,
+      "link set lo up",
+      "link add machines type bridge stp_state 0 forward_delay 0",
+      `address add ${gatewayOf(network, "IPv4")}/${PREFIX_LENGTH} dev machines`,
+      ...(hasIPv6 ? [`address add ${gatewayOf(network, "IPv6")}/64 dev machines nodad`] : []),
+      "link set machines up",
+      ...localAddressCommands(network, "machines"),
+      "END",
+      ...(hasIPv6 ? [`${inside} sh -c 'echo 1 > ${FORWARD_IPV6}'`] : []),
+      `rm ${making}`,
+    ];
+  }
+
+  private machineScript(machine: MachineSpec, network: Network): string[] {
+    const net = shellQuote(this.file(machine.name, "net"));
+    const uts = shellQuote(this.file(machine.name, "uts"));
+    const making = shellQuote(this.file(machine.name, "making"));
+    const veth = `m-${machine.name}`;
+    const hasIPv6 = familiesOf(network).includes("IPv6");
+    return [
+      `: > ${making}`,
+      `: > ${net}`,
+      `: > ${uts}`,
+      `unshare --net=${net} --uts=${uts} hostname ${machine.name}`,
+      `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - <<'END'`,
+      `link add ${veth} type veth peer name eth0 netns "${this.file(machine.name, "net")}"`, // ip has no escapes in a batch, only quotes
+      `link set ${veth} master machines up`,
+      "END",
+      `nsenter --net=${net} sh -eu <<'OUT'`,
+      "ip -batch - <<'END'",
+      "link set lo up",
+      `address add ${machine.address}/${PREFIX_LENGTH} dev eth0`,
+      "link set eth0 up",
+      `route add default via ${gatewayOf(network, "IPv4")}`,
+      `route add ${hostAddressOf(network, "IPv4")} via ${gatewayOf(network, "IPv4")}`,
+      ...(hasIPv6
+        ? [
+            `address add ${ipv6Of(machine.address)}/64 dev eth0 nodad`,
+            `route add ::/0 via ${gatewayOf(network, "IPv6")}`,
+            `route add ${hostAddressOf(network, "IPv6")} via ${gatewayOf(network, "IPv6")}`,
+          ]
+        : []),
+      "END",
+      ...(hasIPv6 ? [`echo 1 > ${FORWARD_IPV6}`, `echo 0 > ${SEARCH_FOR_DUPLICATES}`] : []),
+      "echo 1 > /proc/sys/net/ipv4/ip_forward",
+      masqueradePods(network),
+      "OUT",
+      `rm ${making}`,
+    ];
+  }
+
+  /** The files on which a namespace is mounted. The mounts outlive flotillad, but not a reboot, which leaves empty files. */
+  private async pinned(): Promise<Set<string>> {
+    const names = existsSync(this.folder) ? readdirSync(this.folder).filter((name) => /\.(net|uts)$/.test(name)) : [];
+    if (names.length === 0) return new Set();
+    const table = await run([...this.privileged(), "cat", "/proc/self/mountinfo"]);
+    const mounted = new Set(mountPoints(table));
+    return new Set(names.map((name) => join(this.folder, name)).filter((file) => mounted.has(file)));
+  }
+
+  private get holderFile(): string {
+    return join(this.folder, "holder.json");
+  }
+
+  /** Start of a command line for privileged commands. Without root they run in a user namespace in which this user is root. */
+  private privileged(): string[] {
+    if (this.isRoot) return [];
+    return ["nsenter", `--target=${this.holder().pid}`, "--user", "--preserve-credentials", "--mount", "--net"];
+  }
+
+  private holder(): ProcessId {
+    const holder = readRecord(this.holderFile);
+    if (!holder || !isAlive(holder)) throw new Error("the cluster's user namespace is gone; run `flotilla start`");
+    return holder;
+  }
+
+  private async ensureHolder(): Promise<void> {
+    const before = readRecord(this.holderFile);
+    if (before && isAlive(before)) return;
+    const sleep = [...withOwnerLabel(this.holderFile), "sh", "-c", "exec sleep infinity < /dev/null > /dev/null 2>&1"];
+    const child = await startMapped(sleep, ["--net", "--mount"], { detached: true }).catch((error) => {
+      throw new Error(`could not create a user namespace: run as root, or allow unprivileged user namespaces (${error.message})`);
+    });
+    child.unref();
+    child.stdin!.end();
+    for (const stream of [child.stdout, child.stderr]) stream!.destroy();
+    writeRecord(this.holderFile, child.pid!, 0);
+  }
+}

@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readlinkSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { commandLine, namespaceOf, readStat } from "@flotilla/process/proc.ts";
+import { BELOW_SHELL, programOf } from "@flotilla/supervisor";
+import { eventually } from "@flotilla/testing";
+import { ProcessNamespaces } from "./process-namespaces.ts";
+
+const skip = process.getuid?.() === 0 ? false : "needs root";
+
+test("a program joins the processes of its machine, is found by its number on the host, and ends with the machine", { skip }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-processes-"));
+  const namespaces = new ProcessNamespaces(folder, () => []);
+  try {
+    const file = namespaces.open("worker1");
+    assert.equal(new ProcessNamespaces(folder, () => []).open("worker1"), file, "the next flotillad finds the namespace");
+    const shell = spawn("nsenter", [`--pid=${file}`, "--no-fork", ...BELOW_SHELL, "sleep", "600"], { stdio: "ignore" });
+    const program = await eventually("the program runs", async () => {
+      const { pid } = programOf(readStat(shell.pid!)!);
+      return commandLine(pid).startsWith("sleep\0") && pid;
+    });
+    assert.equal(namespaceOf(program, "pid"), readlinkSync(file));
+    assert.notEqual(readlinkSync(file), namespaceOf("self", "pid"));
+    const ended = once(shell, "exit");
+    namespaces.remove("worker1");
+    assert.deepEqual(await ended, [137, null]);
+  } finally {
+    namespaces.remove("worker1");
+    rmSync(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import type { Logger } from "@flotilla/base";
+import { mountOf, mountTable } from "@flotilla/cri/mount-table.ts";
+import { run } from "@flotilla/process/command.ts";
+
+/**
+ * Makes a folder a shared mount, so that drivers for storage can mount volumes there from their containers (mountPropagation
+ * Bidirectional). Upstream's kubelet does this with its own folder. `unmountAll` takes it back.
+ */
+export async function shareMounts(folder: string, log: Logger): Promise<void> {
+  if (mountOf(mountTable(readFileSync("/proc/self/mountinfo", "utf8")), folder)?.shared) return;
+  try {
+    await run(["mount", "--bind", folder, folder]);
+    await run(["mount", "--make-shared", folder]);
+  } catch (error) {
+    log.warn("drivers in containers can't mount volumes", { error });
+  }
+}

@@ -1,9 +1,0 @@
-/** Starts processes, watches over them, and finds those that run. Start with `supervised.ts`. */
-export { BELOW_SHELL } from "./below-shell.ts";
-export { CLUSTER_WEIGHT, cgroupProcesses, joinDaemons, MACHINE_WEIGHT, removeCgroups, weighCgroup } from "./cgroups.ts";
-export { SystemContainers } from "./containers.ts";
-export { everyProcess } from "./everything.ts";
-export { CRI_PREFIX, containerLogs, previousContainerLog, readLog } from "./logs.ts";
-export { allPids, hasOtherRecord, inspect, isLabeled, runsBinaryIn, seesDirectory, withOwnerLabel } from "./owner.ts";
-export { readRecord, writeRecord } from "./record.ts";
-export { endProcess, type InheritedDescriptor, isPaused, type ProcessSpec, Supervised } from "./supervised.ts";

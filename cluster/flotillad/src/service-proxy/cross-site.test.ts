@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { askingSite } from "./cross-site.ts";
+
+const asks = (headers: Record<string, string>, method = "GET") => askingSite({ method, headers });
+const evil = { "sec-fetch-site": "cross-site", referer: "https://evil.example/a" };
+
+test("users, programs and links ask for themselves", () => {
+  assert.equal(asks({}), undefined);
+  assert.equal(asks({}, "POST"), undefined);
+  assert.equal(asks({ ...evil, "sec-fetch-mode": "navigate", "sec-fetch-dest": "document" }), undefined);
+});
+
+test("scripts, forms, frames and WebSockets ask for their web site", () => {
+  const origin = "https://evil.example:8443";
+  assert.equal(asks({ origin }), "evil.example");
+  assert.equal(asks({ origin }, "POST"), "evil.example");
+  assert.equal(asks({ origin, upgrade: "websocket" }), "evil.example");
+  assert.equal(asks({ ...evil, "sec-fetch-mode": "no-cors", "sec-fetch-dest": "script" }), "evil.example");
+  assert.equal(asks({ ...evil, "sec-fetch-mode": "navigate", "sec-fetch-dest": "iframe" }), "evil.example");
+  assert.equal(asks({ "sec-fetch-site": "cross-site", "sec-fetch-mode": "no-cors", "sec-fetch-dest": "image" }), "");
+  assert.equal(asks({ origin: "null" }, "POST"), "");
+});

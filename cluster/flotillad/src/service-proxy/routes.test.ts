@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Ingress } from "@flotilla/api";
+import { findFront, frontsOf, type Gateway, type HttpRoute } from "./routes.ts";
+
+const ingress = (name: string, host: string | undefined, ip?: string) =>
+  ({
+    metadata: { namespace: "default", name },
+    spec: { rules: [{ host }] },
+    status: { loadBalancer: { ingress: ip ? [{ ip }] : [] } },
+  }) as Ingress;
+const gateway: Gateway = {
+  metadata: { namespace: "infra", name: "shared" },
+  spec: {
+    listeners: [
+      { name: "plain", port: 8080, protocol: "HTTP" },
+      { name: "tls", port: 8443, protocol: "HTTPS", hostname: "*.shop.localhost" },
+    ],
+  },
+  status: { addresses: [{ value: "172.30.0.202" }] },
+};
+const route = (name: string, hostnames: string[] | undefined, sectionName?: string): HttpRoute => ({
+  metadata: { namespace: "default", name },
+  spec: { ...(hostnames && { hostnames }), parentRefs: [{ namespace: "infra", name: "shared", ...(sectionName && { sectionName }) }] },
+});
+
+test("a host is served by the Ingress or Gateway that names it most exactly", () => {
+  const fronts = frontsOf(
+    [
+      ingress("exact", "web.localhost", "172.30.0.200"),
+      ingress("wild", "*.localhost", "172.30.0.200"),
+      ingress("waiting", undefined),
+      ingress("all", undefined, "172.30.0.201"),
+    ],
+    [gateway],
+    [route("shop", ["shop.localhost"]), route("sections", undefined, "tls")],
+  );
+  const by = (host: string) => findFront(fronts, host)?.by;
+  assert.equal(by("web.localhost"), "ingress default/exact");
+  assert.equal(by("other.localhost"), "ingress default/wild");
+  assert.equal(by("example.com"), "ingress default/all");
+  assert.deepEqual(findFront(fronts, "shop.localhost"), {
+    ...{ host: "shop.localhost", by: "httproute default/shop", address: "172.30.0.202", http: 8080, https: 8443, isSecure: false },
+  });
+  assert.deepEqual(findFront(fronts, "a.shop.localhost"), {
+    ...{
+      host: "*.shop.localhost",
+      by: "httproute default/sections",
+      address: "172.30.0.202",
+      http: undefined,
+      https: 8443,
+      isSecure: true,
+    },
+  });
+  assert.equal(findFront(frontsOf([], [gateway], []), "web.localhost"), undefined);
+});

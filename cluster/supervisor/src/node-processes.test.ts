@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { namespaceOf } from "@flotilla/process/proc.ts";
+import { eventually } from "@flotilla/testing";
+import { everyProcess } from "./node-processes.ts";
+
+const skip = process.getuid?.() === 0 ? false : "needs root";
+
+test("the processes of a pod are found by the program that holds its namespaces, without the container runtime", { skip }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "flotilla-everything-"));
+  const pause = join(folder, "pause");
+  copyFileSync("/bin/sleep", pause);
+  const pod = spawn("unshare", ["--net", "sh", "-c", `sleep 600 & exec ${pause} 600`], { detached: true, stdio: "ignore" });
+  const byHand = spawn(pause, ["600"], { stdio: "ignore" });
+  try {
+    await eventually("the pod has its own network", async () => namespaceOf(pod.pid!, "net") !== namespaceOf("self", "net"));
+    const found = await eventually("both processes", async () => {
+      const pids = everyProcess(undefined, folder).map(({ pid }) => pid);
+      return pids.length === 2 && pids;
+    });
+    assert.ok(found.includes(pod.pid!));
+    assert.ok(!found.includes(byHand.pid!) && !found.includes(process.pid), "processes in the host's network stay");
+  } finally {
+    process.kill(-pod.pid!, "SIGKILL");
+    byHand.kill("SIGKILL");
+    rmSync(folder, { recursive: true });
+  }
+});

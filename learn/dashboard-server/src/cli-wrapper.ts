@@ -1,0 +1,27 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { userInfo } from "node:os";
+import { dirname, join } from "node:path";
+import { shellQuote } from "@flotilla/base";
+import type { Install, Layout } from "@flotilla/cluster-spec";
+
+/** The environment of commands that run on this host for the user of the page. `flotilla` and `kubectl` mean this cluster there. */
+export function hostEnvironment(layout: Layout, install: Install): Record<string, string> {
+  const { homedir, username } = userInfo();
+  return {
+    HOME: homedir,
+    USER: username,
+    KUBECONFIG: layout.adminKubeconfig,
+    FLOTILLA_HOME: dirname(layout.state),
+    PATH: `${dirname(ownCommand(layout, install))}:${install.path}`,
+  };
+}
+
+/** Returns the path of a command `flotilla` that means this cluster. */
+export function ownCommand({ run, state }: Layout, { node, dist }: Install): string {
+  const folder = join(run, "bin");
+  const name = state.split("/").at(-1)!;
+  mkdirSync(folder, { recursive: true });
+  const command = `FLOTILLA_HOME=${shellQuote(dirname(state))} FLOTILLA_COMMAND=flotilla exec ${shellQuote(node)} ${shellQuote(join(dist, "cli.mjs"))} --name ${name} "$@"`;
+  writeFileSync(join(folder, "flotilla"), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+  return join(folder, "flotilla");
+}

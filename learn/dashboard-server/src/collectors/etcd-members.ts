@@ -1,0 +1,91 @@
+import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
+import { entriesOf, type Key, type MemberEntry } from "@flotilla/recording";
+import { type Channel, Code, RpcError } from "@flotilla/rpc";
+import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { MemberService, type RoleReply } from "@flotilla/rpc/gen/flotilla/control/v1/member.ts";
+import { type Collector, type Sources, Turns } from "../collector.ts";
+
+const TIMEOUT_MS = 1000;
+/** A member on a busy machine may miss a time-out once. One whose process has ended is noticed at once. */
+const LATE_MAX = 1;
+const ROLES = new Set(["leader", "candidate", "follower"]);
+
+/** How to reach the members of the store by the name of their machine. */
+export interface MemberAccess {
+  /** By etcd's API. */
+  store(machine: string): Promise<Channel>;
+  /** By the API of our own members, which tells more. Undefined: it isn't reachable here. */
+  member?: (machine: string) => Promise<Channel>;
+}
+
+interface StoreCluster {
+  spec: Pick<ClusterSpec, "machines" | "etcd">;
+}
+
+/** The members of the store. Each is asked by its own connection, and remembers when its role has changed. */
+export function members({ clock, live, faults, unknown, since_ms }: Sources & { faults: MemberAccess }): Collector<StoreCluster> {
+  const turns = new Turns();
+  const seen_ms = new Map<string, number>();
+  /** How many answers in a row have not come in time. */
+  const late = new Map<string, number>();
+
+  /** Upstream's etcd doesn't remember when its role has changed, so the change is reported when it is seen. */
+  const askUpstream = async (machine: string) => {
+    const key: Key<"member"> = `member/${machine}`;
+    const channel = await faults.store(machine);
+    const entry = entryOfStatus(await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }));
+    const before = live.get(key);
+    live.set(key, entry);
+    const { role, term } = entry;
+    if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
+  };
+
+  const askOurs = async (machine: string, { member }: Required<MemberAccess>) => {
+    const key: Key<"member"> = `member/${machine}`;
+    const channel = await member(machine);
+    const reply = await channel.call(MemberService.getRole, {}, { timeout_ms: TIMEOUT_MS });
+    live.set(key, entryOf(reply));
+    const fresh = reply.changes.filter(({ atMs }) => atMs > (seen_ms.get(machine) ?? since_ms));
+    for (const { role, term, atMs: at } of fresh) live.report({ type: "role-changed", at, member: key, role, term });
+    if (fresh.length > 0) seen_ms.set(machine, fresh.at(-1)!.atMs);
+  };
+
+  const ask = async (machine: string, isUpstream: boolean) => {
+    const key: Key<"member"> = `member/${machine}`;
+    try {
+      await (isUpstream || !faults.member ? askUpstream(machine) : askOurs(machine, faults as Required<MemberAccess>));
+      late.delete(machine);
+    } catch (error) {
+      late.set(machine, (late.get(machine) ?? 0) + 1);
+      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && late.get(machine)! <= LATE_MAX) return;
+      const before = live.get(key);
+      if (before) live.set(key, { ...before, role: "unreachable" });
+    }
+    const all = [...entriesOf(live.table, "member")];
+    if (all.some(([, { role }]) => role !== "unreachable")) unknown.delete("store");
+    else unknown.add("store");
+  };
+
+  return {
+    name: "members",
+    watched_ms: 150,
+    idle_ms: 5000,
+    look({ spec }) {
+      const machines = controlPlanesOf(spec).map(({ name }) => name);
+      for (const machine of machines) turns.run(machine, () => ask(machine, spec.etcd !== undefined));
+      for (const [key] of [...entriesOf(live.table, "member")]) if (!machines.includes(key.slice("member/".length))) live.delete(key);
+    },
+  };
+}
+
+function entryOf({ id, role, learner, term, last, committed, applied, revision, dbBytes }: RoleReply): MemberEntry {
+  const known = ROLES.has(role) ? (role as MemberEntry["role"]) : "follower";
+  return { role: learner ? "learner" : known, id: BigInt(id).toString(16), term, last, committed, applied, revision, dbBytes };
+}
+
+function entryOfStatus({ header, leader, isLearner, raftTerm, raftIndex, raftAppliedIndex, dbSize }: StatusResponse): MemberEntry {
+  const id = header!.memberId;
+  const role = isLearner ? "learner" : leader === id ? "leader" : leader === "0" ? "candidate" : "follower";
+  const indices = { last: raftIndex, committed: raftIndex, applied: raftAppliedIndex };
+  return { role, id: BigInt(id).toString(16), term: raftTerm, ...indices, revision: header!.revision, dbBytes: dbSize };
+}

@@ -1,0 +1,125 @@
+import type { FaultLeases } from "@flotilla/control";
+import { type Component, resolveTarget } from "@flotilla/control";
+import { entriesOf, type FaultEntry, type Key, type LiveTable } from "@flotilla/recording";
+import {
+  type ActiveFault,
+  CloudFault_Kind,
+  type Fault,
+  type NetworkFault,
+  type PodPlace,
+  ProcessFault_State,
+} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { FaultSet } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import type { AnyCluster, Collector, Sources } from "../collector.ts";
+
+export type Listed = Pick<FaultLeases, "list">;
+
+/** The faults that last now, whoever injected them. */
+export function faultList({ clock, live, faults }: Sources & { faults: { leases: Listed } }): Collector<AnyCluster> {
+  return {
+    name: "faults",
+    watched_ms: 250,
+    idle_ms: 2000,
+    async look() {
+      const found = await faults.leases.list();
+      const present = new Set(found.map(({ id }): Key => `fault/${id}`));
+      for (const fault of found) {
+        const key: Key<"fault"> = `fault/${fault.id}`;
+        const before = live.get(key);
+        // A fault of a leader keeps the target that it had at the beginning.
+        const entry = before ? { ...before, struck: fault.struck } : entryOf(fault, live);
+        live.set(key, entry);
+        if (!before) live.report({ type: "fault-started", at: entry.since, fault: key, action: entry.action, targets: entry.targets });
+      }
+      for (const [key] of [...entriesOf(live.table, "fault")]) {
+        if (present.has(key)) continue;
+        live.delete(key);
+        live.report({ type: "fault-ended", at: clock.now(), fault: key });
+      }
+    },
+  };
+}
+
+function entryOf({ fault, sinceMs: since, struck }: ActiveFault, live: LiveTable): FaultEntry {
+  const { kind } = fault!;
+  return { kind: kind!.$case, since, struck, ...describe(kind!, live) };
+}
+
+function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<FaultEntry, "action" | "targets" | "flows"> {
+  const stateOf = (state: ProcessFault_State) => (state === ProcessFault_State.PAUSED ? "pause" : "down");
+  switch (kind.$case) {
+    case "process":
+      return { action: stateOf(kind.value.state), targets: targetsOf(kind.value.target, live) };
+    case "container": {
+      const { machine, state } = kind.value;
+      return { action: stateOf(state), targets: [`machine/${machine}`] };
+    }
+    case "store":
+      return { action: storeAction(kind.value.faults), targets: [`member/${kind.value.machine}`] };
+    case "network":
+      return { action: networkAction(kind.value), ...placesOf(kind.value) };
+    case "http":
+    case "dns":
+      return { action: kind.$case, targets: podAt(kind.value.pod) };
+    case "stress":
+    case "clock": {
+      const { target, pod } = kind.value;
+      return { action: kind.$case === "stress" ? "stress" : "wrong clock", targets: target ? targetsOf(target, live) : podAt(pod) };
+    }
+    case "certificate":
+      return { action: "expired certificate", targets: [`process/${kind.value.machine}/${kind.value.component}`] };
+    case "staleReads":
+      return { action: "stale reads", targets: [`process/${kind.value.machine}/kube-apiserver`] };
+    case "cloud":
+      return { action: kind.value.kind === CloudFault_Kind.THROTTLED ? "throttled cloud" : "volumes that can't be detached", targets: [] };
+    case "restart":
+      return { action: "restarts without back-off", targets: [`machine/${kind.value.machine}`] };
+  }
+}
+
+function networkAction({ lossPermille, rateBytes, delayMs, packets }: NetworkFault): string {
+  const parts = [
+    lossPermille >= 1000 ? "cut" : lossPermille > 0 && `loss ${lossPermille / 10}%`,
+    delayMs > 0 && `delay ${delayMs}ms`,
+    rateBytes > 0 && `rate ${rateBytes} B/s`,
+    packets?.duplicatePermille && "duplicate",
+    packets?.corruptPermille && "corrupt",
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
+function placesOf({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets" | "flows"> {
+  const names = new Set(flows.flatMap(({ from, to }) => [from, to]).filter((name) => name !== ""));
+  const machines = [...names].map((name): Key => `machine/${name}`);
+  const pods = new Set(podFlows.flatMap(({ pod }) => podAt(pod)));
+  return { targets: [...machines, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
+}
+
+/** Faults name pods by their uid, which the page doesn't know. So the machine of the pod is shown as the target. */
+const podAt = (place: PodPlace | undefined): Key[] => (place ? [`machine/${place.machine}`] : []);
+
+function storeAction(faults: FaultSet | undefined): string {
+  const { disk, network, clock } = faults ?? {};
+  const parts = [
+    disk?.full && "disk full",
+    disk?.syncDelayMs && `disk delay ${disk.syncDelayMs}ms`,
+    disk?.syncFailurePermille && `disk errors ${disk.syncFailurePermille / 10}%`,
+    network && network.links.length > 0 && "messages",
+    clock?.offsetMs && `clock ${clock.offsetMs}ms`,
+    clock?.driftPpm && `clock drift ${clock.driftPpm}ppm`,
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
+function targetsOf(text: string, live: LiveTable): Key[] {
+  const machines = [...entriesOf(live.table, "machine")].map(([key]) => key.slice("machine/".length));
+  const components = [...entriesOf(live.table, "process")].map(([key]): Component => {
+    const [, machine, component] = key.split("/") as [string, string, string];
+    return { machine, component, name: `${component}-${machine}` };
+  });
+  const leading = [...entriesOf(live.table, "leader")].map(([key, { machine }]) => [key.slice("leader/".length), machine]);
+  const etcd = [...entriesOf(live.table, "member")].find(([, { role }]) => role === "leader")?.[0].slice("member/".length);
+  const target = resolveTarget(text, machines, components, { ...Object.fromEntries(leading), ...(etcd ? { etcd } : {}) });
+  if (target.kind === "machine") return [`machine/${target.name}`];
+  return target.kind === "components" ? target.components.map(({ machine, component }): Key => `process/${machine}/${component}`) : [];
+}

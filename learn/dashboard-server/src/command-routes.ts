@@ -1,0 +1,78 @@
+import type { FaultLeases } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { ActionReply, ActionRequest, FaultRequest } from "@flotilla/recording";
+import {
+  type ActiveFault,
+  type ActReply,
+  ActRequest_Action,
+  type BreakRequest,
+  type HealReply,
+} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Answer } from "./http/handler.ts";
+
+const OWNER = "the live page";
+const DEFAULT_CLUSTER = "flotilla";
+
+const ACTIONS: Record<string, ActRequest_Action> = {
+  kill: ActRequest_Action.KILL,
+  pause: ActRequest_Action.PAUSE,
+  resume: ActRequest_Action.RESUME,
+  restart: ActRequest_Action.RESTART,
+};
+
+/** Writes a command for this cluster as the user would type it. */
+export type Spell = (...words: (string | undefined)[]) => string;
+
+export const speller =
+  (cluster: () => string): Spell =>
+  (...words) => {
+    const name = cluster() === DEFAULT_CLUSTER ? undefined : `--name ${cluster()}`;
+    return ["flotilla", ...words, name].filter(Boolean).join(" ");
+  };
+
+export interface Commanded {
+  /** Switches a machine or a component off for good, or on again. */
+  stop(target: string): Promise<void>;
+  start(target: string): Promise<void>;
+  faults: { leases: Pick<FaultLeases, "heal">; healAll: () => Promise<HealReply> };
+}
+
+export interface Actor {
+  act(action: ActRequest_Action, target: string): Promise<ActReply>;
+  break(request: BreakRequest): Promise<ActiveFault>;
+}
+
+/** What the page does to the cluster. Each answer names the command that does the same. */
+export function pageCommands(daemon: Commanded, actor: Actor, spelled: Spell): Record<string, Answer> {
+  const act = async ({ action, target }: ActionRequest): Promise<ActionReply> => {
+    if (typeof target !== "string" || target === "") throw new UsageError("say what to act on");
+    const command = spelled(action, target);
+    const known = ACTIONS[action];
+    if (known !== undefined) return { command, message: (await actor.act(known, target)).message };
+    if (action === "stop") await daemon.stop(target);
+    else if (action === "start") await daemon.start(target);
+    else throw new UsageError(`there is no action "${action}"; use ${Object.keys(ACTIONS).join(", ")}, stop or start`);
+    return { command, message: `${action === "stop" ? "stopped" : "started"} ${target}` };
+  };
+
+  const fault = async (request: FaultRequest): Promise<ActionReply> => {
+    const { action, targets, oneWay = false, lossPercent = 0, delayMs = 0, durationMs } = request;
+    if (!Array.isArray(targets)) throw new UsageError("say what to break");
+    const { effect } = await actor.break({ action, targets, oneWay, lossPercent, delayMs, durationMs, owner: OWNER });
+    const amount = { loss: `--percent ${lossPercent}`, delay: `--by ${delayMs}ms`, "slow-disk": `--by ${delayMs}ms` }[action as string];
+    const options = [oneWay && "--one-way", amount].filter(Boolean).join(" ");
+    return { command: spelled("chaos inject", action, ...targets, options, `--for ${Math.round(durationMs / 1000)}s`), message: effect };
+  };
+
+  return {
+    // The answers check what they use of the request.
+    "POST act": (_query, body) => act(body as ActionRequest),
+    "POST faults": (_query, body) => fault(body as FaultRequest),
+    "DELETE faults": async (_query, _body, id): Promise<ActionReply> => {
+      const { leases, healAll } = daemon.faults;
+      const { faults, causes, problems } = id ? { faults: await leases.heal([id]), causes: [], problems: [] } : await healAll();
+      const done = [...faults.map(({ effect }) => effect), ...causes, ...problems];
+      return { command: spelled("chaos stop", id || "--all"), message: done.join("; ") || "no faults" };
+    },
+  };
+}

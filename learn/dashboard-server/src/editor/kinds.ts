@@ -1,0 +1,35 @@
+import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { ObjectKind } from "@flotilla/recording";
+
+const nameOf = (type: ResourceType<unknown>): string => `${apiVersionOf(type)}/${type.resource}`;
+/** "deployments.apps", as kubectl writes it. */
+export const resourceOf = ({ resource, group }: ResourceType<unknown>): string => [resource, group].filter(Boolean).join(".");
+
+/** The kinds whose objects can be listed, each in the version that its group prefers. */
+export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
+  const kinds = new Map<string, ObjectKind>();
+  for (const type of served) {
+    const { kind, group, namespaced, verbs } = type;
+    if (kinds.has(resourceOf(type)) || !verbs.includes("list") || !verbs.includes("get")) continue;
+    kinds.set(resourceOf(type), { type: nameOf(type), kind, group, namespaced });
+  }
+  return [...kinds.values()].sort((a, b) => (a.kind < b.kind ? -1 : 1));
+}
+
+/** Reads "apps/v1/deployments". @throws UsageError */
+export function typeNamed(text: string): ResourceType<unknown> {
+  const [resource, version, group = "", ...rest] = text.split("/").reverse();
+  const isName = (part: string) => /^[a-z0-9.-]+$/.test(part);
+  if (!resource || !version || rest.length > 0 || ![resource, version, group || "core"].every(isName))
+    throw new UsageError(`type=${text}: write it as apps/v1/deployments`);
+  return { group, version, resource, kind: "", namespaced: true };
+}
+
+/** Returns the resource of an object, as its apiVersion and kind say. @throws UsageError with kubectl's message if there is none */
+export function typeOf({ apiVersion, kind }: KubeObject, served: readonly ServedKind[]): ResourceType<unknown> {
+  const found = served.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion && type.verbs.includes("get"));
+  if (!found) throw new UsageError(`no matches for kind "${kind}" in version "${apiVersion}"`);
+  return found;
+}

@@ -1,0 +1,79 @@
+import { isApiError, type KubeObject, type Table } from "@flotilla/api";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { ActionReply, EditRequest, ObjectList, Outcome, Problem } from "@flotilla/recording";
+import type { Answer } from "../http/handler.ts";
+import type { ApiServer } from "./api-server.ts";
+import { apply } from "./apply.ts";
+import { ChangedMeanwhile, edit, withoutManagers } from "./edit.ts";
+import { listedKinds, typeNamed } from "./kinds.ts";
+import { withoutValues } from "./secrets.ts";
+import { readYaml, writeYaml } from "./yaml-text.ts";
+
+const AS_TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
+const ROWS_MAX = 500;
+
+/** Any object of the cluster, to list, read, edit and make. The API server answers, so its rules and errors apply. @param connect connects for the time of some work */
+export function editorAnswers(connect: <T>(work: (api: ApiServer) => Promise<T>) => Promise<T>): Record<string, Answer> {
+  const ask = async <T>(work: (api: ApiServer) => Promise<T>): Promise<Outcome<T>> => {
+    try {
+      return { done: await connect(work) };
+    } catch (error) {
+      return { problem: problemOf(error) };
+    }
+  };
+  return {
+    "GET kinds": () => ask(async (api) => listedKinds(await api.kinds())),
+    "GET list": (query) =>
+      ask(async (api) => {
+        const at = { namespace: query.get("namespace") ?? undefined };
+        return listOf(await api.get<Table>(typeNamed(query.get("type") ?? ""), at, { accept: AS_TABLE, limit: ROWS_MAX }));
+      }),
+    "GET yaml": (query) =>
+      ask(async (api) => {
+        const name = query.get("name");
+        if (!name) throw new UsageError("say which object: name=NAME");
+        const object = await api.get(typeNamed(query.get("type") ?? ""), { namespace: query.get("namespace") ?? undefined, name });
+        return writeYaml(withoutManagers(query.get("values") === "true" ? object : withoutValues(object)));
+      }),
+    "POST edit": (_query, body) => {
+      const { before, text } = body as EditRequest;
+      return ask(async (api): Promise<ActionReply> => edit(api, onlyOne(before), onlyOne(text)));
+    },
+    "POST apply": (_query, body) =>
+      ask(async (api): Promise<ActionReply> => {
+        const message = await apply(api, readYaml(String((body as { text: string }).text)));
+        return { command: "kubectl apply --server-side -f FILE", message };
+      }),
+  };
+}
+
+function onlyOne(text: string): KubeObject {
+  const [object, ...others] = readYaml(String(text));
+  if (others.length > 0) throw new UsageError("this text must contain one object");
+  return object!;
+}
+
+function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
+  const columns = columnDefinitions ?? [];
+  const shown = columns.flatMap(({ priority }, at) => (priority ? [] : [at]));
+  return {
+    columns: shown.map((at) => columns[at]!.name),
+    rows: (rows ?? []).map(({ cells, object }) => {
+      const { namespace, name } = (object as KubeObject).metadata;
+      return { ...(namespace && { namespace }), name: name!, cells: shown.map((at) => String(cells[at] ?? "")) };
+    }),
+    more: Boolean(metadata["continue"]),
+  };
+}
+
+/** @throws the error if neither the user nor the API server is the reason for it */
+function problemOf(error: unknown): Problem {
+  if (error instanceof UsageError) return { message: error.message };
+  if (error instanceof ChangedMeanwhile) {
+    const { message, causes, theirs, merged } = error;
+    return { message, causes, merged: { before: writeYaml(theirs), text: writeYaml(merged) } };
+  }
+  if (!isApiError(error)) throw error;
+  const causes = error.status.details?.causes?.map(({ field = "", message = "" }) => ({ field, message }));
+  return { message: error.message, ...(causes && { causes }) };
+}

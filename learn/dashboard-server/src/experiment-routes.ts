@@ -1,0 +1,123 @@
+import { spawn } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { type Clock, rfc3339 } from "@flotilla/base";
+import type { Install, Layout } from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { run } from "@flotilla/process/command.ts";
+import { signal } from "@flotilla/process/proc.ts";
+import { readRunning } from "@flotilla/process/running-notes.ts";
+import type { ActionReply, ExperimentFile, ExperimentReport, ExperimentRequest, ExperimentRun } from "@flotilla/recording";
+import { parse } from "yaml";
+import { hostEnvironment, ownCommand } from "./cli-wrapper.ts";
+import type { Spell } from "./command-routes.ts";
+import { type Answer, HtmlPage, NotHere } from "./http/handler.ts";
+
+/** The page shows the end of a longer text. */
+const TEXT_MAX = 200_000;
+
+type Running = NonNullable<ExperimentRun["running"]>;
+interface ExperimentText {
+  kind?: string;
+  metadata?: { name?: string };
+  spec?: { description?: string };
+}
+
+export interface ExperimentPorts {
+  clock: Clock;
+  layout: Layout;
+  install: Install;
+  spell: Spell;
+}
+
+/**
+ * Experiments that break the cluster and judge how it recovers. `flotilla chaos` conducts them, so that the page and the command line do
+ * the same, and each shows what the other has started.
+ */
+export function experimentAnswers({ clock, layout, install, spell }: ExperimentPorts): Record<string, Answer> {
+  const examples = join(install.dist, "../examples/chaos");
+  const notes = join(layout.run, "experiments");
+  const running = () => readRunning<Running>(notes);
+  /** An experiment that was just started, and whose process hasn't yet written the file by which `running` finds it. */
+  let starting: Running | undefined;
+  const flotilla = () => ({ command: ownCommand(layout, install), env: hostEnvironment(layout, install) });
+
+  const fileOf = (request: ExperimentRequest): string => {
+    if ("file" in request) {
+      const file = join(examples, basename(String(request.file)));
+      if (!existsSync(file)) throw new UsageError(`there is no experiment "${request.file}"`);
+      return file;
+    }
+    const name = readExperiment(String(request.text)).metadata?.name ?? "";
+    // The name becomes that of a file.
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new UsageError("the experiment needs a metadata.name of lower-case letters and digits");
+    const folder = join(layout.state, "experiments");
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, `${name}.yaml`), request.text);
+    return join(folder, `${name}.yaml`);
+  };
+
+  return {
+    "GET experiments": async (): Promise<ExperimentFile[]> => {
+      const files = existsSync(examples) ? readdirSync(examples).filter((file) => file.endsWith(".yaml")) : [];
+      return files.map((file) => {
+        const { metadata, spec } = readExperiment(readFileSync(join(examples, file), "utf8"));
+        return { file, name: metadata?.name ?? file, description: spec?.description ?? "" };
+      });
+    },
+    "GET experiment": async (): Promise<ExperimentRun> => {
+      const [first] = running();
+      if (first) starting = undefined;
+      if (starting) return { running: starting, text: "" };
+      const log = join(notes, "last.log");
+      const text = existsSync(log) ? readFileSync(log, "utf8").slice(-TEXT_MAX) : "";
+      return { ...(first && { running: { experiment: first.experiment, since: first.since } }), text };
+    },
+    "POST experiment": async (_query, body): Promise<ActionReply> => {
+      const other = running()[0] ?? starting;
+      if (other) throw new UsageError(`the experiment ${other.experiment} runs already`);
+      const file = fileOf(body as ExperimentRequest);
+      const { command, env } = flotilla();
+      // The experiment goes on if flotillad ends. The next flotillad finds it by the file in `notes`.
+      const child = spawn(command, ["chaos", "run", file], { env, stdio: "ignore", detached: true });
+      await new Promise<void>((resolve, reject) => child.once("spawn", resolve).once("error", reject));
+      starting = { experiment: basename(file, ".yaml"), since: rfc3339(clock.now()) };
+      child.once("exit", () => (starting = undefined)).unref();
+      return {
+        command: spell("chaos", "run", "file" in (body as object) ? `examples/chaos/${basename(file)}` : file),
+        message: `started ${basename(file, ".yaml")}`,
+      };
+    },
+    "DELETE experiment": async (): Promise<ActionReply> => {
+      const found = running();
+      for (const note of found) signal(note.process, "SIGINT");
+      return {
+        command: "Ctrl+C",
+        message: found.map(({ experiment }) => `${experiment} heals its faults and ends`).join(", ") || "no experiment runs",
+      };
+    },
+    "GET reports": async (): Promise<ExperimentReport[]> => {
+      const { command, env } = flotilla();
+      const reports = JSON.parse(await run([command, "chaos", "report", "-o", "json"], { env })) as ExperimentReport[];
+      return reports.map((report) => ({ ...report, page: basename(report.page) })).reverse();
+    },
+    "GET report": async (query) => {
+      const page = query.get("page") ?? "";
+      const file = join(dirname(layout.state), ".reports", basename(page));
+      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file)) throw new NotHere(`there is no report "${page}"`);
+      return new HtmlPage(readFileSync(file, "utf8"));
+    },
+  };
+}
+
+/** @throws UsageError */
+function readExperiment(text: string): ExperimentText {
+  let found: ExperimentText | null;
+  try {
+    found = parse(text) as ExperimentText | null;
+  } catch (error) {
+    throw new UsageError((error as Error).message.split("\n")[0]!);
+  }
+  if (found?.kind !== "Experiment") throw new UsageError("this file is no experiment: it needs kind: Experiment");
+  return found;
+}

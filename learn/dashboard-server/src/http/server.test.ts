@@ -1,0 +1,178 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import http from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { silentLogger } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { type Frame, LiveTable } from "@flotilla/recording";
+import { FakeClock } from "@flotilla/testing/sim/clock.ts";
+import { WebSocket } from "ws";
+import { Access } from "./auth.ts";
+import { PageServer } from "./server.ts";
+import { FrameStream } from "./stream.ts";
+
+const TOKEN = "the-token";
+const folder = mkdtempSync(join(tmpdir(), "flotilla-page-"));
+const access = new Access(TOKEN);
+const clock = new FakeClock();
+const live = new LiveTable(() => {});
+const stream = new FrameStream(clock, live);
+const server = new PageServer(
+  {
+    access,
+    assets: folder,
+    answers: {
+      "GET table": async (query) => ({ at: query.get("at") }),
+      "POST act": async (_query, body) => {
+        throw new UsageError(`no ${JSON.stringify(body)}`);
+      },
+    },
+    sockets: { stream: (socket) => stream.add(socket) },
+  },
+  silentLogger,
+);
+let port = 0;
+
+before(async () => {
+  port = await server.listen(17_070);
+  mkdirSync(join(folder, "assets"));
+  writeFileSync(join(folder, "index.html"), "<p>plain</p>");
+  writeFileSync(join(folder, "assets/a-1.js"), "plain");
+  writeFileSync(join(folder, "assets/a-1.js.br"), "small");
+  writeFileSync(join(folder, "secret"), "secret");
+});
+after(() => {
+  server.close();
+  rmSync(folder, { recursive: true });
+});
+
+interface Reply {
+  code: number;
+  headers: http.IncomingHttpHeaders;
+  body: string;
+}
+/** fetch() can't set the headers Host and Origin. */
+function ask(path: string, headers: http.OutgoingHttpHeaders = {}, method = "GET", body = ""): Promise<Reply> {
+  return new Promise((resolve, reject) => {
+    const request = http.request({ host: "127.0.0.1", port, path, method, headers, agent: false }, async (response) => {
+      const chunks = await response.toArray();
+      resolve({ code: response.statusCode!, headers: response.headers, body: Buffer.concat(chunks).toString() });
+    });
+    request.on("error", reject);
+    request.end(method === "GET" ? undefined : body);
+  });
+}
+async function cookie(): Promise<string> {
+  const { headers } = await ask(`/?token=${TOKEN}`);
+  return headers["set-cookie"]![0]!.split(";")[0]!;
+}
+
+test("the link with the token sets a cookie for a secret path and leads there", async () => {
+  const { code, headers } = await ask(`/?token=${TOKEN}`);
+  assert.equal(code, 200);
+  assert.equal(headers["refresh"], `0; url=${access.path}`);
+  assert.equal(headers.location, access.path);
+  assert.match(headers["set-cookie"]![0]!, new RegExp(`^flotilla=[\\w-]{43}; Path=${access.path}; HttpOnly; SameSite=Strict$`));
+  assert.match(String(headers["content-security-policy"]), /default-src 'none'.*frame-ancestors 'none'/);
+  const page = await ask(access.path, { cookie: await cookie() });
+  assert.deepEqual([page.code, page.body], [200, "<p>plain</p>"]);
+});
+
+test("a ticket opens the page only once", async () => {
+  access.admitOnce("ticket");
+  assert.equal((await ask("/?token=ticket")).code, 200);
+  assert.equal((await ask("/?token=ticket")).code, 401);
+});
+
+test("nobody gets anything without the token, from other sites, or by another name of this host", async () => {
+  const mine = { cookie: await cookie() };
+  const own = `http://127.0.0.1:${port}`;
+  const table: [number, string, http.OutgoingHttpHeaders, string?][] = [
+    [401, "/", {}],
+    [401, "/?token=wrong", {}],
+    [401, "/?token=", {}],
+    [401, `${access.path}table`, {}],
+    [401, `${access.path}table`, { cookie: "flotilla=wrong" }],
+    [401, "/table", mine],
+    [401, "//", {}],
+    [401, "//", { connection: "upgrade", upgrade: "websocket", origin: own }],
+    [200, `${access.path}table`, mine],
+    [200, `${access.path}table`, { ...mine, origin: own }],
+    [200, `${access.path}table`, { ...mine, host: `localhost:${port}` }],
+    [403, `${access.path}table`, { ...mine, host: `evil.example:${port}` }],
+    [403, `/?token=${TOKEN}`, { host: `evil.example:${port}` }],
+    [403, `${access.path}table`, { ...mine, origin: "http://127.0.0.1:30080" }],
+    [403, `${access.path}act`, mine, "POST"],
+    [403, `${access.path}act`, { ...mine, origin: "http://127.0.0.1:30080" }, "POST"],
+    [400, `${access.path}act`, { ...mine, origin: own }, "POST"],
+  ];
+  for (const [code, path, headers, method] of table) {
+    assert.equal((await ask(path, headers, method, "{}")).code, code, `${method ?? "GET"} ${path} ${JSON.stringify(headers)}`);
+  }
+});
+
+test("a proxy can lead to the page at one more name", () => {
+  const behindProxy = new Access(TOKEN, "https://cluster.example.com");
+  const codeFor = (headers: http.IncomingHttpHeaders, method = "POST") =>
+    behindProxy.foreign({ headers, method } as http.IncomingMessage)?.code;
+  const host = "cluster.example.com";
+  assert.equal(codeFor({ host }, "GET"), undefined);
+  assert.equal(codeFor({ host, origin: "https://cluster.example.com" }), undefined);
+  assert.equal(codeFor({ host, origin: "http://cluster.example.com" }), 403);
+  assert.equal(codeFor({ host, origin: "https://evil.example" }), 403);
+  assert.equal(codeFor({ host: "127.0.0.1:7069", origin: "http://127.0.0.1:7069" }), undefined);
+  assert.equal(codeFor({ host: "evil.example" }, "GET"), 403);
+});
+
+test("files of the bundle are sent compressed, and no others", async () => {
+  const mine = { cookie: await cookie() };
+  const small = await ask(`${access.path}assets/a-1.js`, { ...mine, "accept-encoding": "gzip, br" });
+  assert.deepEqual([small.body, small.headers["content-encoding"]], ["small", "br"]);
+  assert.equal((await ask(`${access.path}assets/a-1.js`, mine)).body, "plain");
+  for (const name of ["secret", "assets/../secret", "assets/%2e%2e/secret", "assets/none.js"])
+    assert.equal((await ask(access.path + name, mine)).code, 404, name);
+});
+
+test("an error of an answer has a message for the user", async () => {
+  const reply = await ask(`${access.path}act`, { cookie: await cookie(), origin: `http://127.0.0.1:${port}` }, "POST", '{"a":1}');
+  assert.deepEqual([reply.code, JSON.parse(reply.body)], [400, { message: 'no {"a":1}' }]);
+});
+
+test("a WebSocket gets the whole table first, and others are refused", async () => {
+  const url = `ws://127.0.0.1:${port}${access.path}stream`;
+  const refused = async (headers: Record<string, string>) => {
+    const socket = new WebSocket(url, { headers });
+    socket.on("error", () => {});
+    return new Promise((resolve) => socket.on("unexpected-response", (_request, response) => resolve(response.statusCode)));
+  };
+  const origin = `http://127.0.0.1:${port}`;
+  assert.equal(await refused({ origin }), 401);
+  assert.equal(await refused({ cookie: await cookie(), origin: "http://evil.example" }), 403);
+  assert.equal(await refused({ cookie: await cookie() }), 403);
+
+  live.set("leader/kube-scheduler", { machine: "cp1", transitions: 0 });
+  live.take(0);
+  const socket = new WebSocket(url, { headers: { cookie: await cookie(), origin } });
+  const frames: Frame[] = [];
+  const received = (count: number) =>
+    new Promise<void>((resolve) => {
+      const look = () => frames.length >= count && resolve();
+      socket.on("message", look);
+      look();
+    });
+  socket.on("message", (data) => frames.push(JSON.parse(String(data))));
+  await received(1);
+  live.set("leader/kube-scheduler", { machine: "cp2", transitions: 1 });
+  stream.send(live.take(1)!);
+  await received(2);
+  socket.close();
+  assert.deepEqual(
+    frames.map(({ full, entries }) => [full, entries["leader/kube-scheduler"]]),
+    [
+      [true, { machine: "cp1", transitions: 0 }],
+      [undefined, { machine: "cp2", transitions: 1 }],
+    ],
+  );
+});

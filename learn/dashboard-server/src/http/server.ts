@@ -1,0 +1,152 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { Duplex } from "node:stream";
+import { answerPings, ConnectionLimiter, type Logger } from "@flotilla/base";
+import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
+import { listenOnFreePort } from "@flotilla/process/free-port.ts";
+import { type WebSocket, WebSocketServer } from "ws";
+import { sendAsset } from "./assets.ts";
+import { type Access, splitTarget } from "./auth.ts";
+import { type Answer, HtmlPage, NotHere } from "./handler.ts";
+
+const BODY_BYTES_MAX = 1024 * 1024;
+/** The largest message of a browser: text that is pasted into a terminal. */
+const MESSAGE_BYTES_MAX = 1024 * 1024;
+
+const SECURITY = {
+  "content-security-policy": [
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'",
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  ].join("; "),
+  "cross-origin-opener-policy": "same-origin",
+  "cross-origin-resource-policy": "same-origin",
+  "referrer-policy": "no-referrer",
+  "x-content-type-options": "nosniff",
+  "x-frame-options": "DENY",
+};
+
+export interface PageParts {
+  access: Access;
+  /** Folder of the page's bundle. */
+  assets: string;
+  /** By method and first part of the path: "GET history", "DELETE faults". */
+  answers: Record<string, Answer>;
+  /** By path. */
+  sockets: Record<string, (socket: WebSocket, query: URLSearchParams) => void>;
+}
+
+/** Serves the live page on this host. `Access` checks every request before anything else happens. */
+export class PageServer {
+  private readonly parts: PageParts;
+  private readonly log: Logger;
+  private readonly host: string;
+  private readonly server: Server;
+  private readonly connections: ConnectionLimiter;
+  private readonly webSockets = new WebSocketServer({
+    noServer: true,
+    autoPong: false,
+    perMessageDeflate: false,
+    maxPayload: MESSAGE_BYTES_MAX,
+  });
+
+  constructor(parts: PageParts, log: Logger, host = "127.0.0.1") {
+    this.host = host;
+    this.parts = parts;
+    this.log = log;
+    this.server = createServer((request, response) => {
+      this.serve(request, response).catch((error) => this.fail(response, error));
+    });
+    this.connections = new ConnectionLimiter(this.server);
+    this.server.on("upgrade", (request, socket, head) => this.upgrade(request, socket, head));
+  }
+
+  /** Listens on the first free port from `wanted` on, and returns it. */
+  listen(wanted: number): Promise<number> {
+    return listenOnFreePort(this.server, this.host, wanted);
+  }
+
+  close(): void {
+    for (const socket of this.webSockets.clients) socket.terminate();
+    this.server.close();
+    this.server.closeAllConnections();
+  }
+
+  private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    for (const [name, value] of Object.entries(SECURITY)) response.setHeader(name, value);
+    const { access, assets, answers } = this.parts;
+    const foreign = access.foreign(request);
+    const entrance = foreign ? undefined : access.enter(request);
+    if (entrance) return void response.writeHead(200, entrance).end();
+    // Browsers ask for this icon as soon as they have opened the link, when they have no cookie yet.
+    if (!foreign && request.url === "/favicon.ico") return void response.writeHead(204).end();
+    const refusal = foreign ?? access.refusal(request);
+    if (refusal) return text(response, refusal.code, refusal.message);
+    this.connections.markAuthenticated(request.socket);
+
+    const { method = "GET" } = request;
+    const { path, query } = this.target(request);
+    const [first = "", ...rest] = path.split("/");
+    const answer = answers[`${method} ${first}`];
+    if (answer) {
+      const found = await answer(query, method === "POST" ? await readJson(request) : undefined, rest.join("/"));
+      response.setHeader("cache-control", "no-store");
+      if (typeof found === "string") return text(response, 200, found);
+      if (found instanceof HtmlPage) return void response.writeHead(200, found.headers()).end(found.html);
+      response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(found));
+      return;
+    }
+    const isRead = method === "GET" || method === "HEAD";
+    if (isRead && (await sendAsset(assets, path || "index.html", request, response))) return;
+    throw new NotHere(`there is no ${method} /${path}`);
+  }
+
+  private upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    socket.on("error", () => {});
+    const refusal = this.parts.access.refusal(request);
+    const { path, query } = this.target(request);
+    const accept = this.parts.sockets[path];
+    if (refusal || !accept) {
+      const [code, message] = refusal ? [refusal.code, refusal.message] : [404, "there is no such WebSocket\n"];
+      return void socket.end(
+        `HTTP/1.1 ${code} Refused\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(message)}\r\n\r\n${message}`,
+      );
+    }
+    this.connections.markAuthenticated(request.socket);
+    this.webSockets.handleUpgrade(request, socket, head, (connection) => {
+      answerPings(connection);
+      connection.on("error", () => {});
+      accept(connection, query);
+    });
+  }
+
+  private target(request: IncomingMessage): { path: string; query: URLSearchParams } {
+    const { path, query } = splitTarget(request);
+    return { path: path.slice(this.parts.access.path.length), query };
+  }
+
+  private fail(response: ServerResponse, error: unknown): void {
+    const code = error instanceof NotHere || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
+    if (code === 500) this.log.warn("could not answer the live page", { error });
+    if (response.headersSent) return void response.destroy();
+    response.writeHead(code, { "content-type": "application/json" }).end(JSON.stringify({ message: (error as Error).message }));
+  }
+}
+
+function text(response: ServerResponse, code: number, body: string): void {
+  response.writeHead(code, { "content-type": "text/plain; charset=utf-8" }).end(body);
+}
+
+/** @throws UsageError */
+async function readJson(request: IncomingMessage): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > BODY_BYTES_MAX) throw new UsageError("the request is too large");
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString("utf8"));
+  } catch (cause) {
+    throw new UsageError("the request is not JSON", { cause });
+  }
+}

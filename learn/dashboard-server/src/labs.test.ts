@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { EventEmitter } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { eventually } from "@flotilla/testing";
+import type { WebSocket } from "ws";
+import { followLabs } from "./labs.ts";
+
+const LIMIT_MS = 60_000;
+const folder = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
+after(() => rmSync(folder, { recursive: true }));
+const ports = {
+  layout: clusterLayout(join(folder, "test")),
+  install: { node: process.execPath, dist: join(folder, "dist"), path: "/usr/bin:/bin" },
+};
+
+/** The server's end of a WebSocket. */
+class Socket extends EventEmitter {
+  readonly sent: string[] = [];
+  closed = false;
+
+  send(text: string): void {
+    this.sent.push(text);
+  }
+
+  close(): void {
+    this.closed = true;
+  }
+}
+
+function connect(language: string, program: string): Socket {
+  mkdirSync(join(folder, "dist"), { recursive: true });
+  writeFileSync(join(folder, "dist/cli.mjs"), program);
+  const socket = new Socket();
+  followLabs(ports, socket as unknown as WebSocket, new URLSearchParams({ language }));
+  return socket;
+}
+
+test("a browser and the command exchange lines, until the browser closes the page", async () => {
+  const echo = `console.log(process.argv.slice(2).join(" ")); process.stdin.on("data", (text) => process.stdout.write(text));`;
+  const socket = connect("es", echo);
+  socket.emit("message", Buffer.from('{"wish":\n"hint"}'));
+  await eventually("both lines are there", () => socket.sent.length === 2, LIMIT_MS);
+  assert.deepEqual(socket.sent, ["--name test lab follow --language es", '{"wish": "hint"}']);
+  assert.equal(socket.closed, false);
+  socket.emit("close");
+  await eventually("the command has ended", () => socket.closed, LIMIT_MS);
+});
+
+test("the page says why the command has ended", async () => {
+  const socket = connect("en", `console.error("flotilla: no cluster"); process.exit(1);`);
+  await eventually("the command has ended", () => socket.closed, LIMIT_MS);
+  assert.deepEqual(socket.sent, ['{"problem":"flotilla: no cluster"}']);
+});

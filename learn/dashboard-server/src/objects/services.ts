@@ -1,0 +1,75 @@
+import { type EndpointSlice, EndpointSlices, type Service, Services } from "@flotilla/api";
+import { serviceHosts } from "@flotilla/cluster-spec/service-proxy/index.ts";
+import type { Key } from "@flotilla/recording";
+import type { Sources } from "../collector.ts";
+import type { ObjectView } from "./view.ts";
+
+const SERVICE_LABEL = "kubernetes.io/service-name";
+
+interface Known {
+  service?: { type: string; address: string; hosts: string[] };
+  /** The ready pods in each EndpointSlice of the Service. */
+  slices: Map<string, Key<"pod">[]>;
+  endpoints: Key<"pod">[];
+}
+
+/** Services and their EndpointSlices, which together make one entry. */
+export function services({ live }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
+  const known = new Map<Key<"service">, Known>();
+  const owners = new Map<string, Key<"service">>();
+  const of = (key: Key<"service">): Known => {
+    const found = known.get(key) ?? { slices: new Map(), endpoints: [] };
+    known.set(key, found);
+    return found;
+  };
+  const changed = (key: Key<"service">, at: number, isOld: boolean) => {
+    const one = of(key);
+    const before = one.endpoints;
+    one.endpoints = [...new Set([...one.slices.values()].flat())].sort();
+    const added = one.endpoints.filter((pod) => !before.includes(pod));
+    const removed = before.filter((pod) => !one.endpoints.includes(pod));
+    if (!isOld && added.length + removed.length > 0) live.report({ type: "endpoints-changed", at, service: key, added, removed });
+    if (one.service) live.set(key, { ...one.service, endpoints: one.endpoints });
+    else live.delete(key);
+    if (!one.service && one.slices.size === 0) known.delete(key);
+  };
+  return [
+    {
+      type: Services,
+      keyOf: ({ metadata: { namespace, name } }) => `service/${namespace}/${name}`,
+      set(service, at, isOld) {
+        const { metadata, spec } = service;
+        const key: Key<"service"> = `service/${metadata.namespace}/${metadata.name}`;
+        const address = spec?.externalName ?? spec?.clusterIP ?? "";
+        of(key).service = { type: spec?.type ?? "ClusterIP", address, hosts: serviceHosts(service) };
+        changed(key, at, isOld);
+      },
+      delete(namespace, name, at) {
+        const key: Key<"service"> = `service/${namespace}/${name}`;
+        delete of(key).service;
+        changed(key, at, false);
+      },
+    },
+    {
+      type: EndpointSlices,
+      set({ metadata: { namespace, name, labels }, endpoints }, at, isOld) {
+        const service = labels?.[SERVICE_LABEL];
+        if (!service) return;
+        const key: Key<"service"> = `service/${namespace}/${service}`;
+        const pods = (endpoints ?? []).flatMap(({ conditions, targetRef }): Key<"pod">[] =>
+          targetRef?.kind === "Pod" && conditions?.ready !== false ? [`pod/${targetRef.namespace}/${targetRef.name}`] : [],
+        );
+        owners.set(`${namespace}/${name}`, key);
+        of(key).slices.set(name!, pods);
+        changed(key, at, isOld);
+      },
+      delete(namespace, name, at) {
+        const key = owners.get(`${namespace}/${name}`);
+        owners.delete(`${namespace}/${name}`);
+        if (!key) return;
+        of(key).slices.delete(name);
+        changed(key, at, false);
+      },
+    },
+  ];
+}

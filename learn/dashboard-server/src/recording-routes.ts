@@ -1,0 +1,50 @@
+import type { Clock } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { type Excerpt, type LiveTable, type Recording, traceOf } from "@flotilla/recording";
+import { type Answer, HtmlPage, NotHere } from "./http/handler.ts";
+
+export interface AnswerPorts {
+  clock: Clock;
+  live: LiveTable;
+  recording: Recording;
+  /** Puts a part of the recording into a page that needs no server. Returns it as HTML. */
+  save(excerpt: Excerpt): Promise<string>;
+  /** Returns the name of the cluster. */
+  cluster(): string;
+}
+
+/** A file with more of the past than this would be slow to make and to open. */
+const FILE_MS_MAX = 3_600_000;
+
+/** What the page reads of the present and the past. */
+export function pageAnswers({ clock, live, recording, save, cluster }: AnswerPorts): Record<string, Answer> {
+  const time = (query: URLSearchParams, name: string, otherwise: number): number => {
+    const text = query.get(name);
+    const value = text === null ? otherwise : Number(text);
+    if (!Number.isFinite(value)) throw new UsageError(`${name}=${text}: use Unix milliseconds`);
+    return value;
+  };
+  return {
+    "GET history": (query) => recording.history(time(query, "from", 0), time(query, "to", clock.now())),
+    "GET table": async (query) => (query.has("at") ? recording.table(time(query, "at", 0)) : live.full(clock.now())),
+    "GET object": async (query) => {
+      const key = query.get("key") ?? "";
+      const object = await recording.object(key, time(query, "at", clock.now()));
+      if (object === undefined) throw new NotHere(`no ${key} is recorded at this time`);
+      return object;
+    },
+    "GET trace": async (query) => {
+      const id = query.get("request") ?? "";
+      const trace = await traceOf(recording, id, clock.now());
+      if (!trace) throw new NotHere(`no request with the audit ID ${id} is recorded`);
+      return trace;
+    },
+    "GET file": async (query) => {
+      const to = Math.min(time(query, "to", clock.now()), clock.now());
+      const from = time(query, "from", to - FILE_MS_MAX);
+      if (to - from > FILE_MS_MAX) throw new UsageError("a file has at most one hour");
+      const name = `${cluster()}-${new Date(to).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
+      return new HtmlPage(await save(await recording.excerpt(from, to)), name);
+    },
+  };
+}

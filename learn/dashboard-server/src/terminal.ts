@@ -1,0 +1,87 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { existsSync } from "node:fs";
+import { userInfo } from "node:os";
+import type { Clock } from "@flotilla/base";
+import type { Install, Layout } from "@flotilla/cluster-spec";
+import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
+import type { EnterReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { WebSocket } from "ws";
+import { hostEnvironment } from "./cli-wrapper.ts";
+
+/** A browser that hasn't read this much is slow. The program in the terminal then waits. */
+const UNREAD_BYTES_MAX = 1024 * 1024;
+const SIZE_MAX = 1000;
+/** The best shell that the image has. */
+const POD_SHELL = "command -v bash >/dev/null && exec bash; exec sh";
+
+interface Command {
+  argv: string[];
+  cwd: string;
+  env: Record<string, string>;
+}
+
+export interface TerminalPorts {
+  clock: Clock;
+  daemon: { enter(node: string): EnterReply };
+  layout: Layout;
+  install: Install;
+}
+
+/** Connects a browser with a shell of the user who started the cluster: on this host, in a machine, or in a pod. */
+export function openTerminal(ports: TerminalPorts, socket: WebSocket, query: URLSearchParams): void {
+  let child: ChildProcess;
+  try {
+    const { argv, cwd, env } = commandOf(ports, query);
+    const [program, ...args] = inTerminal(argv);
+    child = spawn(program!, args, { cwd, env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" }, stdio: "pipe" });
+  } catch (error) {
+    socket.send(Buffer.from(`${(error as Error).message}\r\n`));
+    return socket.close();
+  }
+  const resize = (columns: number, rows: number) => {
+    const isSize = [columns, rows].every((value) => Number.isInteger(value) && value > 0 && value <= SIZE_MAX);
+    if (isSize && child.pid) void resizeTerminal(ports.clock, child.pid, columns, rows);
+  };
+  const show = (data: Buffer) => {
+    socket.send(data, () => socket.bufferedAmount <= UNREAD_BYTES_MAX && child.stdout?.resume());
+    if (socket.bufferedAmount > UNREAD_BYTES_MAX) child.stdout?.pause();
+  };
+  child.stdout?.on("data", show);
+  child.stderr?.on("data", show);
+  child.stdin?.on("error", () => {}); // the shell has ended
+  child.on("error", (error) => show(Buffer.from(`${error.message}\r\n`)));
+  child.on("close", () => socket.close());
+  socket.on("close", () => child.kill("SIGHUP"));
+  socket.on("message", (data: Buffer, isBinary) => {
+    if (isBinary) return void child.stdin?.write(data);
+    const size = parseSize(data.toString("utf8"));
+    if (size) resize(size.columns, size.rows);
+  });
+  resize(Number(query.get("columns")), Number(query.get("rows")));
+}
+
+function parseSize(text: string): { columns: number; rows: number } | undefined {
+  try {
+    return JSON.parse(text) as { columns: number; rows: number };
+  } catch {
+    return undefined; // not from our page
+  }
+}
+
+/** @throws UsageError if the machine doesn't exist or doesn't run */
+function commandOf({ daemon, layout, install }: TerminalPorts, query: URLSearchParams): Command {
+  const { homedir, shell } = userInfo();
+  const host = hostEnvironment(layout, install);
+  const [machine, pod, container] = ["machine", "pod", "container"].map((name) => query.get(name));
+  if (machine) {
+    const { argv, shell, env, workdir } = daemon.enter(machine);
+    return { argv: [...argv, shell], cwd: workdir, env: { ...env, HOME: homedir, PATH: install.path } };
+  }
+  if (pod) {
+    const [namespace = "", name = ""] = pod.split("/");
+    const of = container ? [`--container=${container}`] : [];
+    const argv = ["kubectl", "exec", "-it", `--namespace=${namespace}`, ...of, `pod/${name}`, "--", "sh", "-c", POD_SHELL];
+    return { argv, cwd: homedir, env: host };
+  }
+  return { argv: [shell && existsSync(shell) ? shell : "/bin/sh"], cwd: homedir, env: host };
+}

@@ -1,0 +1,53 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ConfigMaps, type CustomResourceDefinition, CustomResourceDefinitions, RoleBindings, StorageClasses } from "@flotilla/api";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { FakeClock } from "@flotilla/testing";
+import { parse } from "yaml";
+import { DEFAULT_NETWORK } from "../network.ts";
+import { type ClusterSpec, plainMachines } from "../spec.ts";
+import { applyAddons } from "./apply.ts";
+
+const apply = (api: FakeApiClient, clock: FakeClock) => {
+  const spec = { name: "c", loadBalancer: "172.30.0.1", machines: plainMachines(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
+  const image = (name: string) => `i/${name}`;
+  const facts = { spec, machines: "/m", image, dnsReplicas: 1, installFolders: ["/i"], upstreamDns: "172.30.0.1:53" };
+  return applyAddons(api, clock, facts, { kubeconfig: "k", config: "c" });
+};
+
+test("definitions of the Gateway API that users have installed before are left alone", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const theirs = { metadata: { name: "gateways.gateway.networking.k8s.io" }, spec: { group: "theirs" } };
+  api.seed(CustomResourceDefinitions, theirs as unknown as CustomResourceDefinition);
+  for (const _ of ["first", "second"]) assert.deepEqual(await apply(api, clock), []);
+  const groups = api.all(CustomResourceDefinitions).map(({ spec }) => spec.group);
+  assert.deepEqual([groups.length, groups.filter((group) => group === "theirs").length], [5, 1]);
+});
+
+test("a new cluster has a default StorageClass, which stays away once it was deleted", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  await apply(api, clock);
+  const [standard] = api.all(StorageClasses);
+  assert.equal(standard?.metadata.name, "standard");
+  assert.equal(standard?.parameters?.["nodePath"], "/m/$(NODE_NAME)/var/lib/volumes");
+  await api.delete(StorageClasses, "standard");
+  await apply(api, clock);
+  assert.deepEqual(api.all(StorageClasses), []);
+});
+
+test("kubeadm's ConfigMap tells the cluster's ranges, and everybody may read cluster-info", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  await apply(api, clock);
+  const map = await api.get(ConfigMaps, "kubeadm-config", { namespace: "kube-system" });
+  const { networking, controlPlaneEndpoint } = parse(map.data!["ClusterConfiguration"]!);
+  assert.deepEqual([networking.podSubnet, networking.serviceSubnet], [DEFAULT_NETWORK.podSubnet, DEFAULT_NETWORK.serviceSubnet]);
+  assert.equal(controlPlaneEndpoint, "172.30.0.1:6443");
+  const binding = await api.get(RoleBindings, "kubeadm:bootstrap-signer-clusterinfo", { namespace: "kube-public" });
+  assert.deepEqual(
+    binding.subjects?.map(({ name }) => name),
+    ["system:anonymous"],
+  );
+});

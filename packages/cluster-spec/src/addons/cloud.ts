@@ -1,0 +1,88 @@
+import { dirname, join } from "node:path";
+import type { CSIDriver, DaemonSet, Deployment, StorageClass } from "@flotilla/api";
+import { urlHost } from "@flotilla/base";
+import { apiServiceAddress } from "../spec.ts";
+import { sameFolders } from "./host-path-mounts.ts";
+import { networkDaemon } from "./network-daemonset.ts";
+import type { AddonFacts } from "./objects.ts";
+
+/** The name under which the CSI driver (extras/cloud/csi) registers. */
+const DISK_DRIVER = "disk.flotilla.dev";
+
+/** Lets the pods of every machine use volumes of the cloud. */
+export const cloudDisk = ({ machines, image }: AddonFacts): DaemonSet =>
+  networkDaemon(
+    "cloud-disk",
+    {},
+    {
+      name: "cloud-disk",
+      image: image("cloud-disk"),
+      args: [
+        "--node-name=$(NODE_NAME)",
+        `--machine-root=${machines}/$(NODE_NAME)`,
+        `--kubelet-dir=${machines}/$(NODE_NAME)/var/lib/kubelet`,
+      ],
+      resources: { requests: { cpu: "10m" } },
+    },
+  );
+
+export const diskDriver: CSIDriver = {
+  metadata: { name: DISK_DRIVER },
+  spec: { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: "File" },
+};
+
+/** The volumes of this class outlive their node, unlike those of the default class. */
+export const diskClass: StorageClass = {
+  metadata: { name: "cloud-disk" },
+  provisioner: DISK_DRIVER,
+  reclaimPolicy: "Delete",
+  volumeBindingMode: "WaitForFirstConsumer",
+};
+
+const AUTOSCALER = "cluster-autoscaler";
+const metadata = { name: AUTOSCALER, namespace: "kube-system", labels: { "k8s-app": AUTOSCALER } };
+
+export const autoscalerAccount = { metadata };
+
+/** Adds and removes instances of the cloud. Upstream's cluster-autoscaler can take its place, with the same `--cloud-config`. */
+export function autoscaler({ machines, installFolders, image, spec }: AddonFacts): Deployment {
+  const credentials = join(dirname(machines), "cloud/autoscaler");
+  const { volumes, volumeMounts } = sameFolders([...installFolders, credentials]);
+  const quick = ["--scan-interval=2s", "--scale-down-unneeded-time=1m", "--scale-down-delay-after-add=1m"];
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec: {
+      replicas: 1,
+      selector: { matchLabels: metadata.labels },
+      template: {
+        metadata: { labels: metadata.labels },
+        spec: {
+          serviceAccountName: AUTOSCALER,
+          priorityClassName: "system-cluster-critical",
+          runtimeClassName: "process",
+          // On a control plane it doesn't keep a node of a node group.
+          nodeSelector: { "node-role.kubernetes.io/control-plane": "" },
+          tolerations: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }],
+          volumes,
+          containers: [
+            {
+              name: AUTOSCALER,
+              image: image(AUTOSCALER),
+              args: [
+                "--cloud-provider=externalgrpc",
+                `--cloud-config=${join(credentials, "cloud-config.yaml")}`,
+                `--kubernetes=https://${urlHost(apiServiceAddress(spec))}`,
+                ...(spec.failover === "fast" ? quick : []),
+              ],
+              volumeMounts,
+              resources: { requests: { cpu: "10m", memory: "60Mi" } },
+              livenessProbe: { httpGet: { path: "/health-check", port: 8085 }, initialDelaySeconds: 30, timeoutSeconds: 5 },
+            },
+          ],
+        },
+      },
+    },
+  } as Deployment;
+}

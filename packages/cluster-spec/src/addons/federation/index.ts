@@ -1,0 +1,1 @@
+export { ClusterTaintPolicies, failoverPolicy, federationApi } from "./definitions.ts";

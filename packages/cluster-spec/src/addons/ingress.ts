@@ -1,0 +1,105 @@
+import { type Deployment, OWN_GATEWAY_CONTROLLER, OWN_INGRESS_CONTROLLER, resourceType, type Service } from "@flotilla/api";
+import { urlHost } from "@flotilla/base";
+import { isIPv6Only } from "../network.ts";
+import { apiServiceAddress } from "../spec.ts";
+import { sameFolders } from "./host-path-mounts.ts";
+import { componentRuntime } from "./multi-host.ts";
+import type { AddonFacts } from "./objects.ts";
+
+const NAMESPACE = "kube-system";
+const NAME = "ingress";
+const LABELS = { "k8s-app": NAME };
+
+/**
+ * The default IngressClass. It isn't named "nginx", because ingress-nginx must be able to create its own class of that name, and the
+ * controller of a class can't be changed. Our proxy serves the class "nginx" as long as it doesn't exist.
+ */
+export const ingressClass = {
+  apiVersion: "networking.k8s.io/v1",
+  kind: "IngressClass",
+  metadata: { name: "flotilla", annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } },
+  spec: { controller: OWN_INGRESS_CONTROLLER },
+};
+
+export const GatewayClasses = resourceType("gateway.networking.k8s.io", "v1", "gatewayclasses", "GatewayClass", false);
+
+export const gatewayClass = {
+  apiVersion: "gateway.networking.k8s.io/v1",
+  kind: "GatewayClass",
+  metadata: { name: "flotilla" },
+  spec: { controllerName: OWN_GATEWAY_CONTROLLER },
+};
+
+export const ingressServiceAccount = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: NAME, namespace: NAMESPACE } };
+
+/**
+ * The way into the cluster for clients outside of it. The proxy must see their own addresses, because its limits and lists of networks
+ * depend on them. So only the node with the proxy's pod takes connections, as with ingress-nginx.
+ */
+export const ingressService: Service = {
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: NAME, namespace: NAMESPACE, labels: LABELS },
+  spec: {
+    type: "LoadBalancer",
+    externalTrafficPolicy: "Local",
+    selector: LABELS,
+    ports: [
+      { name: "http", port: 80, targetPort: "http" },
+      { name: "https", port: 443, targetPort: "https" },
+    ],
+  },
+};
+
+/** The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway that needs it. */
+export function ingressDeployment(facts: AddonFacts): Deployment {
+  const { volumes, volumeMounts } = sameFolders(facts.installFolders, facts.spec.onHosts && "DirectoryOrCreate");
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: NAME, namespace: NAMESPACE, labels: LABELS, annotations: { "flotilla.dev/replicas-in-use": "1" } },
+    spec: {
+      replicas: 0,
+      selector: { matchLabels: LABELS },
+      template: {
+        metadata: { labels: LABELS },
+        spec: {
+          serviceAccountName: NAME,
+          priorityClassName: "system-cluster-critical",
+          ...componentRuntime(facts.spec),
+          tolerations: [
+            { key: "CriticalAddonsOnly", operator: "Exists" },
+            { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" },
+          ],
+          volumes,
+          containers: [
+            {
+              name: NAME,
+              image: facts.image(NAME),
+              args: [
+                `--apiserver-host=https://${urlHost(apiServiceAddress(facts.spec))}`,
+                `--publish-service=${NAMESPACE}/${NAME}`,
+                ...(isIPv6Only(facts.spec.network) ? ["--bind-address=::"] : []),
+              ],
+              volumeMounts,
+              resources: { requests: { cpu: "100m", memory: "90Mi" } },
+              ports: [
+                { name: "http", containerPort: 80 },
+                { name: "https", containerPort: 443 },
+              ],
+              // The first probe looks often, so that the pod is ready as soon as it can be.
+              startupProbe: { httpGet: { path: "/healthz", port: 10254 }, periodSeconds: 1, failureThreshold: 120 },
+              readinessProbe: { httpGet: { path: "/healthz", port: 10254 }, periodSeconds: 5 },
+              livenessProbe: {
+                httpGet: { path: "/healthz", port: 10254 },
+                initialDelaySeconds: 30,
+                timeoutSeconds: 5,
+                failureThreshold: 5,
+              },
+            },
+          ],
+        },
+      },
+    },
+  } as Deployment;
+}

@@ -1,0 +1,32 @@
+import type { ConfigMap } from "@flotilla/api";
+import { GIT_VERSION, joinHostPort } from "@flotilla/base";
+import { stringify } from "yaml";
+import { rangesText } from "../network.ts";
+import { type ClusterSpec, DNS_DOMAIN } from "../spec.ts";
+import { configMap } from "./objects.ts";
+
+/** Tells hosts that want to join whether packets between hosts are encrypted. It is beside kubeadm's own configuration. */
+export const POD_NETWORK = { key: "PodNetwork", encrypted: "encrypted" };
+
+/**
+ * The ConfigMap in which kubeadm keeps the configuration of a cluster. Installers of networks and other add-ons read the ranges of
+ * pods and Services there.
+ */
+export const kubeadmConfig = ({ name, loadBalancer, network, onHosts }: ClusterSpec): ConfigMap =>
+  configMap("kubeadm-config", "kube-system", {
+    ...(onHosts?.encryptPodNetwork ? { [POD_NETWORK.key]: POD_NETWORK.encrypted } : {}),
+    ClusterConfiguration: stringify({
+      apiVersion: "kubeadm.k8s.io/v1beta4",
+      certificatesDir: "/etc/kubernetes/pki",
+      clusterName: name,
+      controlPlaneEndpoint: onHosts ? onHosts.controlPlaneEndpoint || undefined : joinHostPort(loadBalancer, 6443),
+      etcd: { local: { dataDir: "/var/lib/etcd" } },
+      kind: "ClusterConfiguration",
+      kubernetesVersion: GIT_VERSION,
+      networking: {
+        dnsDomain: DNS_DOMAIN,
+        podSubnet: rangesText(network, "podSubnet"),
+        serviceSubnet: rangesText(network, "serviceSubnet"),
+      },
+    }),
+  });

@@ -1,0 +1,175 @@
+import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
+import { urlHost } from "@flotilla/base";
+import { withFlags } from "../flags.ts";
+import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
+import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress } from "../spec.ts";
+import { sameFolders } from "./host-path-mounts.ts";
+import { accountAccess, componentRuntime } from "./multi-host.ts";
+import { networkDaemon, nodeName } from "./network-daemonset.ts";
+
+const NAMESPACE = "kube-system";
+
+export interface AddonFacts {
+  /**
+   * Path of `<state>/machines`. Followed by the node's name it is the root folder of that machine. It isn't used if each machine is a
+   * host of its own (`ClusterSpec.onHosts`), since all of these have the same paths.
+   */
+  machines: string;
+  image: (component: string) => string;
+  /** Folders with the node binary and the bundles. DNS pods mount them, because their root may not show every file system of the host. */
+  installFolders: readonly string[];
+  spec: ClusterSpec;
+  dnsReplicas: number;
+  /** Address (host:port) of the DNS server for names outside of the cluster. Undefined: those in the node's resolv.conf. */
+  upstreamDns?: string;
+}
+
+export const runtimeClass = (handler: string) => ({
+  apiVersion: "node.k8s.io/v1",
+  kind: "RuntimeClass",
+  metadata: { name: handler },
+  handler,
+});
+
+export function kubeProxy(facts: AddonFacts): DaemonSet {
+  const access = facts.spec.onHosts
+    ? accountAccess("kube-proxy", facts.installFolders)
+    : { kubeconfig: `${facts.machines}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`, pod: componentRuntime(facts.spec), container: {} };
+  return networkDaemon("kube-proxy", access.pod, {
+    name: "kube-proxy",
+    image: facts.image("kube-proxy"),
+    args: withFlags(
+      [
+        `--kubeconfig=${access.kubeconfig}`,
+        "--hostname-override=$(NODE_NAME)",
+        `--service-cluster-ip-range=${rangesText(facts.spec.network, "serviceSubnet")}`,
+        `--cluster-cidr=${rangesText(facts.spec.network, "podSubnet")}`,
+        // Load balancers also check the nodes' IPv6 addresses.
+        ...(familiesOf(facts.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
+      ],
+      facts.spec.flags["kube-proxy"],
+    ),
+    ...access.container,
+    // With a request the pod isn't in the QoS class BestEffort, which gets the least CPU time on a busy machine.
+    resources: { requests: { cpu: "100m" } },
+  });
+}
+
+const DNS_LABELS = { "k8s-app": "kube-dns" };
+
+export function dnsDeployment(facts: AddonFacts): Deployment {
+  const { onHosts } = facts.spec;
+  const { volumes, volumeMounts } = onHosts
+    ? sameFolders(facts.installFolders, "DirectoryOrCreate")
+    : sameFolders([...facts.installFolders, facts.machines]);
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "kube-dns", namespace: NAMESPACE, labels: DNS_LABELS },
+    spec: {
+      replicas: facts.dnsReplicas,
+      selector: { matchLabels: DNS_LABELS },
+      strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
+      template: {
+        metadata: { labels: DNS_LABELS },
+        spec: {
+          ...(onHosts ? { serviceAccountName: "kube-dns" } : { automountServiceAccountToken: false }),
+          priorityClassName: "system-cluster-critical",
+          ...componentRuntime(facts.spec),
+          dnsPolicy: "Default",
+          tolerations: [
+            { key: "CriticalAddonsOnly", operator: "Exists" },
+            { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" },
+          ],
+          topologySpreadConstraints: [
+            {
+              maxSkew: 1,
+              // While a cluster starts, only one node may be ready. Without this, all replicas would go there and be lost with it.
+              minDomains: facts.dnsReplicas,
+              topologyKey: "kubernetes.io/hostname",
+              whenUnsatisfiable: "DoNotSchedule",
+              labelSelector: { matchLabels: DNS_LABELS },
+            },
+          ],
+          volumes,
+          containers: [
+            {
+              name: "kube-dns",
+              image: facts.image("kube-dns"),
+              args: [
+                onHosts
+                  ? `--server=https://${urlHost(apiServiceAddress(facts.spec))}`
+                  : `--kubeconfig=${facts.machines}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
+                `--domain=${DNS_DOMAIN}`,
+                ...(isIPv6Only(facts.spec.network) ? ["--bind-address=::"] : []),
+                ...(facts.upstreamDns ? [`--upstream=${facts.upstreamDns}`] : []),
+              ],
+              env: [nodeName],
+              volumeMounts,
+              resources: { requests: { cpu: "100m", memory: "70Mi" }, limits: { memory: "170Mi" } },
+              ports: [
+                { name: "dns", containerPort: 53, protocol: "UDP" },
+                { name: "dns-tcp", containerPort: 53, protocol: "TCP" },
+              ],
+              // The first probe looks often, so that the pod is ready as soon as it can be.
+              startupProbe: { httpGet: { path: "/ready", port: 8181 }, periodSeconds: 1, failureThreshold: 120 },
+              readinessProbe: { httpGet: { path: "/ready", port: 8181 }, periodSeconds: 5 },
+              livenessProbe: { httpGet: { path: "/health", port: 8080 }, initialDelaySeconds: 30, timeoutSeconds: 5, failureThreshold: 5 },
+            },
+          ],
+        },
+      },
+    },
+  } as Deployment;
+}
+
+export function dnsService(spec: ClusterSpec): Service {
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: {
+      name: "kube-dns",
+      namespace: NAMESPACE,
+      labels: { ...DNS_LABELS, "kubernetes.io/cluster-service": "true", "kubernetes.io/name": "CoreDNS" },
+      annotations: { "prometheus.io/port": "9153", "prometheus.io/scrape": "true" },
+    },
+    spec: {
+      clusterIP: dnsAddress(spec),
+      selector: DNS_LABELS,
+      ports: [
+        { name: "dns", port: 53, protocol: "UDP", targetPort: 53 },
+        { name: "dns-tcp", port: 53, protocol: "TCP", targetPort: 53 },
+      ],
+    },
+  } as Service;
+}
+
+/** The DNS configuration, where people know it from clusters with CoreDNS. The text is kubeadm's. */
+export const corefile = (): ConfigMap =>
+  configMap("coredns", NAMESPACE, {
+    Corefile: `.:53 {
+    errors
+    health {
+       lameduck 5s
+    }
+    ready
+    kubernetes ${DNS_DOMAIN} in-addr.arpa ip6.arpa {
+       pods insecure
+       fallthrough in-addr.arpa ip6.arpa
+       ttl 30
+    }
+    prometheus :9153
+    forward . /etc/resolv.conf {
+       max_concurrent 1000
+    }
+    cache 30
+    loop
+    reload
+    loadbalance
+}
+`,
+  });
+
+export function configMap(name: string, namespace: string, data: Record<string, string>): ConfigMap {
+  return { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace }, data };
+}

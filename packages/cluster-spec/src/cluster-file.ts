@@ -1,0 +1,206 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
+import { FieldErrors } from "@flotilla/api/field-error.ts";
+import { validateLabels } from "@flotilla/api/meta/validate.ts";
+import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
+import { familyOf, type IpFamily } from "@flotilla/base";
+import type { GivenNetwork } from "./choose-network.ts";
+import { type CloudDoc, cloudFrom } from "./cloud.ts";
+import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
+import { DEFAULT_NETWORK, ipv6MachineSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
+import { CLUSTER_SCHEMA } from "./schema.ts";
+import { type CloudSpec, type MachineSpec, type PortMapping, type Runtime, SpecError, withMachine } from "./spec.ts";
+
+/** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
+export interface ClusterFile {
+  name?: string;
+  runtime?: Runtime;
+  failover?: "default" | "fast";
+  apiPort?: number;
+  servicesPort?: number;
+  /** Path of upstream's etcd. */
+  etcdProgram?: string;
+  cloud?: CloudSpec;
+  network: GivenNetwork;
+  flags: ComponentFlags;
+  machines?: MachineSpec[];
+}
+
+interface Taint {
+  key: string;
+  value?: string;
+  effect: string;
+}
+
+interface NodeDoc {
+  role: MachineSpec["role"];
+  name?: string;
+  labels?: Record<string, string>;
+  taints?: Taint[];
+  extraMounts?: { hostPath: string; containerPath: string }[];
+  extraPortMappings?: { containerPort: number; hostPort: number; listenAddress?: string }[];
+  kubeletFlags?: Record<string, unknown>;
+}
+
+interface ClusterDoc {
+  name?: string;
+  runtime?: ClusterFile["runtime"];
+  failover?: ClusterFile["failover"];
+  etcdProgram?: string;
+  cloud?: CloudDoc;
+  networking?: Partial<Ranges> & { ipFamily?: GivenNetwork["ipFamily"]; apiServerPort?: number; servicesPort?: number };
+  featureGates?: Record<string, boolean>;
+  flags?: Record<string, Record<string, unknown>>;
+  nodes?: NodeDoc[];
+}
+
+const WHAT = "the cluster file";
+
+/**
+ * Reads a cluster file; relative host paths begin at `folder`.
+ * @throws SpecError with every fault, each with the path of its field
+ */
+export function parseClusterFile(text: string, folder: string, exists: (path: string) => boolean = existsSync): ClusterFile {
+  try {
+    const errors = new FieldErrors();
+    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, WHAT), { folder, exists }, errors);
+    if (!errors.empty) throw new ConfigFileError(WHAT, errors);
+    return file;
+  } catch (error) {
+    throw error instanceof ConfigFileError ? new SpecError(error.message) : error;
+  }
+}
+
+/** What must be known of the host to check the paths in a cluster file. */
+interface Host {
+  folder: string;
+  exists: (path: string) => boolean;
+}
+
+function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile {
+  const { apiServerPort, servicesPort, ...networking } = doc.networking ?? {};
+  return {
+    name: doc.name,
+    runtime: doc.runtime,
+    failover: doc.failover,
+    apiPort: apiServerPort,
+    servicesPort,
+    ...(doc.etcdProgram ? { etcdProgram: resolve(host.folder, doc.etcdProgram) } : {}),
+    ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
+    network: networkOf(networking, errors),
+    flags: flagsOf(doc, errors),
+    machines: doc.nodes && machinesFrom(doc.nodes, host, errors),
+  };
+}
+
+/** The number of bits for addresses that each range needs: every node gets a /24 for its pods, or a /64 of IPv6. */
+const BITS = { IPv4: { podSubnet: 8, serviceSubnet: 4 }, IPv6: { podSubnet: 72, serviceSubnet: 4 } } as const;
+
+/** Reads the ranges. In a dual-stack cluster, a field may have one of each IP family, separated by a comma, as in kind. */
+function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>, errors: FieldErrors): GivenNetwork {
+  const given: GivenNetwork = { ...(ipFamily ? { ipFamily } : {}) };
+  for (const field of ["serviceSubnet", "podSubnet"] as const) {
+    for (const cidr of texts[field]?.split(",") ?? []) {
+      const family = familyOf(cidr);
+      if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) given[field] = cidr;
+      else if (ipFamily === "dual") given.ipv6 = { ...given.ipv6, [field]: cidr };
+      else errors.invalid(`networking.${field}`, cidr, `${family} ranges need ipFamily: dual or ${family.toLowerCase()}`);
+    }
+  }
+  if (ipFamily === "ipv6") {
+    validateRanges("IPv6", { ...ipv6RangesFor(DEFAULT_NETWORK), ...given }, [ipv6MachineSubnet(DEFAULT_NETWORK.machineSubnet)], errors);
+    return given;
+  }
+  const ipv4 = { ...DEFAULT_NETWORK, ...given };
+  validateRanges("IPv4", ipv4, [ipv4.machineSubnet], errors);
+  if (ipFamily === "dual") validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...given.ipv6 }, [], errors);
+  return given;
+}
+
+function validateRanges(family: IpFamily, ranges: Ranges, others: readonly string[], errors: FieldErrors): void {
+  const { podSubnet, serviceSubnet } = BITS[family];
+  const services = rangeProblem(ranges.serviceSubnet, serviceSubnet, others);
+  if (services) errors.invalid("networking.serviceSubnet", ranges.serviceSubnet, services);
+  const pods = rangeProblem(ranges.podSubnet, podSubnet, [...others, ...(services ? [] : [ranges.serviceSubnet])]);
+  if (pods) errors.invalid("networking.podSubnet", ranges.podSubnet, pods);
+}
+
+function flagsOf({ flags = {}, featureGates }: ClusterDoc, errors: FieldErrors): ComponentFlags {
+  const given = COMPONENT_NAMES.flatMap((name) => {
+    const { field } = COMPONENTS[name];
+    return flags[field] ? [[name, flagValues(flags[field], `flags.${field}`, COMPONENTS[name].owned, errors)] as const] : [];
+  });
+  return withGates(Object.fromEntries(given), featureGates ?? {});
+}
+
+/** Gives the feature gates to every component except the store, which has no such flag. */
+export function withGates(flags: ComponentFlags, gates: Record<string, boolean>): ComponentFlags {
+  const value = Object.entries(gates).map(([name, on]) => `${name}=${on}`);
+  if (value.length === 0) return flags;
+  const names = COMPONENT_NAMES.filter((name) => name !== "etcd");
+  return { ...flags, ...Object.fromEntries(names.map((name) => [name, { ...flags[name], "feature-gates": value.join(",") }])) };
+}
+
+function flagValues(values: Record<string, unknown>, path: string, owned: Record<string, string>, errors: FieldErrors): FlagValues {
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => {
+      if (owned[name]) errors.forbidden(`${path}.${name}`, owned[name]);
+      else if (value === null || typeof value === "object")
+        errors.typeInvalid(`${path}.${name}`, value, "must be a string, number or boolean");
+      return [name, String(value)];
+    }),
+  );
+}
+
+function machinesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): MachineSpec[] {
+  const names = new Set<string>();
+  const hostPorts = new Set<number>();
+  const described = nodes.map((node, i) => {
+    const path = `nodes[${i}]`;
+    if (node.name && names.has(node.name)) errors.duplicate(`${path}.name`, node.name);
+    if (node.name) names.add(node.name);
+    for (const [k, { hostPort }] of (node.extraPortMappings ?? []).entries()) {
+      if (hostPorts.has(hostPort)) errors.duplicate(`${path}.extraPortMappings[${k}].hostPort`, hostPort);
+      hostPorts.add(hostPort);
+    }
+    return { role: node.role, more: settingsOf(node, path, host, errors) };
+  });
+  if (!nodes.some(({ role }) => role === "control-plane")) errors.required("nodes", "one must have the role control-plane");
+  // Names for nodes without one must differ from all names in the file, including those of nodes further down.
+  const ordered = [...described.filter(({ role }) => role === "control-plane"), ...described.filter(({ role }) => role === "worker")];
+  const machines: MachineSpec[] = [];
+  for (const { role, more } of ordered) {
+    const others = [...names].filter((name) => name !== more.name).map((name) => ({ name, role, address: "" }));
+    machines.push(withMachine([...others, ...machines], role, more).at(-1)!);
+  }
+  return machines;
+}
+
+function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors): Partial<MachineSpec> {
+  const { name, labels, taints, extraMounts, extraPortMappings, kubeletFlags } = node;
+  validateLabels(labels, `${path}.labels`, errors);
+  for (const [i, { key, value = "" }] of (taints ?? []).entries()) {
+    errors.invalidEach(`${path}.taints[${i}].key`, key, qualifiedNameErrors(key));
+    errors.invalidEach(`${path}.taints[${i}].value`, value, labelValueErrors(value));
+  }
+  for (const [i, { hostPath }] of (extraMounts ?? []).entries()) {
+    const found = host.exists(resolve(host.folder, hostPath));
+    if (!found) errors.invalid(`${path}.extraMounts[${i}].hostPath`, hostPath, `there is no ${resolve(host.folder, hostPath)}`);
+  }
+  const mounts = extraMounts?.map(
+    ({ hostPath, containerPath }) => [containerPath.replace(/\/+$/, ""), resolve(host.folder, hostPath)] as const,
+  );
+  const ports = extraPortMappings?.map(
+    ({ hostPort, containerPort, listenAddress = "127.0.0.1" }): PortMapping => ({ hostPort, listenAddress, machinePort: containerPort }),
+  );
+  const flags = kubeletFlags && flagValues(kubeletFlags, `${path}.kubeletFlags`, COMPONENTS.kubelet.owned, errors);
+  return {
+    ...(name ? { name } : {}),
+    ...(labels ? { labels } : {}),
+    ...(taints ? { taints: taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}:${effect}`) } : {}),
+    ...(mounts ? { mounts: Object.fromEntries(mounts) } : {}),
+    ...(ports ? { ports } : {}),
+    ...(flags ? { kubeletFlags: flags } : {}),
+  };
+}

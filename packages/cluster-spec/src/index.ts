@@ -1,0 +1,42 @@
+/** The desired state of a cluster (start with `spec.ts`), and the paths of its files and binaries. */
+export { type Asked, changeFlags, planChange, resize } from "./change.ts";
+export { chooseNetwork } from "./choose-network.ts";
+export { CLOUD_PORTS, cloudAddress, cloudOf } from "./cloud.ts";
+export { parseClusterFile } from "./cluster-file.ts";
+export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
+export { bundleOf, componentEnv, foldersOf, type Install, nodeCommand, programOf } from "./install.ts";
+export { clusterLayout, type Layout, type MachineLayout, machineFolders } from "./layout.ts";
+export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
+export {
+  addressesOf,
+  allRangesOf,
+  DEFAULT_NETWORK,
+  familiesOf,
+  gatewayOf,
+  hostAddressOf,
+  ipv6MachineSubnet,
+  ipv6Of,
+  isIPv6Only,
+  type Network,
+  rangesOf,
+} from "./network.ts";
+export {
+  apiServiceAddress,
+  type ClusterSpec,
+  controlPlanesOf,
+  DNS_DOMAIN,
+  describeSpec,
+  dnsAddress,
+  inSubnet,
+  type MachineSpec,
+  machinesOf,
+  nodeAddress,
+  type PortMapping,
+  plainMachines,
+  readSpec,
+  SpecError,
+  type UpstreamEtcd,
+  validateSpec,
+  withMachine,
+  workersOf,
+} from "./spec.ts";

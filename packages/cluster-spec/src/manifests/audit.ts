@@ -1,0 +1,53 @@
+import { join } from "node:path";
+import { stringify } from "yaml";
+import type { FlagValues } from "../flags.ts";
+import type { MachineLayout } from "../layout.ts";
+
+const LOG_MEGABYTES = 4;
+
+/**
+ * What the API servers write into their audit logs for the live page: writes of users and their tools. Everything that happens all
+ * the time in an idle cluster is left out.
+ */
+export const AUDIT_POLICY = stringify({
+  apiVersion: "audit.k8s.io/v1",
+  kind: "Policy",
+  omitStages: ["RequestReceived", "ResponseStarted"],
+  rules: [
+    { level: "None", verbs: ["get", "list", "watch"] },
+    { level: "None", userGroups: ["system:nodes", "system:serviceaccounts:kube-system"] },
+    { level: "None", users: ["system:kube-scheduler", "system:kube-controller-manager", "system:kube-proxy", "system:apiserver"] },
+    {
+      level: "None",
+      resources: [
+        { group: "", resources: ["events"] },
+        { group: "events.k8s.io", resources: ["events"] },
+        { group: "coordination.k8s.io", resources: ["leases"] },
+        { group: "authentication.k8s.io" },
+        { group: "authorization.k8s.io" },
+      ],
+    },
+    { level: "Metadata" },
+  ],
+});
+
+export const auditPolicyFile = (layout: MachineLayout): string => join(layout.kubernetes, "audit-policy.yaml");
+
+/** Flags of the API server for its audit log. Users who set up their own audit log replace all of them. */
+export function auditFlags(given: FlagValues | undefined, layout: MachineLayout): string[] {
+  if (hasOwnAudit(given)) return [];
+  return [
+    `--audit-log-maxbackup=1`,
+    `--audit-log-maxsize=${LOG_MEGABYTES}`,
+    `--audit-log-path=${join(layout.logs, "audit.log")}`,
+    `--audit-policy-file=${auditPolicyFile(layout)}`,
+  ];
+}
+
+/** Returns the path of an API server's audit log, also if users have set it up. Undefined: there is none. */
+export function auditLogOf(given: FlagValues | undefined, layout: MachineLayout): string | undefined {
+  const path = hasOwnAudit(given) ? given?.["audit-log-path"] : join(layout.logs, "audit.log");
+  return path === "-" ? undefined : path;
+}
+
+const hasOwnAudit = (given: FlagValues | undefined): boolean => Object.keys(given ?? {}).some((name) => name.startsWith("audit-"));

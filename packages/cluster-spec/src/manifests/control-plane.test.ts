@@ -1,0 +1,99 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parse } from "yaml";
+import { clusterLayout } from "../layout.ts";
+import { DEFAULT_NETWORK } from "../network.ts";
+import { type ClusterSpec, machinesOf, plainMachines } from "../spec.ts";
+import { controlPlanePods } from "./control-plane.ts";
+import { staticPodManifest } from "./static-pod.ts";
+
+const SPEC: ClusterSpec = {
+  name: "a",
+  machines: plainMachines(3, 0),
+  network: DEFAULT_NETWORK,
+  flags: {},
+  runtime: "process",
+  failover: "default",
+  apiPort: 6443,
+  loadBalancer: "172.30.0.1",
+  dockerEndpoint: "",
+};
+
+function argsOf(component: string, spec = SPEC, machine = "cp2"): string[] {
+  const found = machinesOf(spec).find((m) => m.name === machine)!;
+  return controlPlanePods(spec, found, clusterLayout("/s").machine(machine)).find((pod) => pod.component === component)!.args;
+}
+
+test("every member of the store knows all members", () => {
+  const initial = argsOf("etcd").find((arg) => arg.startsWith("--initial-cluster="));
+  assert.equal(initial, "--initial-cluster=cp1=https://172.30.0.11:2380,cp2=https://172.30.0.12:2380,cp3=https://172.30.0.13:2380");
+});
+
+test("upstream's etcd gets only flags that it knows", () => {
+  const etcd = { program: "/usr/bin/etcd", version: "3.5.0" };
+  const own = argsOf("etcd").filter((arg) => !argsOf("etcd", { ...SPEC, etcd }).includes(arg));
+  assert.deepEqual(own, ["--experimental-fault-injection=true"]);
+});
+
+test("an API server asks its own store member first", () => {
+  const servers = argsOf("kube-apiserver").find((arg) => arg.startsWith("--etcd-servers="));
+  assert.equal(servers, "--etcd-servers=https://172.30.0.12:2379,https://172.30.0.11:2379,https://172.30.0.13:2379");
+});
+
+test("with IPv6 only, the store uses IPv4 and the API server's address is IPv6", () => {
+  const network = { ...DEFAULT_NETWORK, podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" };
+  const args = (component: string) => argsOf(component, { ...SPEC, network });
+  assert.ok(args("etcd").includes("--listen-peer-urls=https://172.30.0.12:2380"));
+  for (const arg of ["--advertise-address=fd00:172:30::12", "--bind-address=::", "--service-cluster-ip-range=fd00:10:96::/112"])
+    assert.ok(args("kube-apiserver").includes(arg), arg);
+  assert.ok(args("kube-controller-manager").includes("--load-balancer-addresses=fd00:172:30::200-fd00:172:30::250"));
+});
+
+test("in a cloud, another manager looks after load balancers", () => {
+  const cloud = { region: "eu-1", zones: ["eu-1a"], nodeGroups: [] };
+  const has = (spec: ClusterSpec) => argsOf("kube-controller-manager", spec).some((arg) => arg.startsWith("--load-balancer-addresses="));
+  assert.deepEqual([has(SPEC), has({ ...SPEC, cloud })], [true, false]);
+  assert.ok(argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes("--cloud-config=/s/machines/cp2/etc/kubernetes/cloud.json"));
+});
+
+test("fast failover shortens leases, node time-outs and tolerations, and nothing does otherwise", () => {
+  const flags = (spec: ClusterSpec) =>
+    ["kube-apiserver", "kube-scheduler", "kube-controller-manager"]
+      .flatMap((c) => argsOf(c, spec))
+      .filter((arg) => /lease|monitor-grace|toleration/.test(arg));
+  assert.deepEqual(flags(SPEC), []);
+  assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--node-monitor-grace-period=4s"));
+  assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--default-unreachable-toleration-seconds=30"));
+});
+
+test("the user's flags replace the cluster's", () => {
+  const args = argsOf("kube-apiserver", { ...SPEC, flags: { "kube-apiserver": { "authorization-mode": "RBAC", v: "2" } } });
+  assert.deepEqual(
+    args.filter((arg) => /^--(authorization-mode|v)=/.test(arg)),
+    ["--authorization-mode=RBAC", "--v=2"],
+  );
+});
+
+test("a machine's mounts are volumes of the components that read files", () => {
+  const machine = machinesOf(SPEC)[0]!;
+  for (const pod of controlPlanePods(SPEC, machine, clusterLayout("/s").machine("cp1"))) {
+    const { spec } = parse(staticPodManifest(pod, "image:1", ["/etc/secrets"]));
+    if (pod.component === "etcd") assert.equal(spec.volumes, undefined);
+    else {
+      assert.deepEqual(spec.volumes, [{ name: "machine-0", hostPath: { path: "/etc/secrets" } }]);
+      assert.deepEqual(spec.containers[0].volumeMounts, [{ name: "machine-0", mountPath: "/etc/secrets" }]);
+    }
+  }
+});
+
+test("a manifest is a pod that needs no API server to run", () => {
+  const machine = machinesOf(SPEC)[0]!;
+  for (const pod of controlPlanePods(SPEC, machine, clusterLayout("/s").machine("cp1"))) {
+    const manifest = parse(staticPodManifest(pod, "image:1"));
+    assert.equal(manifest.metadata.namespace, "kube-system");
+    assert.equal(manifest.metadata.labels.tier, "control-plane");
+    assert.equal(manifest.spec.hostNetwork, true);
+    assert.equal(manifest.spec.runtimeClassName, undefined);
+    assert.equal(manifest.spec.volumes, undefined);
+  }
+});

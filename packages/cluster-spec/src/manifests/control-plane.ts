@@ -1,0 +1,239 @@
+import { join } from "node:path";
+import { type ComponentName, withFlags } from "../flags.ts";
+import type { MachineLayout } from "../layout.ts";
+import { loadBalancerRanges } from "../load-balancer-addresses.ts";
+import { isIPv6Only, rangesText } from "../network.ts";
+import { type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from "../spec.ts";
+import { auditFlags } from "./audit.ts";
+import { httpProbe, type StaticPod } from "./static-pod.ts";
+
+/** Allows for more than a minute of slowness, because processes on a small busy machine may get little CPU time. */
+const LIVENESS = { initialDelaySeconds: 15, periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 8 };
+/** Finds out soon that the server has started. The other probes begin after that. */
+const STARTUP = { periodSeconds: 2, timeoutSeconds: 15, failureThreshold: 120 };
+const READINESS = { periodSeconds: 5, timeoutSeconds: 15, failureThreshold: 2 };
+/** For scheduler and controller manager. No Service depends on their readiness, but `flotilla status` and `kubectl get pods` show it. */
+const WORKING = { periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 3 };
+
+/** The static pods of a control plane: four, and one more in a cloud. A federation runs no pods, so it needs no scheduler. */
+const makersFor = ({ cloud, federation: isFederation }: ClusterSpec) =>
+  isFederation ? [etcd, apiserver, manager, federation] : [etcd, apiserver, scheduler, manager, ...(cloud ? [cloudManager] : [])];
+
+/** Describes the static pods of a control plane. Flags set by the user take precedence over the cluster's own. */
+export function controlPlanePods(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod[] {
+  return makersFor(spec).map((make) => {
+    const pod = make(spec, machine, layout);
+    return { ...pod, args: withFlags(pod.args, spec.flags[pod.component as ComponentName]) };
+  });
+}
+
+export const CONTROL_PLANE_COMPONENTS = [
+  "etcd",
+  "kube-apiserver",
+  "kube-scheduler",
+  "kube-controller-manager",
+  "cloud-controller-manager",
+  "federation",
+] as const;
+/** The order in which components are listed. */
+export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, "kubelet", "kube-proxy", "kube-dns"];
+
+/**
+ * Half as many heartbeats as by default. The election time-out stays, so a lost leader isn't noticed later: members count
+ * from its last heartbeat, which is older on average.
+ */
+const HEARTBEATS = "--heartbeat-interval=200";
+
+function etcd(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod {
+  const pki = (name: string) => join(layout.pki, "etcd", name);
+  const initial = controlPlanesOf(spec).map((m) => `${m.name}=https://${m.address}:2380`);
+  return {
+    component: "etcd",
+    readsFiles: false,
+    args: [
+      `--name=${machine.name}`,
+      `--data-dir=${layout.etcdData}`,
+      `--advertise-client-urls=https://${machine.address}:2379`,
+      `--listen-client-urls=https://127.0.0.1:2379,https://${machine.address}:2379`,
+      `--listen-peer-urls=https://${machine.address}:2380`,
+      `--initial-advertise-peer-urls=https://${machine.address}:2380`,
+      `--initial-cluster=${initial.join(",")}`,
+      "--initial-cluster-state=new",
+      HEARTBEATS,
+      ...(spec.etcd || spec.onHosts ? [] : ["--experimental-fault-injection=true"]),
+      `--initial-cluster-token=${spec.name}`,
+      "--listen-metrics-urls=http://127.0.0.1:2381",
+      `--cert-file=${pki("server.crt")}`,
+      `--key-file=${pki("server.key")}`,
+      "--client-cert-auth=true",
+      `--trusted-ca-file=${pki("ca.crt")}`,
+      `--peer-cert-file=${pki("peer.crt")}`,
+      `--peer-key-file=${pki("peer.key")}`,
+      "--peer-client-cert-auth=true",
+      `--peer-trusted-ca-file=${pki("ca.crt")}`,
+    ],
+    requests: { cpu: "100m", memory: "100Mi" },
+    probes: {
+      liveness: httpProbe({ host: "127.0.0.1", port: 2381, path: "/health?exclude=NOSPACE&serializable=true", scheme: "HTTP" }, LIVENESS),
+    },
+  };
+}
+
+function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod {
+  const pki = (name: string) => join(layout.pki, name);
+  // The API server uses the first store member that answers, so its own machine's member comes first.
+  const stores = [machine, ...controlPlanesOf(spec).filter((m) => m.name !== machine.name)].map((m) => `https://${m.address}:2379`);
+  const address = nodeAddress(spec, machine);
+  const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
+  return {
+    component: "kube-apiserver",
+    readsFiles: true,
+    args: [
+      `--advertise-address=${address}`,
+      ...(isIPv6Only(spec.network) ? ["--bind-address=::"] : []),
+      "--allow-privileged=true",
+      "--authorization-mode=Node,RBAC",
+      `--client-ca-file=${pki("ca.crt")}`,
+      "--enable-admission-plugins=NodeRestriction",
+      "--enable-bootstrap-token-auth=true",
+      `--etcd-servers=${stores.join(",")}`,
+      `--etcd-cafile=${pki("etcd/ca.crt")}`,
+      `--etcd-certfile=${pki("apiserver-etcd-client.crt")}`,
+      `--etcd-keyfile=${pki("apiserver-etcd-client.key")}`,
+      `--kubelet-client-certificate=${pki("apiserver-kubelet-client.crt")}`,
+      `--kubelet-client-key=${pki("apiserver-kubelet-client.key")}`,
+      `--proxy-client-cert-file=${pki("front-proxy-client.crt")}`,
+      `--proxy-client-key-file=${pki("front-proxy-client.key")}`,
+      "--requestheader-allowed-names=front-proxy-client",
+      `--requestheader-client-ca-file=${pki("front-proxy-ca.crt")}`,
+      "--requestheader-extra-headers-prefix=X-Remote-Extra-",
+      "--requestheader-group-headers=X-Remote-Group",
+      "--requestheader-username-headers=X-Remote-User",
+      "--secure-port=6443",
+      "--grpc-port=6444",
+      "--livez-grace-period=1h", // the start can't end before the store has a leader
+      "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
+      `--service-account-key-file=${pki("sa.pub")}`,
+      `--service-account-signing-key-file=${pki("sa.key")}`,
+      `--service-cluster-ip-range=${rangesText(spec.network, "serviceSubnet")}`,
+      `--tls-cert-file=${pki("apiserver.crt")}`,
+      `--tls-private-key-file=${pki("apiserver.key")}`,
+      // The live page reads the audit log. Clusters over several hosts have none.
+      ...(spec.onHosts ? [] : auditFlags(spec.flags["kube-apiserver"], layout)),
+      ...(spec.failover === "fast" ? ["--default-not-ready-toleration-seconds=30", "--default-unreachable-toleration-seconds=30"] : []),
+    ],
+    requests: { cpu: "250m" },
+    probes: {
+      // A store without a leader is no reason to restart the API servers, which would only make its return slower.
+      startup: httpProbe(probe("/livez?exclude=etcd"), STARTUP),
+      liveness: httpProbe(probe("/livez?exclude=etcd"), LIVENESS),
+      readiness: httpProbe(probe("/readyz"), READINESS),
+    },
+  };
+}
+
+/**
+ * Kubernetes' defaults are 15 s, 10 s and 2 s. A tenth of them would be too short: a leader on a small busy machine may
+ * pause for more than a second, and would lose its lease each time.
+ */
+const FAST_LEASES = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"];
+
+function scheduler(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+  const kubeconfig = join(layout.kubernetes, "scheduler.conf");
+  return {
+    component: "kube-scheduler",
+    readsFiles: true,
+    args: [
+      `--authentication-kubeconfig=${kubeconfig}`,
+      `--authorization-kubeconfig=${kubeconfig}`,
+      `--bind-address=127.0.0.1`,
+      `--client-ca-file=${join(layout.pki, "ca.crt")}`,
+      `--kubeconfig=${kubeconfig}`,
+      "--leader-elect=true",
+      ...(spec.failover === "fast" ? FAST_LEASES : []),
+    ],
+    requests: { cpu: "100m" },
+    probes: healthProbes(10259),
+  };
+}
+
+function manager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+  const kubeconfig = join(layout.kubernetes, "controller-manager.conf");
+  const pki = (name: string) => join(layout.pki, name);
+  return {
+    component: "kube-controller-manager",
+    readsFiles: true,
+    args: [
+      "--allocate-node-cidrs=true",
+      `--authentication-kubeconfig=${kubeconfig}`,
+      `--authorization-kubeconfig=${kubeconfig}`,
+      "--bind-address=127.0.0.1",
+      `--client-ca-file=${pki("ca.crt")}`,
+      `--cluster-cidr=${rangesText(spec.network, "podSubnet")}`,
+      `--cluster-name=${spec.name}`,
+      `--cluster-signing-cert-file=${pki("ca.crt")}`,
+      `--cluster-signing-key-file=${pki("ca.key")}`,
+      `--controllers=${spec.federation ? FEDERATION_CONTROLLERS : "*,bootstrapsigner,tokencleaner"}`,
+      `--kubeconfig=${kubeconfig}`,
+      "--leader-elect=true",
+      // Between hosts, nobody answers at further addresses. In a cloud, its own controller manager looks after load balancers.
+      ...(spec.onHosts || spec.cloud ? [] : [`--load-balancer-addresses=${loadBalancerRanges(spec.network)}`]),
+      `--root-ca-file=${pki("ca.crt")}`,
+      `--service-account-private-key-file=${pki("sa.key")}`,
+      `--service-cluster-ip-range=${rangesText(spec.network, "serviceSubnet")}`,
+      "--use-service-account-credentials=true",
+      ...(spec.failover === "fast" ? [...FAST_LEASES, "--node-monitor-grace-period=4s", "--node-monitor-period=500ms"] : []),
+    ],
+    requests: { cpu: "200m" },
+    probes: healthProbes(10257),
+  };
+}
+
+/** The file that tells the cloud's controller manager where the cloud is, and with which token it may use it. */
+export const cloudConfigFile = (layout: MachineLayout): string => join(layout.kubernetes, "cloud.json");
+
+/** Connects the cluster with its cloud. */
+function cloudManager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+  return {
+    component: "cloud-controller-manager",
+    readsFiles: true,
+    args: [
+      "--cloud-provider=flotilla",
+      `--cloud-config=${cloudConfigFile(layout)}`,
+      `--cluster-name=${spec.name}`,
+      `--kubeconfig=${join(layout.kubernetes, "cloud-controller-manager.conf")}`,
+      "--leader-elect=true",
+      ...(spec.failover === "fast" ? [...FAST_LEASES, "--node-monitor-period=500ms"] : []),
+    ],
+    requests: { cpu: "100m" },
+    probes: healthProbes(10258, "HTTP"),
+  };
+}
+
+/** The controllers that a federation needs. The others would act on objects that are only meant for its members. */
+const FEDERATION_CONTROLLERS = [
+  ...["namespace", "garbagecollector", "serviceaccount", "serviceaccount-token", "root-ca-cert-publisher", "clusterrole-aggregation"],
+  ...["csrapproving", "csrsigning", "nodeipam", "nodelifecycle", "service-cidr", "validatingadmissionpolicy-status"],
+  ...["bootstrapsigner", "tokencleaner", "csrcleaner"],
+].join(",");
+
+/** Distributes the objects of a federation to its members. */
+function federation(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+  const quick = ["--cluster-status-update-frequency=1s", "--cluster-failure-threshold=3s", "--cluster-success-threshold=3s"];
+  return {
+    component: "federation",
+    readsFiles: true,
+    args: [
+      `--kubeconfig=${join(layout.kubernetes, "federation.conf")}`,
+      "--leader-elect=true",
+      ...(spec.failover === "fast" ? [...FAST_LEASES, ...quick] : []),
+    ],
+    requests: { cpu: "100m" },
+    probes: healthProbes(10357, "HTTP"),
+  };
+}
+
+function healthProbes(port: number, scheme: "HTTP" | "HTTPS" = "HTTPS"): StaticPod["probes"] {
+  const http = { host: "127.0.0.1", port, path: "/healthz", scheme };
+  return { liveness: httpProbe(http, LIVENESS), readiness: httpProbe(http, WORKING) };
+}

@@ -1,0 +1,5 @@
+/** The static pods of the control plane and the images of the components. Start with `control-plane.ts`. */
+export { AUDIT_POLICY, auditLogOf, auditPolicyFile } from "./audit.ts";
+export { ADDON_COMPONENTS, componentImage, registerComponentImages } from "./component-images.ts";
+export { COMPONENT_ORDER, CONTROL_PLANE_COMPONENTS, cloudConfigFile, controlPlanePods } from "./control-plane.ts";
+export { staticPodManifest } from "./static-pod.ts";
