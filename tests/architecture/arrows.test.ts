@@ -140,6 +140,18 @@ test("Kubernetes components and libraries depend on nothing that creates, breaks
   assert.deepEqual(wrong, []);
 });
 
+test("workspaces do not depend on each other in a cycle", () => {
+  const remaining = new Map(
+    WORKSPACES.map(({ directory, manifest }) => [manifest.name.replace("@flotilla/", ""), ARROWS[directory] ?? []]),
+  );
+  // A topological sort: what can't be removed is part of a cycle, or depends on one.
+  for (let size = 0; size !== remaining.size; ) {
+    size = remaining.size;
+    for (const [name, allowed] of remaining) if (!allowed.some((other) => remaining.has(other))) remaining.delete(name);
+  }
+  assert.deepEqual([...remaining.keys()], []);
+});
+
 test("no source reaches into another room by a relative path", () => {
   const wrong: string[] = [];
   for (const source of sources()) {

@@ -3,7 +3,7 @@ import { Code, type Replies, RpcError } from "@flotilla/rpc";
 import { HealedFaultError, NoSuchFaultError } from "./errors.ts";
 
 /** A gRPC failure: INVALID_ARGUMENT where no cluster could take the request, FAILED_PRECONDITION where this one can't. */
-export function toGrpc(error: unknown): RpcError {
+function toGrpc(error: unknown): RpcError {
   return new RpcError(codeOf(error), (error as Error).message);
 }
 
@@ -15,11 +15,14 @@ function codeOf(error: unknown): Code {
 
 /** Lets the errors of a handler reach the client with their code. */
 export const unaryHandler =
-  <Q, R>(handle: (request: Q) => Promise<R>) =>
-  (request: Q): Promise<R> =>
-    handle(request).catch((error) => {
+  <Q, R>(handle: (request: Q) => R | Promise<R>) =>
+  async (request: Q): Promise<R> => {
+    try {
+      return await handle(request);
+    } catch (error) {
       throw toGrpc(error);
-    });
+    }
+  };
 
 /** Does the same for a handler with several replies. Its signal aborts when the client has gone. */
 export const streamHandler =
@@ -27,7 +30,8 @@ export const streamHandler =
   (request: Q, replies: Replies<R>): void => {
     const abort = new AbortController();
     replies.call.onClose = () => abort.abort();
-    handle(request, (message) => replies.send(message), abort.signal).then(
+    const run = async () => handle(request, (message) => replies.send(message), abort.signal);
+    run().then(
       () => replies.end(),
       (error) => replies.fail(toGrpc(error)),
     );

@@ -1,4 +1,6 @@
-/** The control API (flotilla.control.v1), as far as it is the same for every kind of cluster. */
+/** The control API (flotilla.control.v1), as far as it is the same for every kind of cluster. Start with `backend.ts`. */
+
+export { type ControlBackend, type FaultBackend, healFaults, injectSimpleFault } from "./backend.ts";
 export { ACTION_NAMES } from "./faults/action-names.ts";
 export type { Effect, Injected } from "./faults/injected.ts";
 export { FaultLeases, type FaultLeasesPorts, type SavedFault } from "./faults/leases.ts";
@@ -6,6 +8,7 @@ export { droppedPackets, isLossOnly, networkRules, portMatches, tableOf, without
 export { settleTarget } from "./faults/pin-target.ts";
 export { simpleFault } from "./faults/simple-fault.ts";
 export { streamHandler, unaryHandler } from "./grpc-errors.ts";
+export { controlHandlers } from "./handlers.ts";
 export { leaseHolder } from "./lease-holder.ts";
 export { Steps } from "./progress.ts";
 export { type Component, isLed, type Leaders, ledComponent, resolveTarget, type Target } from "./targets.ts";

@@ -1,13 +1,7 @@
-import type { FaultLeases } from "@flotilla/control";
+import { type FaultBackend, healFaults, injectSimpleFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionReply, ActionRequest, FaultRequest } from "@flotilla/recording";
-import {
-  type ActiveFault,
-  type ActReply,
-  ActRequest_Action,
-  type BreakRequest,
-  type HealReply,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import type { Answer } from "./http/handler.ts";
 
 const OWNER = "the live page";
@@ -30,27 +24,21 @@ export const speller =
     return ["flotilla", ...words, name].filter(Boolean).join(" ");
   };
 
-export interface Commanded {
-  /** Switches a machine or a component off for good, or on again. */
+export interface CommandBackend extends FaultBackend {
+  /** Powers a node off until `start` is called. */
   stop(target: string): Promise<void>;
   start(target: string): Promise<void>;
-  faults: { leases: Pick<FaultLeases, "heal">; healAll: () => Promise<HealReply> };
-}
-
-export interface Actor {
-  act(action: ActRequest_Action, target: string): Promise<ActReply>;
-  break(request: BreakRequest): Promise<ActiveFault>;
 }
 
 /** What the page does to the cluster. Each answer names the command that does the same. */
-export function pageCommands(daemon: Commanded, actor: Actor, spelled: Spell): Record<string, Answer> {
+export function pageCommands(backend: CommandBackend, spelled: Spell): Record<string, Answer> {
   const act = async ({ action, target }: ActionRequest): Promise<ActionReply> => {
     if (typeof target !== "string" || target === "") throw new UsageError("say what to act on");
     const command = spelled(action, target);
     const known = ACTIONS[action];
-    if (known !== undefined) return { command, message: (await actor.act(known, target)).message };
-    if (action === "stop") await daemon.stop(target);
-    else if (action === "start") await daemon.start(target);
+    if (known !== undefined) return { command, message: (await backend.act(known, target)).message };
+    if (action === "stop") await backend.stop(target);
+    else if (action === "start") await backend.start(target);
     else throw new UsageError(`there is no action "${action}"; use ${Object.keys(ACTIONS).join(", ")}, stop or start`);
     return { command, message: `${action === "stop" ? "stopped" : "started"} ${target}` };
   };
@@ -58,7 +46,7 @@ export function pageCommands(daemon: Commanded, actor: Actor, spelled: Spell): R
   const fault = async (request: FaultRequest): Promise<ActionReply> => {
     const { action, targets, oneWay = false, lossPercent = 0, delayMs = 0, durationMs } = request;
     if (!Array.isArray(targets)) throw new UsageError("say what to break");
-    const { effect } = await actor.break({ action, targets, oneWay, lossPercent, delayMs, durationMs, owner: OWNER });
+    const { effect } = await injectSimpleFault(backend, { action, targets, oneWay, lossPercent, delayMs, durationMs, owner: OWNER });
     const amount = { loss: `--percent ${lossPercent}`, delay: `--by ${delayMs}ms`, "slow-disk": `--by ${delayMs}ms` }[action as string];
     const options = [oneWay && "--one-way", amount].filter(Boolean).join(" ");
     return { command: spelled("chaos inject", action, ...targets, options, `--for ${Math.round(durationMs / 1000)}s`), message: effect };
@@ -69,8 +57,7 @@ export function pageCommands(daemon: Commanded, actor: Actor, spelled: Spell): R
     "POST act": (_query, body) => act(body as ActionRequest),
     "POST faults": (_query, body) => fault(body as FaultRequest),
     "DELETE faults": async (_query, _body, id): Promise<ActionReply> => {
-      const { leases, healAll } = daemon.faults;
-      const { faults, causes, problems } = id ? { faults: await leases.heal([id]), causes: [], problems: [] } : await healAll();
+      const { faults, causes, problems } = await healFaults(backend, id ? [id] : []);
       const done = [...faults.map(({ effect }) => effect), ...causes, ...problems];
       return { command: spelled("chaos stop", id || "--all"), message: done.join("; ") || "no faults" };
     },

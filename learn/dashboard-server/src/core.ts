@@ -6,7 +6,7 @@ export { faultList } from "./collectors/faults.ts";
 export { leaders } from "./collectors/leaders.ts";
 export { objects } from "./collectors/objects.ts";
 export { writeProbe } from "./collectors/write-probe.ts";
-export { pageCommands, speller } from "./command-routes.ts";
+export { type CommandBackend, pageCommands, speller } from "./command-routes.ts";
 export { type ApiServer, apiServerOver } from "./editor/api-server.ts";
 export { listedKinds, typeNamed } from "./editor/kinds.ts";
 export { editorAnswers } from "./editor/routes.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
-import { type Actor, type Commanded, pageCommands, speller } from "./command-routes.ts";
+import { type CommandBackend, pageCommands, speller } from "./command-routes.ts";
 import { withApiServer } from "./editor/connection.ts";
 import { editorAnswers } from "./editor/routes.ts";
 import { experimentAnswers } from "./experiment-routes.ts";
@@ -18,20 +18,19 @@ export interface SharedPorts {
   observation: Observation;
   /** Returns the name of the cluster. */
   cluster: () => string;
-  commanded: Commanded;
-  actor: Actor;
+  backend: CommandBackend;
 }
 
 /** The folder of the page's bundle. */
 export const assetsOf = ({ dist }: Install): string => join(dist, "dashboard");
 
 /** What the page asks of every cluster of real machines: the past, actions, faults, objects, experiments and explanations. */
-export function sharedAnswers({ clock, layout, install, observation, cluster, commanded, actor }: SharedPorts): Record<string, Answer> {
+export function sharedAnswers({ clock, layout, install, observation, cluster, backend }: SharedPorts): Record<string, Answer> {
   const { live, recording } = observation;
   const spell = speller(cluster);
   return {
     ...pageAnswers({ clock, live, recording, cluster, save: (excerpt) => pageFile(assetsOf(install), excerpt) }),
-    ...pageCommands(commanded, actor, spell),
+    ...pageCommands(backend, spell),
     ...editorAnswers((work) => withApiServer(layout.adminKubeconfig, work)),
     ...experimentAnswers({ clock, layout, install, spell }),
     ...whyAnswers({ layout, install }),

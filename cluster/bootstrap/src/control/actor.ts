@@ -1,7 +1,7 @@
 import type { ApiClient } from "@flotilla/client";
-import { ACTION_NAMES, type FaultLeases, simpleFault } from "@flotilla/control";
+import { ACTION_NAMES, type FaultLeases } from "@flotilla/control";
 import type { ClusterEvent, Key } from "@flotilla/recording";
-import type { ActiveFault, ActReply, ActRequest_Action, BreakRequest } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { actOn } from "./actions.ts";
 import type { Desk } from "./cluster-view.ts";
 import type { Hosts } from "./hosts.ts";
@@ -46,11 +46,5 @@ export class HostActor {
     const targets = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
     this.page?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets });
     return { ...reply, atMs };
-  }
-
-  /** Injects a fault that ends by itself. @throws UsageError */
-  break(request: BreakRequest): Promise<ActiveFault> {
-    this.page?.stir();
-    return this.leases.inject(simpleFault(request), request.owner, request.durationMs);
   }
 }

@@ -1,14 +1,14 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Clock, joinHostPort } from "@flotilla/base";
+import { joinHostPort } from "@flotilla/base";
 import { createClient, loadKubeconfig } from "@flotilla/client";
-import { FaultLeases, isLed, settleTarget, unaryHandler } from "@flotilla/control";
+import { type ControlBackend, controlHandlers, FaultLeases, settleTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { InsideSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { directServer } from "@flotilla/forwarding/tunnel.ts";
 import type { BasePorts, Component } from "@flotilla/process";
-import { bind, type Handlers, startServer } from "@flotilla/rpc";
-import { ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { bind, startServer } from "@flotilla/rpc";
+import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { parse } from "yaml";
 import { expiryAdvice } from "../certs.ts";
 import { storeCredentials } from "../etcd.ts";
@@ -50,65 +50,55 @@ export async function serveDesk(
     save: () => {},
   });
   const actor = new HostActor(api, desk, faults);
-  actor.page = await openPage(actor);
-  const ways = new InsideSockets(dirname(socket), directServer);
+  const dashboard = await openPage(actor);
+  actor.page = dashboard;
+  const tunnels = new InsideSockets(dirname(socket), directServer);
   rmSync(socket, { force: true });
   const server = await startServer({
     address: `unix:${socket}`,
-    services: [bind(ControlService, handlers(ports.clock, desk, actor, ways, access.server))],
+    services: [bind(ControlService, controlHandlers(controlBackend(desk, actor, dashboard, tunnels, access.server)))],
   });
   return {
     async stop() {
       await faults.healAll();
-      actor.page?.close();
-      ways.close();
+      dashboard.close();
+      tunnels.close();
       await server.stop(500);
       api.close();
     },
   };
 }
 
-function handlers(clock: Clock, desk: Desk, actor: HostActor, ways: InsideSockets, server: string): Handlers<typeof ControlService> {
-  const faults = actor.leases;
+/** The control backend of a multi-host cluster. It knows the hosts only through the Kubernetes API. */
+function controlBackend(desk: Desk, actor: HostActor, dashboard: DeskPage, tunnels: InsideSockets, server: string): ControlBackend {
+  const { clock } = desk;
+  const { leases } = actor;
   return {
-    status: unaryHandler(async () => {
+    clock,
+    faults: { leases },
+    act: (action, target) => actor.act(action, target),
+    beforeFault: () => dashboard.stir(),
+    async status() {
       const advice = expiryAdvice(clock.now());
       const seen = await desk.look().catch((error: Error) => {
-        throw advice ? new UsageError(`${error.message}\n${advice}`) : error;
+        throw advice ? new UsageError(`${error.message}\n${advice}`, { cause: error }) : error;
       });
-      // While a fault lasts, it may be the reason.
-      const closed = (await faults.list()).length > 0 ? [] : await closedKubelets(seen.nodes);
-      const warnings = [...hostWarnings(seen.nodes), ...closed, ...(advice ? [advice] : []), ...faults.problems()];
-      return { ...statusOf(seen, server), warnings };
-    }),
-    page: unaryHandler(async ({ once }) => ({ url: actor.page!.url(once), servicesUrl: "" })),
-    act: unaryHandler(({ action, target }) => actor.act(action, target)),
-    inject: unaryHandler(({ fault, owner, leaseMs }) => {
-      if (!fault || leaseMs <= 0) throw new UsageError("give a fault, and lease_ms greater than 0");
-      return faults.inject(fault, owner, leaseMs);
-    }),
-    break: unaryHandler((request) => actor.break(request)),
-    renew: unaryHandler(async ({ ids, leaseMs }) => ({ faults: await faults.renew(ids, leaseMs) })),
-    heal: unaryHandler(async ({ ids }) => {
-      const healed = ids.length > 0 ? { faults: await faults.heal(ids), problems: [] } : await faults.healAll();
-      return { ...healed, causes: [] };
-    }),
-    listFaults: unaryHandler(async () => ({ faults: await faults.list() })),
-    prepareFaults: unaryHandler(async () => ({})),
-    leader: unaryHandler(async ({ component }) => {
-      if (!isLed(component)) throw new UsageError(`"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`);
-      return { identity: (await desk.leaders())[component] ?? "" };
-    }),
-    reach: unaryHandler(async ({ address }) => ({ socket: await ways.open(address) })),
-    storeAccess: unaryHandler(async () => {
+      // An active fault may be why a kubelet is unreachable.
+      const closed = (await leases.list()).length > 0 ? [] : await closedKubelets(seen.nodes);
+      return { ...statusOf(seen, server), warnings: [...hostWarnings(seen.nodes), ...closed, ...(advice ? [advice] : [])] };
+    },
+    leader: async (component) => (await desk.leaders())[component],
+    dashboard: (once) => ({ url: dashboard.url(once), servicesUrl: "" }),
+    tunnel: (address) => tunnels.open(address),
+    async etcdAccess() {
       const controlPlanes = machinesOf(await desk.hosts.nodes()).filter(({ role }) => role === "control-plane");
       const members = controlPlanes.map(({ name, address }) => ({ machine: name, address: joinHostPort(address, 2379) }));
       return { members, ...storeCredentials() };
-    }),
-    kubeconfig: unaryHandler(async () => {
+    },
+    kubeconfig() {
       const yaml = readFile(ADMIN);
       return { yaml, context: String(parse(yaml)["current-context"]), server };
-    }),
+    },
   };
 }
 
@@ -116,20 +106,13 @@ function statusOf(seen: Seen, server: string): Omit<StatusReply, "warnings"> {
   const machines = machinesOf(seen.nodes);
   const controlPlanes = machines.filter(({ role }) => role === "control-plane").length;
   return {
-    config: {
-      ...{ name: "kubernetes", controlPlanes, workers: machines.length - controlPlanes, runtime: "", failover: "default" },
-      ...{
-        apiPort: 6443,
-        dockerEndpoint: "",
-        configFile: "",
-        folder: "",
-        flags: [],
-        cloudZones: [],
-        etcdProgram: "",
-        servicesPort: 0,
-        federation: false,
-      },
-    },
+    config: ClusterConfig.create({
+      name: "kubernetes",
+      controlPlanes,
+      workers: machines.length - controlPlanes,
+      failover: "default",
+      apiPort: 6443,
+    }),
     state: "running",
     server,
     machines,

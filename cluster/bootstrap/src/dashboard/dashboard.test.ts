@@ -10,7 +10,7 @@ import { clusterLayout } from "@flotilla/cluster-spec";
 import { ACTION_NAMES, FaultLeases } from "@flotilla/control";
 import { systemClock } from "@flotilla/process";
 import type { Frame } from "@flotilla/recording";
-import { type ActRequest_Action, NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { eventually } from "@flotilla/testing";
 import type { HostActor } from "../control/index.ts";
 import { openHostPage } from "./dashboard.ts";
@@ -33,7 +33,6 @@ function fakeDesk(done: string[]) {
     settle: async (fault) => fault,
     save() {},
   });
-  const cut = NetworkFault.create({ flows: [{ from: "berlin", to: "madrid", toPorts: [], fromPorts: [] }], lossPermille: 1000 });
   const desk = {
     ...{
       api,
@@ -45,7 +44,6 @@ function fakeDesk(done: string[]) {
       message: `${ACTION_NAMES[action]} ${target}`,
       atMs: 1,
     }),
-    break: () => leases.inject({ kind: { $case: "network", value: cut } }, "test", 60_000),
   } as unknown as HostActor;
   return { desk, ports };
 }

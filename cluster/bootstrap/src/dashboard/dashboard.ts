@@ -54,12 +54,13 @@ export async function openHostPage(
         ...{ clock: ports.clock, layout, install, observation },
         // Commands on the hosts need no --name.
         cluster: () => "flotilla",
-        commanded: {
+        backend: {
           stop: refuse("A host can't be switched off from here"),
           start: refuse("A host can't be switched on from here"),
-          faults: { leases, healAll: async () => ({ ...(await leases.healAll()), causes: [] }) },
+          faults: { leases },
+          act: (action, target) => desk.act(action, target),
+          beforeFault: () => observation.stir(),
         },
-        actor: desk,
       }),
       ...hostLogs(desk.hosts, (pod) => live.get(pod as `pod/${string}`)?.machine),
     },

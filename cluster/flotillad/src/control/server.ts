@@ -6,7 +6,7 @@ import { bind, startServer } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { Daemon, type DaemonPorts } from "../daemon/index.ts";
 import { LivePage } from "../dashboard/index.ts";
-import { controlHandlers } from "./service.ts";
+import { flotilladHandlers } from "./service.ts";
 
 export interface Flotillad extends Component {
   daemon: Daemon;
@@ -22,7 +22,7 @@ export async function serveCluster(layout: Layout, ports: DaemonPorts, pageOptio
   const resumed = daemon.resume();
   const server = await startServer({
     address: `unix:${layout.controlSocket}`,
-    services: [bind(ControlService, controlHandlers(daemon, page))],
+    services: [bind(ControlService, flotilladHandlers(daemon, page))],
   });
   ports.log.info("serving", { socket: layout.controlSocket });
   return {

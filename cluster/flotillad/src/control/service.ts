@@ -1,17 +1,42 @@
+import { controlHandlers, unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { cloudAccess } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
 import type { LivePage } from "../dashboard/index.ts";
-import { addressCalls } from "./address-calls.ts";
-import { cloudCalls, clusterCalls } from "./cluster-calls.ts";
-import { faultCalls } from "./fault-calls.ts";
+import { controlBackend } from "./backend.ts";
 import { imageCalls } from "./image-handlers.ts";
+import { listeningPods } from "./listening.ts";
+import { cloudMachines } from "./status.ts";
 
-/** Implements the gRPC service flotilla.control.v1, which the CLI calls, on top of the daemon. */
-export const controlHandlers = (daemon: Daemon, page: Pick<LivePage, "url" | "act" | "break">): Handlers<typeof ControlService> => ({
-  ...clusterCalls(daemon),
-  ...addressCalls(daemon, page),
-  ...faultCalls(daemon, page),
+/** Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that only flotillad has. */
+export const flotilladHandlers = (daemon: Daemon, dashboard: LivePage): Handlers<typeof ControlService> => ({
+  ...controlHandlers(controlBackend(daemon, dashboard)),
   ...imageCalls(daemon),
-  ...cloudCalls(daemon),
+  ...cloudHandlers(daemon),
+  installChaos: unaryHandler(() => {
+    daemon.installChaos();
+    return {};
+  }),
+  listening: unaryHandler(async ({ pods }) => {
+    const cluster = daemon.cluster();
+    const local = pods.filter(({ machine }) => cluster.machine(machine));
+    return { pods: await listeningPods(daemon.faults.runtime, local) };
+  }),
 });
+
+/** The RPCs of the simulated cloud provider, whose instances are nodes. */
+function cloudHandlers(daemon: Daemon): Handlers<typeof ControlService> {
+  return {
+    cloudAccess: unaryHandler(() => cloudAccess(daemon.cluster())),
+    listMachines: unaryHandler(async () => ({ machines: cloudMachines(daemon.cluster()) })),
+    addMachine: unaryHandler(async ({ name, capacity }) => {
+      await daemon.addMachine(name, capacity);
+      return {};
+    }),
+    removeMachine: unaryHandler(async ({ name }) => {
+      await daemon.removeMachine(name);
+      return {};
+    }),
+  };
+}

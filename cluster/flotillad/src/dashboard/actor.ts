@@ -1,9 +1,9 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { ACTION_NAMES, simpleFault } from "@flotilla/control";
+import { ACTION_NAMES } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
-import type { ActiveFault, ActReply, ActRequest_Action, BreakRequest } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { act } from "../faults/index.ts";
 import type { Site } from "./daemon.ts";
 import { actOnPod } from "./pod-actions.ts";
@@ -39,12 +39,6 @@ export class Actor {
     const parts = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
     this.note(reply.atMs, action, parts.length > 0 ? parts : [`machine/${target}`]);
     return reply;
-  }
-
-  /** Injects a fault that ends by itself. @throws UsageError */
-  break(request: BreakRequest): Promise<ActiveFault> {
-    this.ports.stir();
-    return this.ports.daemon.faults.leases.inject(simpleFault(request), request.owner, request.durationMs);
   }
 
   private note(at: number, action: ActRequest_Action, targets: Key[]): void {

@@ -10,7 +10,8 @@ import {
   PageFrame,
   sharedAnswers,
 } from "@flotilla/dashboard-server";
-import type { ActiveFault, ActReply, ActRequest_Action, BreakRequest } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
+import type { ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";
 import type { Site } from "./daemon.ts";
@@ -32,15 +33,17 @@ export class LivePage {
     this.actor = new Actor({ clock, daemon, live, recording, stir: () => observation.stir() });
     const steps = () => new Steps(clock, () => {});
     const { faults } = daemon;
-    const commanded = {
-      stop: (target: string) => daemon.stop(target, steps()),
-      start: (target: string) => daemon.start(target, 0, steps()),
+    const backend: CommandBackend = {
+      stop: (target) => daemon.stop(target, steps()),
+      start: (target) => daemon.start(target, 0, steps()),
+      act: (action, target) => this.act(action, target),
+      beforeFault: () => this.beforeFault(),
       faults,
     };
     this.content = {
       assets: assetsOf(install),
       answers: {
-        ...sharedAnswers({ clock, layout, install, observation, commanded, actor: this.actor, cluster: () => daemon.cluster().spec.name }),
+        ...sharedAnswers({ clock, layout, install, observation, backend, cluster: () => daemon.cluster().spec.name }),
         ...logAnswers(daemon, live),
       },
       sockets: {
@@ -71,8 +74,8 @@ export class LivePage {
     return this.actor.act(action, target);
   }
 
-  /** Injects a fault that ends by itself. */
-  break(request: BreakRequest): Promise<ActiveFault> {
-    return this.actor.break(request);
+  /** Makes the collectors poll faster, so that the first effects of a fault are recorded. */
+  beforeFault(): void {
+    this.frame.observation.stir();
   }
 }

@@ -1,13 +1,13 @@
-import { simpleFault } from "@flotilla/control";
 import { apiServerOver, editorAnswers, pageAnswers, pageCommands, speller } from "@flotilla/dashboard-server/core.ts";
 import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
-import type { Key, LogLine } from "@flotilla/recording";
-import { act, onlyAtHome } from "../machines/act.ts";
+import type { LogLine } from "@flotilla/recording";
+import { onlyAtHome } from "../machines/act.ts";
 import { podLines } from "../machines/pod-log.ts";
 import { findTarget } from "../machines/targets.ts";
 import { makeScenario } from "../scenario/make.ts";
 import { pack } from "../scenario/packed.ts";
 import { writeScenario } from "../scenario/scenario.ts";
+import { controlBackend } from "./control/backend.ts";
 import { saveSite } from "./save.ts";
 import type { Site } from "./site.ts";
 import { whyAnswer } from "./why.ts";
@@ -16,8 +16,6 @@ import { whyAnswer } from "./why.ts";
 export function answersOf(site: Site, speed: () => number): Record<string, Answer> {
   const { clock, cluster, faults, observation, spec } = site;
   const { live, recording } = observation;
-  const uidOf = async (pod: Key<"pod">) =>
-    ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)?.metadata.uid;
   const machineOf = (text: string) => {
     const target = findTarget(cluster, live, text);
     if (target.kind !== "machine") throw onlyAtHome("Stopping a single component");
@@ -35,11 +33,8 @@ export function answersOf(site: Site, speed: () => number): Record<string, Answe
       {
         stop: async (target) => machineOf(target).switchOff(),
         start: async (target) => machineOf(target).switchOn(),
-        faults: { ...faults, healAll: async () => ({ ...(await faults.leases.healAll()), causes: [] }) },
-      },
-      {
-        act: (action, target) => act({ clock, cluster, live, uidOf }, action, target),
-        break: (request) => faults.leases.inject(simpleFault(request), request.owner, request.durationMs),
+        faults,
+        act: controlBackend(site).act,
       },
       speller(() => "flotilla"),
     ),

@@ -1,8 +1,9 @@
+import { controlHandlers } from "@flotilla/control";
 import { bind, Channel } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
 import { SimProcess } from "../../world/process.ts";
 import type { Site } from "../site.ts";
-import { controlHandlers } from "./service.ts";
+import { controlBackend } from "./backend.ts";
 
 const URL = "http://flotillad";
 const channels = new WeakMap<Site, Channel>();
@@ -13,7 +14,7 @@ export function controlOf(site: Site): Channel {
   if (known) return known;
   const { simulator, cluster } = site;
   const process = new SimProcess({ simulator, network: cluster.network, name: "flotillad", url: URL, ended() {} });
-  process.listen([bind(ControlService, controlHandlers(site))]);
+  process.listen([bind(ControlService, controlHandlers(controlBackend(site)))]);
   const channel = new Channel(URL, { clock: process.clock, dial: process.dial });
   channels.set(site, channel);
   return channel;

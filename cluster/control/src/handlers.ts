@@ -1,0 +1,91 @@
+import type { Handlers } from "@flotilla/rpc";
+import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ControlBackend, healFaults, injectSimpleFault } from "./backend.ts";
+import { UsageError } from "./errors.ts";
+import { streamHandler, unaryHandler } from "./grpc-errors.ts";
+import { Steps } from "./progress.ts";
+import { isLed } from "./targets.ts";
+
+type ControlHandlers = Handlers<typeof ControlService>;
+
+/** Implements flotilla.control.v1 for a backend: validates requests, fills in defaults and maps errors to gRPC codes. */
+export const controlHandlers = (backend: ControlBackend): ControlHandlers => ({
+  ...statusHandlers(backend),
+  ...faultHandlers(backend),
+  ...lifecycleHandlers(backend),
+  ...accessHandlers(backend),
+});
+
+function statusHandlers(backend: ControlBackend): ControlHandlers {
+  const logs = backend.logs?.bind(backend);
+  return {
+    status: unaryHandler(async () => {
+      const reply = await backend.status();
+      return { ...reply, warnings: [...reply.warnings, ...backend.faults.leases.problems()] };
+    }),
+    leader: unaryHandler(async ({ component }) => {
+      if (!isLed(component)) throw new UsageError(`"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`);
+      return { identity: (await backend.leader(component)) ?? "" };
+    }),
+    logs:
+      logs &&
+      streamHandler(async (request, send, signal) => {
+        for await (const data of logs(request, signal)) send({ data });
+      }),
+  };
+}
+
+function faultHandlers(backend: ControlBackend): ControlHandlers {
+  const { leases } = backend.faults;
+  return {
+    act: unaryHandler(({ action, target }) => backend.act(action, target)),
+    inject: unaryHandler(({ fault, owner, leaseMs }) => {
+      if (!fault || leaseMs <= 0) throw new UsageError("give a fault, and lease_ms greater than 0");
+      return leases.inject(fault, owner, leaseMs);
+    }),
+    break: unaryHandler((request) => injectSimpleFault(backend, request)),
+    renew: unaryHandler(async ({ ids, leaseMs }) => ({ faults: await leases.renew(ids, leaseMs) })),
+    heal: unaryHandler(({ ids }) => healFaults(backend, ids)),
+    listFaults: unaryHandler(async () => ({ faults: await leases.list() })),
+    prepareFaults: unaryHandler(async () => {
+      await backend.prepareFaults?.();
+      return {};
+    }),
+  };
+}
+
+function lifecycleHandlers(backend: ControlBackend): ControlHandlers {
+  const { clock } = backend;
+  const up = backend.up?.bind(backend);
+  const start = backend.start?.bind(backend);
+  const stop = backend.stop?.bind(backend);
+  return {
+    up:
+      up &&
+      streamHandler(({ config, timeoutMs }, send) => {
+        if (!config) throw new UsageError("config is missing");
+        return up(config, timeoutMs, new Steps(clock, send));
+      }),
+    start: start && streamHandler(({ machine, timeoutMs }, send) => start(machine, timeoutMs, new Steps(clock, send))),
+    stop: stop && streamHandler(({ machine }, send) => stop(machine, new Steps(clock, send))),
+  };
+}
+
+function accessHandlers(backend: ControlBackend): ControlHandlers {
+  const kubeconfig = backend.kubeconfig?.bind(backend);
+  const etcdAccess = backend.etcdAccess?.bind(backend);
+  const nodeShell = backend.nodeShell?.bind(backend);
+  const dashboard = backend.dashboard?.bind(backend);
+  const serviceUrls = backend.serviceUrls?.bind(backend);
+  const tunnel = backend.tunnel?.bind(backend);
+  return {
+    kubeconfig: kubeconfig && unaryHandler(() => kubeconfig()),
+    storeAccess: etcdAccess && unaryHandler(() => etcdAccess()),
+    enter: nodeShell && unaryHandler(({ machine }) => nodeShell(machine)),
+    page: dashboard && unaryHandler(({ once }) => dashboard(once)),
+    serviceUrl:
+      serviceUrls &&
+      unaryHandler(async (request) => ({ urls: await serviceUrls({ ...request, namespace: request.namespace || "default" }) })),
+    reach: tunnel && unaryHandler(async ({ address }) => ({ socket: await tunnel(address) })),
+  };
+}

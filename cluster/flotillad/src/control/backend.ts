@@ -1,0 +1,70 @@
+import type { ControlBackend } from "@flotilla/control";
+import { resolveTarget } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { ServiceUrlRequest } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { previousContainerLog, readLog } from "@flotilla/supervisor";
+import type { Cluster } from "../cluster/index.ts";
+import type { Daemon } from "../daemon/index.ts";
+import type { LivePage } from "../dashboard/index.ts";
+import { accessToStore } from "./etcd-access.ts";
+import { status } from "./status.ts";
+
+/** The control backend of a cluster whose nodes all run on this host. Actions go through the dashboard, which records them. */
+export function controlBackend(daemon: Daemon, dashboard: Pick<LivePage, "url" | "act" | "beforeFault">): ControlBackend {
+  const { clock } = daemon.ports;
+  return {
+    clock,
+    faults: daemon.faults,
+    act: (action, target) => dashboard.act(action, target),
+    beforeFault: () => dashboard.beforeFault(),
+    prepareFaults: () => daemon.faults.agent.prepare(),
+    status: () => status(daemon.cluster()),
+    leader: (component) => daemon.cluster().leader(component),
+    up: (config, timeout_ms, steps) => daemon.up(config, timeout_ms, steps),
+    start: (node, timeout_ms, steps) => daemon.start(node, timeout_ms, steps),
+    stop: (node, steps) => daemon.stop(node, steps),
+    async *logs({ target, tailLines, follow, previous }, signal) {
+      yield* readLog(await logFile(daemon, target, previous), tailLines, follow, clock, signal);
+    },
+    kubeconfig: () => daemon.kubeconfig(),
+    etcdAccess: () => accessToStore(daemon.cluster(), daemon.ports),
+    nodeShell: (node) => daemon.enter(node),
+    dashboard(once) {
+      const port = daemon.running()?.servicesPort.port;
+      return { url: dashboard.url(once), servicesUrl: port ? `http://localhost:${port}` : "" };
+    },
+    serviceUrls: (request) => serviceUrls(daemon.cluster(), request),
+    tunnel: (address) => daemon.cluster().inside.open(address),
+  };
+}
+
+async function serviceUrls(cluster: Cluster, { namespace, name, beside }: ServiceUrlRequest): Promise<string[]> {
+  if (cluster.servicesPort.isPublished && !beside) return cluster.servicesPort.urls(namespace, name);
+  const urls = await cluster.forwards.urls(namespace, name);
+  cluster.state.forwards = cluster.forwards.list();
+  cluster.save();
+  return urls;
+}
+
+/** Returns the log of a component. @throws UsageError if the target is no component, or has no log */
+async function logFile(daemon: Daemon, asked: string, previous: boolean): Promise<string> {
+  const cluster = daemon.cluster();
+  const components = await cluster.components();
+  const names = cluster.all().map((machine) => machine.name);
+  const leaders = /-leader$/.test(asked) ? await cluster.leaders() : {};
+  const target = resolveTarget(asked, names, components, leaders);
+  if (target.kind === "unknown") throw new UsageError(target.why);
+  if (target.kind !== "components") throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
+  const { component, machine: name } = target.components[0]!;
+  const machine = cluster.machine(name);
+  if (previous) {
+    if (machine?.find(component))
+      throw new UsageError(`${asked} does not run in a container, and its log includes all previous runs; omit --previous`);
+    const earlier = previousContainerLog(cluster.layout.machine(name).podLogs, component);
+    if (!earlier) throw new UsageError(`previous terminated container of ${asked} not found`);
+    return earlier;
+  }
+  const file = machine?.logFile(component);
+  if (!file) throw new UsageError(`${asked} has not written a log yet`);
+  return file;
+}
