@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
-import { ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
 import { kubectl, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
 import { keepLogs } from "./logs.ts";

@@ -14,7 +14,7 @@ const root = readJson("package.json");
 /** Files that only tests of this repository use. */
 const ONLY_TESTS = /\.test\.ts$|(^|\/)(testing|simulation|integration)\//;
 /** Exports for the tests of this repository. All files of a service are exported for its simulation, which isn't published. */
-const FOR_TESTS = /^\.\/(testing\/.*|\*\.ts)$/;
+const FOR_TESTS = /^\.\/(testing(\/.*)?|\*\.ts)$/;
 
 /** Returns the libraries, each with its folder, its package.json, and the sources that others can import. */
 export function libraries() {

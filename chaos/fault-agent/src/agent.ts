@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
-import type { AgentReport } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { AgentReport } from "@flotilla/rpc/control/agent";
 
 export interface AgentPorts {
   clock: Clock;

@@ -1,6 +1,6 @@
 import { KeyedMutex } from "@flotilla/base";
 import type { Component } from "@flotilla/process";
-import type { AgentReport, AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { AgentReport, AgentTask } from "@flotilla/rpc/control/agent";
 import type { AgentPorts, RunningFault } from "./agent.ts";
 import { startFault } from "./faults.ts";
 

@@ -1,4 +1,4 @@
-import type { AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { AgentTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault, StartFault } from "./agent.ts";
 import { startClockFault } from "./clock/clock-fault.ts";
 import { startDnsFault } from "./dns/dns-fault.ts";

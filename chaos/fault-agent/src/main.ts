@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { runMain } from "@flotilla/process";
-import type { AgentReport, AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { AgentReport, AgentTask } from "@flotilla/rpc/control/agent";
 import { createAgent } from "./assemble.ts";
 
 await runMain(

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
-import { ClusterService, MaintenanceService, type Member } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { ClusterService, MaintenanceService, type Member } from "@flotilla/rpc/etcd";
 import { PKI } from "./certificates.ts";
 import { retry } from "./wait.ts";
 

@@ -4,7 +4,7 @@ import { errorMessage, unlessErrorCode } from "@flotilla/base";
 import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { removeTree } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
-import { RuntimeServiceService as Cri } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { removeCgroups, unmountAll } from "@flotilla/supervisor";
 import type { HostPorts } from "./dependencies.ts";
 import { removeMember } from "./etcd.ts";

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
-import type { ClusterConfig } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ClusterConfig } from "@flotilla/rpc/control";
 import type { CommandContext, CommandSession } from "./command-context.ts";
 import { Control } from "./control.ts";
 import { clusterExists, connectDaemon } from "./daemon.ts";

@@ -1,5 +1,5 @@
 import { type Channel, Code, RpcError, type ServerStreamMethod, type UnaryMethod } from "@flotilla/rpc";
-import type { Progress } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Progress } from "@flotilla/rpc/control";
 import type { Display } from "./display.ts";
 
 /** An error that flotillad returned. `usage` is true if the request itself was wrong. */

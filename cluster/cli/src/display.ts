@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "@flotilla/base";
-import { type Progress, Progress_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type Progress, Progress_State } from "@flotilla/rpc/control";
 
 const FRAMES = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"];
 const FRAME_MS = 80;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { systemClock } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import { runProgram } from "./program.ts";
 
 /** Runs a command for a cluster whose flotillad only tells for which namespaces it was asked. */

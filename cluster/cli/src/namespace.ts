@@ -1,4 +1,4 @@
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { Control } from "./control.ts";
 import { namespaceIn } from "./kubeconfig-file.ts";
 import type { Settings } from "./settings.ts";

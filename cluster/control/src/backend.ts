@@ -13,7 +13,7 @@ import type {
   ServiceUrlRequest,
   StatusReply,
   StoreAccessReply,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+} from "@flotilla/rpc/control";
 import type { FaultLeases } from "./faults/leases.ts";
 import { simpleFault } from "./faults/simple-fault.ts";
 import type { Steps } from "./progress.ts";

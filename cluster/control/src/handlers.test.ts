@@ -16,7 +16,7 @@ import {
   ServiceUrlRequest,
   StatusReply,
   UpRequest,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+} from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing";
 import type { ControlBackend } from "./backend.ts";
 import { FaultLeases } from "./faults/leases.ts";

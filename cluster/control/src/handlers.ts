@@ -1,5 +1,5 @@
 import type { Handlers } from "@flotilla/rpc";
-import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ControlService } from "@flotilla/rpc/control";
 import { type ControlBackend, healFaults, injectSimpleFault } from "./backend.ts";
 import { UsageError } from "./errors.ts";
 import { streamHandler, unaryHandler } from "./grpc-errors.ts";

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { type Progress, Progress_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type Progress, Progress_State } from "@flotilla/rpc/control";
 
 export type Report = (event: Progress) => void;
 

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { Channel } from "@flotilla/rpc";
-import { RuntimeServiceService as Cri } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { loggedComponents } from "./logs.ts";
 
 /** A container with one of the cluster's own components, such as etcd. */

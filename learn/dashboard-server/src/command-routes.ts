@@ -1,7 +1,7 @@
 import { type FaultBackend, healFaults, injectSimpleFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionReply, ActionRequest, FaultRequest } from "@flotilla/recording";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 import type { Answer } from "./http/handler.ts";
 
 const OWNER = "the live page";

@@ -4,7 +4,7 @@ import { userInfo } from "node:os";
 import type { Clock } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
-import type { EnterReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { EnterReply } from "@flotilla/rpc/control";
 import type { WebSocket } from "ws";
 import { hostEnvironment } from "./cli-wrapper.ts";
 

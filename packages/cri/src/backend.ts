@@ -18,7 +18,7 @@ import type {
   RuntimeCondition,
   RuntimeFeatures,
   RuntimeHandlerFeatures,
-} from "@flotilla/rpc/gen/cri/v1/api.ts";
+} from "@flotilla/rpc/cri";
 import type { EventListener } from "./events.ts";
 
 /**

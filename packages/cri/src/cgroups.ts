@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { LinuxContainerResources } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { LinuxContainerResources } from "@flotilla/rpc/cri";
 
 /**
  * Places where the cgroup file systems may be. `ip netns exec` mounts a new /sys that hides them, but they can still be reached

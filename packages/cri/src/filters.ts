@@ -1,4 +1,4 @@
-import type { Container, ContainerFilter, PodSandbox, PodSandboxFilter } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { Container, ContainerFilter, PodSandbox, PodSandboxFilter } from "@flotilla/rpc/cri";
 
 type Labels = Record<string, string>;
 

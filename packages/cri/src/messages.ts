@@ -1,2 +1,2 @@
 /** CRI's messages. Adapters import them from here, so that they don't depend on the generated code. */
-export * from "@flotilla/rpc/gen/cri/v1/api.ts";
+export * from "@flotilla/rpc/cri";

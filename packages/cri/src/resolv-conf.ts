@@ -1,4 +1,4 @@
-import type { DNSConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { DNSConfig } from "@flotilla/rpc/cri";
 
 /** Returns the text of a pod's resolv.conf(5), or undefined if the pod has no DNS settings. */
 export function resolvConf(dns: DNSConfig | undefined): string | undefined {

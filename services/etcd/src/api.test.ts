@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
+import * as rpc from "@flotilla/rpc/etcd";
 import {
   KVService,
   LeaseService,
@@ -9,8 +9,8 @@ import {
   type TxnResponse,
   type WatchResponse,
   WatchService,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { type GrpcJsClient, grpcJsClient } from "@flotilla/rpc/testing/grpc-js.ts";
+} from "@flotilla/rpc/etcd";
+import { type GrpcJsClient, grpcJsClient } from "@flotilla/rpc/testing";
 import { until } from "@flotilla/testing";
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { ERRORS } from "./errors.ts";

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "@flotilla/base";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 import type { Replica } from "./node/replica.ts";
 import type { EtcdConfig } from "./options.ts";
 

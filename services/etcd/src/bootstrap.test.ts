@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { parseFlags } from "@flotilla/process/flags.ts";
-import { Router } from "@flotilla/rpc/server/router.ts";
+import { Router } from "@flotilla/rpc/transport";
 import { prepareStart } from "./bootstrap.ts";
 import { configOf } from "./config.ts";
 import type { Member } from "./members.ts";

@@ -1,5 +1,5 @@
 import { StoreError, type StoreErrorCode } from "@flotilla/mvcc";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
+import { Code, RpcError } from "@flotilla/rpc";
 
 /** All errors that clients can get, with etcd's codes and messages (etcd api/v3rpc/rpctypes). */
 export const ERRORS = {

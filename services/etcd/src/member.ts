@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Random, randomInt } from "@flotilla/base";
 import { type Message, type NodeId, RawNode, type Rules } from "@flotilla/raft";
-import { Router } from "@flotilla/rpc/server/router.ts";
+import { Router } from "@flotilla/rpc/transport";
 import { Access } from "./api/access.ts";
 import { proposeChange } from "./api/cluster.ts";
 import type { ApiContext } from "./api/context.ts";

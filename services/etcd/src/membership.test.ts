@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MemberListResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { Code } from "@flotilla/rpc/rpc-error.ts";
+import { Code } from "@flotilla/rpc";
+import type { MemberListResponse } from "@flotilla/rpc/etcd";
+import * as rpc from "@flotilla/rpc/etcd";
 import { until } from "@flotilla/testing";
 import { StoreClient, waitForLeader } from "./testing/client.ts";
 import { StoreCluster } from "./testing/processes.ts";

@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import type { CallStats } from "@flotilla/rpc/server/stats.ts";
+import type { CallStats } from "@flotilla/rpc/transport";
 import { callMetrics } from "./metrics/calls.ts";
 import { peerMetrics } from "./metrics/peers.ts";
 import { counter, exponential, gauge, Histogram } from "./metrics/text.ts";

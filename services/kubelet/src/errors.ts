@@ -1,5 +1,4 @@
-import { Code, RpcError } from "@flotilla/rpc";
-import { goError } from "@flotilla/rpc/code-names.ts";
+import { Code, goError, RpcError } from "@flotilla/rpc";
 
 /** Why a container could not be started. It becomes the reason of the container's waiting state. */
 export type StartReason =

@@ -1,6 +1,6 @@
 // Measures how long writes fail after the store's leader, or the API server in use, is killed with SIGKILL. The writes take the
 // same path as kubectl's (load balancer, REST over TLS), and all settings have their defaults.
-import type { StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StatusReply } from "@flotilla/rpc/control";
 import { TestCluster } from "../../support/cluster.ts";
 import { ApiAccess } from "./api-access.ts";
 import { median, round } from "./measure.ts";

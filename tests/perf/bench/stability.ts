@@ -2,7 +2,7 @@
 // leader is killed, paused or terminated or hands over, and whether a busy machine causes unnecessary elections.
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpus } from "node:os";
-import { MoveLeaderRequest, StatusResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { MoveLeaderRequest, StatusResponse } from "@flotilla/rpc/etcd";
 import { StoreClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { hasRealEtcd, type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
 import { median, round } from "./measure.ts";

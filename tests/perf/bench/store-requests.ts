@@ -1,9 +1,7 @@
 // Requests to the store with the same form as those of etcd's clients, especially of Kubernetes' API server.
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { callHeaders, startCall } from "@flotilla/rpc/client/call.ts";
-import { frame } from "@flotilla/rpc/message-frames.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { callHeaders, frame, startCall, Writer } from "@flotilla/rpc/transport";
 import type { StoreClient } from "../../../services/etcd/src/testing/client.ts";
 
 const COMPARE_MOD = 2;

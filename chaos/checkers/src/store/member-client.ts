@@ -1,6 +1,5 @@
 import type { TlsOptions } from "@flotilla/rpc";
-import { callOnce } from "@flotilla/rpc/client/call.ts";
-import { Http2Connection } from "@flotilla/rpc/client/connection.ts";
+import { callOnce, Http2Connection } from "@flotilla/rpc/transport";
 
 /** Calls one member of a store by a connection of its own. It never tries again or elsewhere, so every call has exactly one outcome. */
 export class MemberClient {

@@ -1,11 +1,10 @@
 /** Runs the operations of the linearizability checker as calls of etcd's KV and Watch. */
 
 import { deferred } from "@flotilla/base";
-import { callHeaders, startCall } from "@flotilla/rpc/client/call.ts";
-import type { Event } from "@flotilla/rpc/gen/etcd/kv.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { type Compare, RangeResponse, TxnRequest, TxnResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { frame } from "@flotilla/rpc/message-frames.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import { type Compare, RangeResponse, TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
+import type { Event } from "@flotilla/rpc/etcd/kv";
+import { callHeaders, frame, startCall } from "@flotilla/rpc/transport";
 import type { KvCompare, KvInput, KvOutput, KvStep, WatchedEvent, WatchResponse } from "../checks/index.ts";
 import type { MemberClient } from "./member-client.ts";
 

@@ -1,5 +1,5 @@
 import { childrenOf, commandLine, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
-import type { ClockTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { ClockTask } from "@flotilla/rpc/control/agent";
 import type { AgentPorts, RunningFault } from "../agent.ts";
 import { restoreClock, shiftClock } from "./process-clock.ts";
 

@@ -1,5 +1,5 @@
 import type { Random } from "@flotilla/base";
-import type { DnsFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { DnsFault } from "@flotilla/rpc/control";
 import { type Answer, decode, encode } from "dns-packet";
 import { wildcard } from "../wildcard.ts";
 

@@ -1,4 +1,4 @@
-import type { DnsTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { DnsTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { openDetours, type Way } from "../link/detour.ts";
 import { wrongAnswers } from "./answer.ts";

@@ -1,6 +1,6 @@
 import { applyMergePatch } from "@flotilla/api/patch/merge-patch.ts";
 import { readJson } from "@flotilla/base";
-import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 
 /** Headers in the order in which they are sent. The same name may occur several times. */
 export type HeaderList = readonly (readonly [name: string, value: string])[];

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { HttpTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { HttpTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { type HeldRules, holdRules } from "../held-rules.ts";
 import { connectIn, listenIn } from "../network/sockets.ts";

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
-import type { HttpChange, HttpFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { HttpChange, HttpFault } from "@flotilla/rpc/control";
 import { type AppliedFault, HttpProxy } from "./proxy.ts";
 
 const CHANGE: HttpChange = { path: "", method: "", code: 0, body: "", hasBody: false, queries: [], headers: [] };

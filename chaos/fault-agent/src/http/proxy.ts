@@ -3,8 +3,8 @@ import { connect, createServer as createTcpServer, type Socket, type Server as T
 import { pipeline } from "node:stream/promises";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { type Clock, sleep } from "@flotilla/base";
-import type { TlsFiles } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
-import type { HttpFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { HttpFault } from "@flotilla/rpc/control";
+import type { TlsFiles } from "@flotilla/rpc/control/agent";
 import type { Connect } from "../network/sockets.ts";
 import { changeBody, changeHeaders, changesBody, changeUrl, type HeaderList, headerList } from "./change.ts";
 import { matchesResponse, requestRule } from "./rule.ts";

@@ -1,4 +1,4 @@
-import type { HttpFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { HttpFault } from "@flotilla/rpc/control";
 import { wildcard } from "../wildcard.ts";
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;

@@ -1,5 +1,5 @@
 import { openTap, type Receive } from "@flotilla/cri/network-cards/tap.ts";
-import type { NetworkCard } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { NetworkCard } from "@flotilla/rpc/control/agent";
 import { type HeldRules, holdRules } from "../held-rules.ts";
 
 /** Marks and priorities of chains come from the fault's id, in this many bits. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import type { NetworkFault, PacketFaults } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { EmulatedLink } from "./emulated-link.ts";
 
 const NO_PACKETS: PacketFaults = {

@@ -1,5 +1,5 @@
 import type { Random } from "@flotilla/base";
-import type { NetworkFault, PacketFaults } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { CorrelatedRandom } from "./correlated.ts";
 import { Shaper } from "./shaper.ts";
 

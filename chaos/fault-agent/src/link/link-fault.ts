@@ -1,5 +1,5 @@
 import type { Receive } from "@flotilla/cri/network-cards/tap.ts";
-import type { LinkTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { LinkTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { DelayQueue } from "./delay-queue.ts";
 import { openDetours } from "./detour.ts";

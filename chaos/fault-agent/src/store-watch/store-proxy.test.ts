@@ -6,7 +6,7 @@ import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { bind, Channel, Code, RpcError, startServer } from "@flotilla/rpc";
-import { KVService, RangeRequest, RangeResponse, WatchRequest, WatchResponse, WatchService } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { KVService, RangeRequest, RangeResponse, WatchRequest, WatchResponse, WatchService } from "@flotilla/rpc/etcd";
 import { StoreProxy } from "./store-proxy.ts";
 
 const env = { now_ms: systemClock.now(), random: seededRandom(1) };

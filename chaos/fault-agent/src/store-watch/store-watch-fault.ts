@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
-import type { KeyFiles, StoreWatchTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { KeyFiles, StoreWatchTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { holdRules } from "../held-rules.ts";
 import { StoreProxy } from "./store-proxy.ts";

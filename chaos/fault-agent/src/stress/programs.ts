@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { execute } from "@flotilla/cri/launcher/execute.ts";
 import { buildProgram, type Step, text } from "@flotilla/cri/launcher/program.ts";
-import type { StressedContainer } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { StressedContainer } from "@flotilla/rpc/control/agent";
 
 const AT_FDCWD = -100;
 const O_WRONLY = 1;

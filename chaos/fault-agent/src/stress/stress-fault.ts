@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Step } from "@flotilla/cri/launcher/program.ts";
-import type { StressedContainer, StressTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
-import type { StressFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StressFault } from "@flotilla/rpc/control";
+import type { StressedContainer, StressTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { CPU_ARGUMENTS, cpuProgram, memoryProgram, startProgram } from "./programs.ts";
 import { Worker } from "./worker.ts";

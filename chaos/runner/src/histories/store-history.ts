@@ -9,7 +9,7 @@ import {
   Recording,
   StoreWatcher,
 } from "@flotilla/checkers";
-import { DeleteRangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
 import type { Load } from "../experiment/types.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
 import type { LoadClient } from "../watch/loads.ts";

@@ -1,5 +1,5 @@
 import { MemberClient } from "@flotilla/checkers";
-import type { StoreAccessReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StoreAccessReply } from "@flotilla/rpc/control";
 
 /** Connects to the members of the store as a client. */
 export interface StoreMembers {

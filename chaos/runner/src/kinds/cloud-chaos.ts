@@ -1,4 +1,4 @@
-import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { hitsOf, stop } from "./machine-chaos.ts";
 import { needs, refuses } from "./rules.ts";

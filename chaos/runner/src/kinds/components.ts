@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import type { Component, PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Component, PodPlace } from "@flotilla/rpc/control";
 import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
 import type { Choice, PodSelector } from "./selector.ts";
 import { choose, namespacesOf, selectPods } from "./selector.ts";

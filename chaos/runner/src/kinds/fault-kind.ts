@@ -2,7 +2,7 @@ import type { FieldErrors, Node, Pod } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Component, Fault, Machine } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Component, Fault, Machine } from "@flotilla/rpc/control";
 import { checkRules } from "./rules.ts";
 import type { ServiceAddresses } from "./services.ts";
 

@@ -1,7 +1,7 @@
 import type { FieldErrors } from "@flotilla/api";
 import type { Rule } from "@flotilla/api/custom/structural.ts";
 import { parseDuration } from "@flotilla/base";
-import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 import { ordinaryPods } from "./components.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
 import { refuses } from "./rules.ts";

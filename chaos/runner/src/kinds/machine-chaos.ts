@@ -1,4 +1,4 @@
-import { type Fault, type Machine, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type Fault, type Machine, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Hits, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { type MachineNetwork, NETWORK_ACTIONS, NETWORK_FIELDS, networkFault } from "./machine-network.ts";
 import { needs, refuses } from "./rules.ts";

@@ -1,5 +1,5 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
-import type { Fault, Flow } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault, Flow } from "@flotilla/rpc/control";
 import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, packetsOf, shareRule } from "./network/packets.ts";
 import { choice, object, texts } from "./schema.ts";
 

@@ -1,5 +1,5 @@
 import { isMirrorPod, isNotFound, type Pod, Pods } from "@flotilla/api";
-import { type Fault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import {
   describe,
   hitsOf,

@@ -1,5 +1,5 @@
 import type { Rule } from "@flotilla/api/custom/structural.ts";
-import type { Fault, StressFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault, StressFault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
 import { refuses } from "./rules.ts";

@@ -1,6 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import { parseDuration } from "@flotilla/base";
-import type { Component, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Component, Fault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
 import { choice, list, object, texts } from "./schema.ts";

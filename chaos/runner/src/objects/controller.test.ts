@@ -4,7 +4,7 @@ import { Events, type Pod, Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import type { ActiveFault, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActiveFault, Fault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { podChaos } from "../kinds/pod-chaos.ts";
 import type { Control } from "../run/control.ts";

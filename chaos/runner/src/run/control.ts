@@ -8,7 +8,7 @@ import {
   type Fault,
   type StatusReply,
   type StoreAccessReply,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+} from "@flotilla/rpc/control";
 
 /** What experiments ask of flotillad. */
 export interface Control {

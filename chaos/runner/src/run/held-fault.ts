@@ -1,5 +1,5 @@
 import { type Clock, errorMessage, type Timer } from "@flotilla/base";
-import type { ActiveFault, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActiveFault, Fault } from "@flotilla/rpc/control";
 import type { Control } from "./control.ts";
 
 /** If this process dies, flotillad heals its faults after this time. */

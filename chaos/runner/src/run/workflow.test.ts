@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorMessage, seededRandom } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { ActiveFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActiveFault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Template } from "../flow/types.ts";
 import type { FaultContext } from "../kinds/fault-kind.ts";

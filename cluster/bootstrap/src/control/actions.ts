@@ -1,5 +1,5 @@
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import type { Hosts } from "./hosts.ts";
 import { type Component, checkWay, signalCommand, signalWay } from "./processes.ts";
 

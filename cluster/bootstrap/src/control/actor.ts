@@ -1,7 +1,7 @@
 import type { ApiClient } from "@flotilla/client";
 import { ACTION_NAMES, type FaultLeases } from "@flotilla/control";
 import type { ClusterEvent, Key } from "@flotilla/recording";
-import type { ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { actOn } from "./actions.ts";
 import type { Desk } from "./cluster-view.ts";
 import type { Hosts } from "./hosts.ts";

@@ -3,7 +3,7 @@ import type { Clock, Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type Leaders, resolveTarget, type Target } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault } from "@flotilla/rpc/control";
 import { storeLeader } from "../etcd.ts";
 import { addressOf, type Hosts } from "./hosts.ts";
 import { holdLink } from "./link-fault.ts";

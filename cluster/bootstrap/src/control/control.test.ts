@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { test } from "node:test";
 import type { Node, Pod } from "@flotilla/api";
-import { NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { NetworkFault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing";
 import { holdBadLinks } from "./degraded-links.ts";
 import type { Hosts } from "./hosts.ts";

@@ -1,7 +1,7 @@
 import { nodeCommand } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
-import type { AgentReport, AgentTask, NetworkCard } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
-import type { Flow, NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Flow, NetworkFault } from "@flotilla/rpc/control";
+import type { AgentReport, AgentTask, NetworkCard } from "@flotilla/rpc/control/agent";
 import { hostInstall } from "../install.ts";
 import { hostLayout, STATE } from "../layout.ts";
 import { type Hosts, seenByHost } from "./hosts.ts";

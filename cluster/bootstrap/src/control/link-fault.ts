@@ -1,6 +1,6 @@
 import { droppedPackets, isLossOnly, tableOf } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { NetworkFault } from "@flotilla/rpc/control";
 import { holdBadLinks } from "./degraded-links.ts";
 import { addressOf, type Hosts, isBehindNat } from "./hosts.ts";
 import { linkTable } from "./link-rules.ts";

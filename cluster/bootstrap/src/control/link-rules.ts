@@ -1,6 +1,6 @@
 import { familyOf } from "@flotilla/base";
 import { portMatches, tableOf } from "@flotilla/control";
-import type { Flow, NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 
 /**
  * Returns the table for nft with which a host loses packets to and from others. Packets between pods are lost too, since they travel inside of

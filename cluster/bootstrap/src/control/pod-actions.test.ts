@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Pods } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 import { FakeClock, until } from "@flotilla/testing";
 import type { Hosts } from "./hosts.ts";
 import { actOnPod, signalContainers } from "./pod-actions.ts";

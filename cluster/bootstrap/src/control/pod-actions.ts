@@ -2,7 +2,7 @@ import { Pods, undefinedIfGone } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 import type { Hosts } from "./hosts.ts";
 
 /** Time that the containers of a pod get to end in order. */

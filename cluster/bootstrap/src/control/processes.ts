@@ -3,7 +3,7 @@ import { bundleOf } from "@flotilla/cluster-spec";
 import type { Target } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { run } from "@flotilla/process/command.ts";
-import { type ProcessFault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { hostInstall } from "../install.ts";
 import { hostLayout, KUBERNETES } from "../layout.ts";
 import type { Holding } from "./remote-fault.ts";

@@ -8,7 +8,7 @@ import { InsideSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { directServer } from "@flotilla/forwarding/tunnel.ts";
 import type { BasePorts, Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
-import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { parse } from "yaml";
 import { expiryAdvice } from "../certs.ts";
 import { storeCredentials } from "../etcd.ts";

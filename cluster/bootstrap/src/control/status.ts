@@ -1,7 +1,7 @@
 import { isConditionTrue, type Node, type Pod } from "@flotilla/api";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
-import type { StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StatusReply } from "@flotilla/rpc/control";
 import { addressOf } from "./hosts.ts";
 
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";

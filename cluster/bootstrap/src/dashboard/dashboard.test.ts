@@ -10,7 +10,7 @@ import { clusterLayout } from "@flotilla/cluster-spec";
 import { ACTION_NAMES, FaultLeases } from "@flotilla/control";
 import { systemClock } from "@flotilla/process";
 import type { Frame } from "@flotilla/recording";
-import type { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActRequest_Action } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
 import type { HostActor } from "../control/index.ts";
 import { openHostPage } from "./dashboard.ts";

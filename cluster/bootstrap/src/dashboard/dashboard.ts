@@ -12,7 +12,7 @@ import {
 } from "@flotilla/dashboard-server";
 import { entriesOf } from "@flotilla/recording";
 import type { Channel } from "@flotilla/rpc";
-import type { EnterReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { EnterReply } from "@flotilla/rpc/control";
 import { type DeskPage, type HostActor, seenByHost } from "../control/index.ts";
 import { storeChannel } from "../etcd.ts";
 import { HostsCluster } from "./cluster.ts";

@@ -1,4 +1,4 @@
-import { ActRequest_Action, ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action, ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { common } from "./common.ts";

@@ -6,7 +6,7 @@ import { table } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import { createLogger, systemRandom } from "@flotilla/process";
 import { readRunning } from "@flotilla/process/running-notes.ts";
-import { type ActiveFault, ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ActiveFault, ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { experimentFile } from "../chaos/experiment-file.ts";
 import { chaosObjects, waitForKinds } from "../chaos/objects.ts";

@@ -1,6 +1,6 @@
 import { table } from "@flotilla/base";
 import { CloudClient, type Resources } from "@flotilla/cloud-api";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import { Argument, type Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import type { FlagChange } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { FlagChange } from "@flotilla/rpc/control";
 import { type Command, InvalidArgumentError } from "commander";
 import { parse } from "yaml";
 import { UsageError } from "../errors.ts";

@@ -1,5 +1,5 @@
 import { parseDuration } from "@flotilla/base";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { UsageError } from "../errors.ts";

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { table } from "@flotilla/base";
-import { ControlService, type Image } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService, type Image } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";

@@ -1,4 +1,4 @@
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { atServer, httpsUrl } from "../kubeconfig-server.ts";

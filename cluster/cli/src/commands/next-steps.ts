@@ -1,4 +1,4 @@
-import type { KubeconfigReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { KubeconfigReply } from "@flotilla/rpc/control";
 import { DEFAULT_NAME } from "../select-cluster.ts";
 
 export interface Started {

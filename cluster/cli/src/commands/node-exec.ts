@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { ControlService, type EnterReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService, type EnterReply } from "@flotilla/rpc/control";
 import { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { common } from "./common.ts";

@@ -1,4 +1,4 @@
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { type CommandContext, display } from "../command-context.ts";
 import type { CommonOptions } from "../settings.ts";

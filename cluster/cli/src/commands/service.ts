@@ -1,5 +1,5 @@
 import { table } from "@flotilla/base";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { common } from "./common.ts";

@@ -1,5 +1,5 @@
 import { table } from "@flotilla/base";
-import { ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { UsageError } from "../errors.ts";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { parseDuration } from "@flotilla/base";
 import { writeOutputFile } from "@flotilla/process/output-file.ts";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import { type Command, Option } from "commander";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";

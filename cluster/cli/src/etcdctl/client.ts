@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import { type CallOptions, Channel, Code, type Dial, isUnsent, RpcError, type TlsOptions, type UnaryMethod } from "@flotilla/rpc";
-import { ClusterService } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { ClusterService } from "@flotilla/rpc/etcd";
 
 export interface ClientOptions {
   clock: Clock;

@@ -7,7 +7,7 @@ import {
   MaintenanceService,
   RangeRequest,
   type StatusResponse,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
+} from "@flotilla/rpc/etcd";
 import type { Command } from "commander";
 import type { Endpoint } from "./client.ts";
 import type { Add, Session } from "./command.ts";

@@ -8,7 +8,7 @@ import {
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
   type RangeResponse,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
+} from "@flotilla/rpc/etcd";
 import type { Command } from "commander";
 import type { Add } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, json, pairs } from "./output.ts";

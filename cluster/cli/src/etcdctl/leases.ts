@@ -1,6 +1,6 @@
 import { sleep, untilAborted } from "@flotilla/base";
-import { KVService, LeaseService, RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { LockService } from "@flotilla/rpc/gen/etcd/v3lock.ts";
+import { KVService, LeaseService, RangeRequest } from "@flotilla/rpc/etcd";
+import { LockService } from "@flotilla/rpc/etcd/lock";
 import type { Command } from "commander";
 import type { Add, Session } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, leaseHex, pairs } from "./output.ts";

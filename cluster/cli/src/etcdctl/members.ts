@@ -1,4 +1,4 @@
-import { ClusterService } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { ClusterService } from "@flotilla/rpc/etcd";
 import type { Command } from "commander";
 import type { Add } from "./command.ts";
 import { BAD_ARGS, CtlError, hex, idFromHex, json, table } from "./output.ts";

@@ -1,4 +1,4 @@
-import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
+import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 
 export type Format = "simple" | "json" | "table";
 export const FORMATS: readonly Format[] = ["simple", "json", "table"];

@@ -1,4 +1,4 @@
-import { MaintenanceService } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { MaintenanceService } from "@flotilla/rpc/etcd";
 import type { Command } from "commander";
 import type { Add } from "./command.ts";
 

@@ -1,11 +1,4 @@
-import {
-  Compare,
-  Compare_CompareResult,
-  Compare_CompareTarget,
-  KVService,
-  type RequestOp,
-  type ResponseOp,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { Compare, Compare_CompareResult, Compare_CompareTarget, KVService, type RequestOp, type ResponseOp } from "@flotilla/rpc/etcd";
 import { Command } from "commander";
 import type { Add } from "./command.ts";
 import { keyCommands, leaseOf } from "./keys.ts";

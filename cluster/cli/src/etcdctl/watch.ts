@@ -1,5 +1,5 @@
-import { type Event, Event_EventType } from "@flotilla/rpc/gen/etcd/kv.ts";
-import { WatchRequest, WatchService } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { WatchRequest, WatchService } from "@flotilla/rpc/etcd";
+import { type Event, Event_EventType } from "@flotilla/rpc/etcd/kv";
 import type { Command } from "commander";
 import type { Add } from "./command.ts";
 import { rangeOf } from "./keys.ts";

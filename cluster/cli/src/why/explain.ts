@@ -2,7 +2,7 @@ import { isNotFound, type KubeObject, type ResourceType } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type ClusterSnapshot, type Explanation, explain, explainCluster, similarName } from "@flotilla/explain";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { CommandSession } from "../command-context.ts";
 import { findKind } from "./kinds.ts";
 import { readSnapshot } from "./read.ts";

@@ -2,7 +2,7 @@ import { isApiError, isPodReady, type KubeObject, matchesLabels, type Pod, Pods,
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ClusterSnapshot, missingKinds, NEEDED, type Part, Parts, type PodSocket, PodSockets } from "@flotilla/explain";
-import { ControlService, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { type Control, ControlError } from "../control.ts";
 
 const TIMEOUT_MS = 10_000;

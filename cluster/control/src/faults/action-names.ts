@@ -1,5 +1,5 @@
 import type { Acted } from "@flotilla/recording";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 
 /** What the commands are called that act on a part of the cluster. */
 export const ACTION_NAMES = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { HealedFaultError, NoSuchFaultError } from "../errors.ts";
 import type { Effect, Injected } from "./injected.ts";

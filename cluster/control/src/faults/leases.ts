@@ -1,5 +1,5 @@
 import { Backoff, type Clock, type Logger, type Random, randomName, type Timer } from "@flotilla/base";
-import type { ActiveFault, Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActiveFault, Fault } from "@flotilla/rpc/control";
 import { HealedFaultError, NoSuchFaultError, UsageError } from "../errors.ts";
 import type { Effect, Injected } from "./injected.ts";
 import { Leftover } from "./orphaned-fault.ts";

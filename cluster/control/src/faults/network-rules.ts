@@ -1,4 +1,4 @@
-import type { Flow, NetworkFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 
 /** Name of the fault's own table, so that faults can be added and removed one by one. */
 export const tableOf = (id: string): string => `flotilla-fault-${id}`;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault } from "@flotilla/rpc/control";
 import { resolveTarget } from "../targets.ts";
 import { settleTarget } from "./pin-target.ts";
 

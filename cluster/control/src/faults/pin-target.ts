@@ -1,4 +1,4 @@
-import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault } from "@flotilla/rpc/control";
 import { UsageError } from "../errors.ts";
 import type { Target } from "../targets.ts";
 

@@ -1,5 +1,5 @@
-import { type BreakRequest, type Fault, NetworkFault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import { FaultSet } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import { type BreakRequest, type Fault, NetworkFault, ProcessFault_State } from "@flotilla/rpc/control";
+import { FaultSet } from "@flotilla/rpc/control/faults";
 import { UsageError } from "../errors.ts";
 
 const STATES: Record<string, ProcessFault_State> = { pause: ProcessFault_State.PAUSED, down: ProcessFault_State.DOWN };

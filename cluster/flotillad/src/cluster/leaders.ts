@@ -6,7 +6,7 @@ import type { MachineSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
-import { MaintenanceService } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { MaintenanceService } from "@flotilla/rpc/etcd";
 import type { StoreAccess } from "../certificates/index.ts";
 
 const TIMEOUT_MS = 800;

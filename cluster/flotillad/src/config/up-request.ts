@@ -23,7 +23,7 @@ import {
   SpecError,
 } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
-import type { ClusterConfig } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ClusterConfig } from "@flotilla/rpc/control";
 
 const DEFAULT_COUNT = 3;
 const DEFAULT_API_PORT = 6443;

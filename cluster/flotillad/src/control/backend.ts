@@ -1,7 +1,7 @@
 import type { ControlBackend } from "@flotilla/control";
 import { resolveTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import type { ServiceUrlRequest } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ServiceUrlRequest } from "@flotilla/rpc/control";
 import { previousContainerLog, readLog } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";

@@ -3,8 +3,8 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { canonicalName } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import { Channel } from "@flotilla/rpc";
-import { type Image as CriImage, ImageServiceService, ImageSpec, RuntimeServiceService } from "@flotilla/rpc/gen/cri/v1/api.ts";
-import type { Image, PruneImagesReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Image, PruneImagesReply } from "@flotilla/rpc/control";
+import { type Image as CriImage, ImageServiceService, ImageSpec, RuntimeServiceService } from "@flotilla/rpc/cri";
 import { findProgram, PAUSE } from "../nodes/index.ts";
 
 const CALL_LIMIT_MS = 30_000;

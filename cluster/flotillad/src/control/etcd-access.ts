@@ -1,6 +1,6 @@
 import type { Clock, Random } from "@flotilla/base";
 import { controlPlanesOf } from "@flotilla/cluster-spec";
-import type { StoreAccessReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StoreAccessReply } from "@flotilla/rpc/control";
 import { loadAuthorities, storeAccess } from "../certificates/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 

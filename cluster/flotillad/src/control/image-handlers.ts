@@ -1,6 +1,6 @@
 import { Steps, streamHandler, unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
-import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ControlService } from "@flotilla/rpc/control";
 import type { Daemon } from "../daemon/index.ts";
 import { containerdPaths } from "../nodes/index.ts";
 import { ContainerdImages } from "./containerd-images.ts";

@@ -5,7 +5,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { addImage, listImages, type ProcessImage, removeImage, unpackFolder } from "@flotilla/cri/images.ts";
 import { dialDirectly, ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
-import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/control";
 import type { RegistryAccess } from "../config/index.ts";
 import type { ContainerdImages } from "./containerd-images.ts";
 

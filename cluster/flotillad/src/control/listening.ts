@@ -1,5 +1,5 @@
 import type { Channel } from "@flotilla/rpc";
-import type { ListeningPod, PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ListeningPod, PodPlace } from "@flotilla/rpc/control";
 import { holderOf, listeningIn } from "../faults/index.ts";
 
 /**

@@ -3,7 +3,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import type { LivePageOptions } from "@flotilla/dashboard-server";
 import type { Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import { Daemon, type DaemonPorts } from "../daemon/index.ts";
 import { LivePage } from "../dashboard/index.ts";
 import { flotilladHandlers } from "./service.ts";

@@ -1,6 +1,6 @@
 import { controlHandlers, unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
-import type { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ControlService } from "@flotilla/rpc/control";
 import { cloudAccess } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
 import type { LivePage } from "../dashboard/index.ts";

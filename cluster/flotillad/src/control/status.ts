@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import { addressesOf, controlPlanesOf, nodeAddress, workersOf } from "@flotilla/cluster-spec";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
-import type { CloudMachine, StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { CloudMachine, StatusReply } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import { fullDisk } from "./full-disk.ts";
 

@@ -5,12 +5,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type Asked, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withMachine } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import {
-  type ClusterConfig,
-  type EnterReply,
-  type KubeconfigReply,
-  Progress_State,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ClusterConfig, type EnterReply, type KubeconfigReply, Progress_State } from "@flotilla/rpc/control";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterPorts, claimSharedImages } from "../cluster/index.ts";

@@ -3,7 +3,7 @@ import type { Clock } from "@flotilla/base";
 import { ACTION_NAMES } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
-import type { ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { act } from "../faults/index.ts";
 import type { Site } from "./daemon.ts";
 import { actOnPod } from "./pod-actions.ts";

@@ -11,7 +11,7 @@ import {
   sharedAnswers,
 } from "@flotilla/dashboard-server";
 import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
-import type { ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";
 import type { Site } from "./daemon.ts";

@@ -2,7 +2,7 @@ import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { signal } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 import { endProcess } from "@flotilla/supervisor";
 import { podContainers, processesOf } from "../faults/index.ts";
 import type { Machine } from "../nodes/index.ts";

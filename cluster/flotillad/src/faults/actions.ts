@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, readStat, signal } from "@flotilla/process/proc.ts";
-import { type ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { endProcess } from "@flotilla/supervisor";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import type { ComponentStatus, Machine } from "../nodes/index.ts";

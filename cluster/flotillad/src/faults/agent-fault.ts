@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import type { Effect, Injected } from "@flotilla/control";
-import type { AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { AgentTask } from "@flotilla/rpc/control/agent";
 import type { CarriedFault, FaultAgent } from "./fault-agent.ts";
 
 export type Task = NonNullable<AgentTask["kind"]>;

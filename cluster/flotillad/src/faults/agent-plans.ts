@@ -4,15 +4,7 @@ import { type Clock, errorMessage } from "@flotilla/base";
 import { controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
-import type {
-  ClockFault,
-  DnsFault,
-  HttpFault,
-  NetworkFault,
-  PodPlace,
-  StaleReadsFault,
-  StressFault,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ClockFault, DnsFault, HttpFault, NetworkFault, PodPlace, StaleReadsFault, StressFault } from "@flotilla/rpc/control";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { HOST_NAME } from "../egress/index.ts";
 import type { AgentPlan, Task } from "./agent-fault.ts";

@@ -1,6 +1,6 @@
 import { CloudClient, type FaultDescription, type CloudFault as FaultInCloud } from "@flotilla/cloud-api";
 import type { Injected } from "@flotilla/control";
-import { type CloudFault, CloudFault_Kind } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type CloudFault, CloudFault_Kind } from "@flotilla/rpc/control";
 import { type Cluster, cloudAccess } from "../cluster/index.ts";
 
 /** Lets the pretended cloud fail. The cloud itself carries that out. @throws UsageError if the cluster has no cloud */

@@ -6,7 +6,7 @@ import { FaultLeases, type FaultLeasesPorts, type SavedFault, settleTarget } fro
 import { replaceVolatileFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { Channel } from "@flotilla/rpc";
-import type { HealReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { HealReply } from "@flotilla/rpc/control";
 import { Supervised } from "@flotilla/supervisor";
 import { loadAuthorities, storeAccess } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";

@@ -3,7 +3,7 @@ import { totalmem } from "node:os";
 import { join } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
-import type { StressedContainer } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { StressedContainer } from "@flotilla/rpc/control/agent";
 
 const ROOT = "/sys/fs/cgroup";
 const CONTROLLERS = ["cpu", "cpuacct", "memory"];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Channel } from "@flotilla/rpc";
-import type { FaultSet, SetFaultsRequest } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import type { FaultSet, SetFaultsRequest } from "@flotilla/rpc/control/faults";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { MemberFault } from "./etcd-fault.ts";
 

@@ -1,7 +1,7 @@
 import { type Clock, sleep } from "@flotilla/base";
 import type { Effect, Injected } from "@flotilla/control";
 import type { Channel } from "@flotilla/rpc";
-import { type FaultSet, FaultsService } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import { type FaultSet, FaultsService } from "@flotilla/rpc/control/faults";
 
 const TIMEOUT_MS = 2000;
 /** How often a member is asked whether it still has its faults. One that restarts has lost them. */

@@ -9,7 +9,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
-import type { CertificateFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { CertificateFault } from "@flotilla/rpc/control";
 import { loadAuthorities, namesOf } from "../certificates/index.ts";
 
 /** Certificates are valid for a year, so one that was made this long ago has expired. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Clock, Timer } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
-import type { AgentReport, AgentTask } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
+import type { AgentReport, AgentTask } from "@flotilla/rpc/control/agent";
 
 export interface FaultAgentPorts {
   clock: Clock;

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import type { ListeningPort } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ListeningPort } from "@flotilla/rpc/control";
 
 /** The state of a listening socket in /proc/net/tcp, as proc(5) describes it. */
 const LISTEN = "0A";

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { portMatches } from "@flotilla/control";
-import type { NetworkCard } from "@flotilla/rpc/gen/flotilla/control/v1/agent.ts";
-import type { Flow, NetworkFault, PodFlow, PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Flow, NetworkFault, PodFlow, PodPlace } from "@flotilla/rpc/control";
+import type { NetworkCard } from "@flotilla/rpc/control/agent";
 
 /** The network card of a pod, and the other end of its cable. */
 export interface PodCable {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 import { isAlive, namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
-import { ContainerState, RuntimeServiceService as Cri } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ContainerState, RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 
 const TIMEOUT_MS = 5000;
 

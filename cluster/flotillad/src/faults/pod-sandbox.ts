@@ -1,8 +1,8 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
-import { RuntimeServiceService as Cri, PodSandboxState } from "@flotilla/rpc/gen/cri/v1/api.ts";
-import type { PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { PodPlace } from "@flotilla/rpc/control";
+import { RuntimeServiceService as Cri, PodSandboxState } from "@flotilla/rpc/cri";
 
 const TIMEOUT_MS = 5000;
 

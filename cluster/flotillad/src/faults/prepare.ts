@@ -4,13 +4,7 @@ import type { Injected } from "@flotilla/control";
 import { isLossOnly } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, readStat } from "@flotilla/process/proc.ts";
-import {
-  type ContainerFault,
-  type Fault,
-  type NetworkFault,
-  type ProcessFault,
-  ProcessFault_State,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ContainerFault, type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { AgentFault } from "./agent-fault.ts";
 import { planAgent } from "./agent-plans.ts";

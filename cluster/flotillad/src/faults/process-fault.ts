@@ -1,7 +1,7 @@
 import { type Clock, sleep } from "@flotilla/base";
 import type { Effect, Injected } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
-import { ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { Machine } from "../nodes/index.ts";
 

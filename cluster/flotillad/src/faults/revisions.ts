@@ -5,7 +5,7 @@ import { connect } from "node:tls";
 import { loadKubeconfig } from "@flotilla/client";
 import type { MachineSpec } from "@flotilla/cluster-spec";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
-import { KVService, RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
 import type { FaultPorts } from "./dependencies.ts";
 import type { Revisions } from "./stale-reads.ts";
 

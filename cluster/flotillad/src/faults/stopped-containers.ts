@@ -4,7 +4,7 @@ import type { Clock } from "@flotilla/base";
 import type { Effect, Injected } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { replaceFile } from "@flotilla/process";
-import type { ContainerFault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { ContainerFault } from "@flotilla/rpc/control";
 
 /** If flotillad dies, the kubelet restarts the containers after this time. */
 const LEASE_MS = 20_000;

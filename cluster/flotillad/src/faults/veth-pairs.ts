@@ -1,6 +1,6 @@
 import { run } from "@flotilla/process/command.ts";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import type { PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { PodPlace } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import { once } from "./memoize.ts";

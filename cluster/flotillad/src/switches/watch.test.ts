@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing";
 import { LOOK_MS } from "./switch.ts";
 import { followSwitches, type Switched } from "./watch.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock, Logger } from "@flotilla/base";
-import { ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { LivePage } from "../dashboard/index.ts";
 import { Pipe } from "./pipe.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { type Node, unmarshal } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
-import { CloudProviderService } from "@flotilla/rpc/gen/clusterautoscaler/v1/externalgrpc.ts";
+import { CloudProviderService } from "@flotilla/rpc/autoscaler";
 import { parse } from "yaml";
 import type { Group } from "./view.ts";
 

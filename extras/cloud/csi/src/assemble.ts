@@ -4,8 +4,8 @@ import type { Logger } from "@flotilla/base";
 import { DISK_DRIVER } from "@flotilla/cloud-api";
 import type { Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
-import { NodeService } from "@flotilla/rpc/gen/csi/v1/csi.ts";
-import { RegistrationService } from "@flotilla/rpc/gen/pluginregistration/v1/api.ts";
+import { NodeService } from "@flotilla/rpc/csi";
+import { RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { nodeHandlers } from "./node.ts";
 
 export interface DiskDriverConfig {

@@ -7,8 +7,8 @@ import { silentLogger } from "@flotilla/base";
 import { devicePath } from "@flotilla/cloud-api";
 import { systemClock } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
-import { NodeService } from "@flotilla/rpc/gen/csi/v1/csi.ts";
-import { RegistrationService } from "@flotilla/rpc/gen/pluginregistration/v1/api.ts";
+import { NodeService } from "@flotilla/rpc/csi";
+import { RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { createDiskDriver } from "./assemble.ts";
 
 test("a kubelet finds the driver, and pods get the data of attached volumes", async (t) => {

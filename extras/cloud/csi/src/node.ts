@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { undefinedIfMissing } from "@flotilla/base";
 import { devicePath } from "@flotilla/cloud-api";
 import { Code, type Handlers, RpcError } from "@flotilla/rpc";
-import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/gen/csi/v1/csi.ts";
+import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/csi";
 
 const run = promisify(execFile);
 /** As many as the smallest instances of real clouds can have. */

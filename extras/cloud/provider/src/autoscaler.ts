@@ -7,7 +7,7 @@ import {
   type ExternalGrpcNode,
   InstanceStatus_InstanceState,
   type Instance as Member,
-} from "@flotilla/rpc/gen/clusterautoscaler/v1/externalgrpc.ts";
+} from "@flotilla/rpc/autoscaler";
 import { INSTANCE_TYPES } from "./instance-types.ts";
 import type { NodeGroups } from "./node-groups.ts";
 import { emptiestZone } from "./zones.ts";

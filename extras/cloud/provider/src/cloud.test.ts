@@ -7,7 +7,7 @@ import { CloudClient, CloudError, type LoadBalancerSpec, providerIdOf } from "@f
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 import { systemClock } from "@flotilla/process";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
-import { CloudProviderService } from "@flotilla/rpc/gen/clusterautoscaler/v1/externalgrpc.ts";
+import { CloudProviderService } from "@flotilla/rpc/autoscaler";
 import { eventually } from "@flotilla/testing";
 import { createCloud } from "./assemble.ts";
 import { autoscalerTls } from "./credentials.ts";

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
-import { ActRequest_Action, ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action, ControlService } from "@flotilla/rpc/control";
 
 /** A machine of the cluster, which is an instance of the cloud. */
 export interface Machine {

@@ -1,8 +1,8 @@
 import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 import { entriesOf, type Key, type MemberEntry } from "@flotilla/recording";
 import { type Channel, Code, RpcError } from "@flotilla/rpc";
-import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { MemberService, type RoleReply } from "@flotilla/rpc/gen/flotilla/control/v1/member.ts";
+import { MemberService, type RoleReply } from "@flotilla/rpc/control/member";
+import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/etcd";
 import { type Collector, type Sources, Turns } from "../collector.ts";
 
 const TIMEOUT_MS = 1000;

@@ -1,15 +1,8 @@
 import type { FaultLeases } from "@flotilla/control";
 import { type Component, resolveTarget } from "@flotilla/control";
 import { entriesOf, type FaultEntry, type Key, type LiveTable } from "@flotilla/recording";
-import {
-  type ActiveFault,
-  CloudFault_Kind,
-  type Fault,
-  type NetworkFault,
-  type PodPlace,
-  ProcessFault_State,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
-import type { FaultSet } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import { type ActiveFault, CloudFault_Kind, type Fault, type NetworkFault, type PodPlace, ProcessFault_State } from "@flotilla/rpc/control";
+import type { FaultSet } from "@flotilla/rpc/control/faults";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 export type Listed = Pick<FaultLeases, "list">;

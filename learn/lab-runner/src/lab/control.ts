@@ -1,13 +1,6 @@
 import type { Observation } from "@flotilla/labs";
 import type { Channel } from "@flotilla/rpc";
-import {
-  ActRequest_Action,
-  ClusterConfig,
-  ControlService,
-  type FlagChange,
-  type Image,
-  type StatusReply,
-} from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ActRequest_Action, ClusterConfig, ControlService, type FlagChange, type Image, type StatusReply } from "@flotilla/rpc/control";
 
 /** What a lab asks of the cluster's flotillad. */
 export interface Control {

@@ -2,7 +2,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { LabSpec, Language } from "@flotilla/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import type { FlagChange } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { FlagChange } from "@flotilla/rpc/control";
 import type { Archive } from "../record/archive.ts";
 import type { Signer } from "../record/signature.ts";
 import type { FoundLab } from "./catalog.ts";

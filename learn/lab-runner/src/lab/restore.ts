@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { FlagChange } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { FlagChange } from "@flotilla/rpc/control";
 import type { Control } from "./control.ts";
 
 const LIMIT_MS = 60_000;

@@ -1,7 +1,7 @@
 import { type Clock, sleep } from "@flotilla/base";
 import { fullName, parseImageReference, withDefaultTag } from "@flotilla/oci/reference.ts";
 import { Code, RpcError } from "@flotilla/rpc";
-import { Image as Pulled, type PullImageRequest } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { Image as Pulled, type PullImageRequest } from "@flotilla/rpc/cri";
 import { IMAGES, imageOf } from "./images/index.ts";
 
 /** The time until a registry answers, and how much it sends per second. */

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Acted, Key, LiveTable } from "@flotilla/recording";
-import { type ActReply, ActRequest_Action } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import type { BrowserCluster, PretendedMachine } from "./cluster.ts";
 import { findTarget, partsOf } from "./targets.ts";
 

@@ -1,7 +1,7 @@
 import type { Effect, Injected } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { LiveTable } from "@flotilla/recording";
-import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { onlyAtHome } from "./act.ts";
 import type { BrowserCluster } from "./cluster.ts";
 import { findTarget, partsOf } from "./targets.ts";

@@ -1,6 +1,6 @@
 import { atOnce, type Enter } from "@flotilla/etcd/virtual/connection.ts";
 import type { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import type { Connection, ConnectionEvents } from "@flotilla/rpc/client/stream.ts";
+import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 
 /** Says why something can't be reached, in the words of Linux. */
 export class NetworkError extends Error {

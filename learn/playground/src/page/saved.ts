@@ -2,7 +2,7 @@ import type { FaultLeases } from "@flotilla/control";
 import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
 import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
-import type { Fault } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Fault } from "@flotilla/rpc/control";
 import type { SavedMachines } from "../machines/saved.ts";
 import type { SavedFolder } from "../shell/saved-folder.ts";
 import type { SavedFiles } from "./memory-files.ts";

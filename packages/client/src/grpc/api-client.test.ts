@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { apiError, type Pod, Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import { ApiService } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ApiService } from "@flotilla/rpc/api";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import { Metadata, Server, ServerCredentials, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import { encode } from "../codec.ts";

@@ -1,7 +1,7 @@
 import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random } from "@flotilla/base";
 import type { Dial } from "@flotilla/rpc";
-import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";
 import { decode, deleteBody, encode, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import { bearerToken, type TokenSource } from "../credentials.ts";

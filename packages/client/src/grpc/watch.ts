@@ -1,6 +1,6 @@
 import { ApiError } from "@flotilla/api";
 import type { RpcError } from "@flotilla/rpc";
-import { ApiService, type WatchRequest } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ApiService, type WatchRequest } from "@flotilla/rpc/api";
 import type { WatchEvent } from "../client.ts";
 import { decode } from "../codec.ts";
 import { decodeEvent } from "../watch-event.ts";

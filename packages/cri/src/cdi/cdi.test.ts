@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { ContainerConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ContainerConfig } from "@flotilla/rpc/cri";
 import { withCdiDevices } from "./inject.ts";
 
 test("a container gets what its devices need, once for each file and device", async (t) => {

@@ -1,4 +1,4 @@
-import { type ContainerConfig, Device, Mount } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type ContainerConfig, Device, Mount } from "@flotilla/rpc/cri";
 import { criErrors } from "../errors.ts";
 import { type ContainerEdits, editsFor } from "./specs.ts";
 

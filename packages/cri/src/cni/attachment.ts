@@ -1,4 +1,4 @@
-import type { PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { Attachment } from "./types.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"]; // the index is the number in CRI's enum Protocol

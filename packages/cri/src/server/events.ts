@@ -1,6 +1,6 @@
 import { type Clock, Mutex } from "@flotilla/base";
 import { Code, type Replies, RpcError } from "@flotilla/rpc";
-import { type ContainerEventResponse, ContainerEventType } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type ContainerEventResponse, ContainerEventType } from "@flotilla/rpc/cri";
 import type { ContainerEvent } from "../events.ts";
 import { nanos } from "../time.ts";
 import type { Runtime } from "./service.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { Channel, startServer } from "@flotilla/rpc";
-import { ImageServiceService, ImageSpec, PullImageRequest } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ImageServiceService, ImageSpec, PullImageRequest } from "@flotilla/rpc/cri";
 import { exitStatus } from "@flotilla/streaming";
 import { FakeClock } from "@flotilla/testing";
 import type { Backend } from "../backend.ts";

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from "@flotilla/base";
 import { readStat } from "@flotilla/process/proc.ts";
 import { bind, Code, type Handlers, type ServiceBinding, type UnaryCall } from "@flotilla/rpc";
-import { ImageServiceService, type RuntimeHandler, RuntimeServiceService } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ImageServiceService, type RuntimeHandler, RuntimeServiceService } from "@flotilla/rpc/cri";
 import type { Backend } from "../backend.ts";
 import { CDI_FOLDERS, withCdiDevices } from "../cdi/inject.ts";
 import { CriError, criErrors } from "../errors.ts";

@@ -124,12 +124,12 @@ export class StreamCall extends Call {
 }
 
 export type UnaryHandler = (request: Buffer, call: UnaryCall) => void;
-export type StreamHandler = (call: StreamCall) => void;
+export type StreamCallHandler = (call: StreamCall) => void;
 
 /** Finds the handler for each method's path. Several listeners may share a router. */
 export class Router {
   private readonly unaries = new Map<string, { handler: UnaryHandler; stats: CallStats }>();
-  private readonly streams = new Map<string, { handler: StreamHandler; stats: CallStats }>();
+  private readonly streams = new Map<string, { handler: StreamCallHandler; stats: CallStats }>();
   /** Statistics of all calls, by path. */
   readonly stats = new Map<string, CallStats>();
   private readonly limits: RequestLimits;
@@ -148,7 +148,7 @@ export class Router {
     this.unaries.set(path, { handler, stats: this.count(path, "unary") });
   }
 
-  streaming(path: string, handler: StreamHandler, type: "bidi_stream" | "server_stream" = "bidi_stream"): void {
+  streaming(path: string, handler: StreamCallHandler, type: "bidi_stream" | "server_stream" = "bidi_stream"): void {
     this.streams.set(path, { handler, stats: this.count(path, type) });
   }
 
@@ -182,7 +182,7 @@ export class Router {
     stream.onClose = () => reader.close();
   }
 
-  private runStream(handler: StreamHandler, stats: CallStats, stream: CallStream): void {
+  private runStream(handler: StreamCallHandler, stats: CallStats, stream: CallStream): void {
     const call = new StreamCall(stream, stats);
     stats.started++;
     const guarded = (run: () => void) => {

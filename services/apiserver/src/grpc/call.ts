@@ -1,7 +1,7 @@
 import type { TLSSocket } from "node:tls";
 import { type Clock, type Random, uuid } from "@flotilla/base";
-import type { ResourceRef } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
-import type { StreamCall, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { ResourceRef } from "@flotilla/rpc/api";
+import type { StreamCall, UnaryCall } from "@flotilla/rpc/transport";
 import { bearerOf, certificateOf } from "../http/credentials.ts";
 import type { Call } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";

@@ -10,7 +10,7 @@ import {
   type PatchRequest,
   type WatchRequest,
   type WriteRequest,
-} from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+} from "@flotilla/rpc/api";
 import type { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";

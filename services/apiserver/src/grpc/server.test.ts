@@ -5,7 +5,7 @@ import { silentLogger } from "@flotilla/base";
 import { createAuthority, createClusterAuthorities, issue, type KeyPair } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { Channel, Code, grpcToApiStatus, type RunningServer } from "@flotilla/rpc";
-import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest, WriteRequest } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest, WriteRequest } from "@flotilla/rpc/api";
 import { ANONYMOUS } from "../authn/authenticator.ts";
 import { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";

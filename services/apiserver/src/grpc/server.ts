@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { apiErrorToGrpc, bind, type RunningServer, type ServerTls, type ServiceBinding, startServer } from "@flotilla/rpc";
-import { ApiService } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import { ApiService } from "@flotilla/rpc/api";
 import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
 import { statusOf } from "../http/respond.ts";

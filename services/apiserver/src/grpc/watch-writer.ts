@@ -1,6 +1,6 @@
 import type { ResourceDefinition, Status } from "@flotilla/api";
 import type { Replies } from "@flotilla/rpc";
-import type { WatchEvent, WatchReply } from "@flotilla/rpc/gen/flotilla/api/v1/api.ts";
+import type { WatchEvent, WatchReply } from "@flotilla/rpc/api";
 import { apiVersionOf } from "../http/render.ts";
 import type { WatchSink, WatchSource } from "../request/reply.ts";
 

@@ -5,7 +5,7 @@ import { after, before, describe, test } from "node:test";
 import { builtinDefinitions, type KubeObject } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process";
-import { DeleteRangeRequest, PutRequest, TxnRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { DeleteRangeRequest, PutRequest, TxnRequest } from "@flotilla/rpc/etcd";
 import { EtcdClient } from "../storage/etcd/client.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";

@@ -2,7 +2,7 @@ import { request as httpsRequest } from "node:https";
 import { type ComponentStatus, jsonText, type KubeObject, parseFieldSelector, parseLabelSelector } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
-import { KVService, RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
 import type { Operation } from "../registry/dispatch.ts";
 import { notFound } from "../request/errors.ts";
 import { Entry } from "../storage/entry.ts";

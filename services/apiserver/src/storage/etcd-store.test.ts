@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
-import { RangeResponse, TxnResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { RangeResponse, TxnResponse } from "@flotilla/rpc/etcd";
+import { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { FakeClock } from "@flotilla/testing";
 import { EtcdStore } from "./etcd-store.ts";
 import { folderPrefix } from "./keys.ts";

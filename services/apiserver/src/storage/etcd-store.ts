@@ -1,7 +1,7 @@
 import { type ApiError, apiError, isApiError } from "@flotilla/api";
 import { type Clock, type Logger, Mutex } from "@flotilla/base";
-import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
-import { RangeRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { RangeRequest } from "@flotilla/rpc/etcd";
+import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import type { Transformer } from "./encryption/transformer.ts";
 import { type Entry, entryOfStored, isSameObject } from "./entry.ts";
 import { EtcdClient, type EtcdConfig } from "./etcd/client.ts";

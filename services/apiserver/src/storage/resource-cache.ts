@@ -1,6 +1,6 @@
 import { type ApiError, apiError } from "@flotilla/api";
 import { assert } from "@flotilla/base";
-import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
+import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { type Entry, entryAt } from "./entry.ts";
 import { LabelIndexes } from "./label-index.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
+import { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { FakeClock } from "@flotilla/testing";
 import { parseEncryptionConfig } from "./encryption/config.ts";
 import { Transformer } from "./encryption/transformer.ts";

@@ -14,13 +14,7 @@ import {
   type PodNetwork,
 } from "@flotilla/cri";
 import { namespaceOf } from "@flotilla/process/proc.ts";
-import {
-  type Container,
-  ContainerState,
-  type ContainerStatus,
-  type PodSandbox,
-  type RuntimeCondition,
-} from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type Container, ContainerState, type ContainerStatus, type PodSandbox, type RuntimeCondition } from "@flotilla/rpc/cri";
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
 import { findContainer, findSandbox, isHostNetwork, needContainer, needSandbox, type ProcessContext } from "./context.ts";

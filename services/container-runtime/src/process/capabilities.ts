@@ -1,4 +1,4 @@
-import type { Capability } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { Capability } from "@flotilla/rpc/cri";
 
 /** All capabilities in the order of their numbers (capabilities(7)). */
 export const ALL = [

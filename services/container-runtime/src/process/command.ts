@@ -3,7 +3,7 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import { criErrors, isExecutable, type ProcessImage } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
-import type { ContainerConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { ContainerConfig } from "@flotilla/rpc/cri";
 
 const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { criErrors } from "@flotilla/cri";
 import { hasOtherUsers } from "@flotilla/process/proc.ts";
-import { type LinuxContainerSecurityContext, SecurityProfile_ProfileType } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type LinuxContainerSecurityContext, SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
 import { capabilitySet } from "./capabilities.ts";
 import { defaultProfile } from "./seccomp/default-profile.ts";
 import { fileProfile } from "./seccomp/file-profile.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { criErrors } from "@flotilla/cri";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
-import { type ContainerConfig, ContainerState, type PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type ContainerConfig, ContainerState, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { stopSignalOf } from "./command.ts";
 import { ContainerLogs } from "./container-logs.ts";
 import { findContainer, needContainer, needSandbox, newId, type ProcessContext } from "./context.ts";

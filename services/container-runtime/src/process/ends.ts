@@ -1,7 +1,7 @@
 import { hasErrorCode, sleep } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import { isAlive, signal } from "@flotilla/process/proc.ts";
-import { LinuxContainerResources } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { LinuxContainerResources } from "@flotilla/rpc/cri";
 import type { ContainerLogs } from "./container-logs.ts";
 import type { ProcessContext } from "./context.ts";
 import { exitReason, readExit } from "./exit-file.ts";

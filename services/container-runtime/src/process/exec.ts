@@ -6,7 +6,7 @@ import { execute } from "@flotilla/cri/launcher/execute.ts";
 import { buildProgram, type Step } from "@flotilla/cri/launcher/program.ts";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { childrenOf, namespaceOf } from "@flotilla/process/proc.ts";
-import type { ExecSyncResponse } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { ExecSyncResponse } from "@flotilla/rpc/cri";
 import { checkExecutable, resolveEnv } from "./command.ts";
 import { confinementOf } from "./confinement.ts";
 import type { Containers } from "./containers.ts";

@@ -17,7 +17,7 @@ import {
   untilAborted,
 } from "@flotilla/oci";
 import { Code } from "@flotilla/rpc";
-import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/rpc/cri";
 
 export interface PullSettings {
   /** The folder of the pulled images, which all runtimes of the machine share. */

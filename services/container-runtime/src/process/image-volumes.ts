@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { criErrors, type StoredImage, treeOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
-import type { Mount } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { Mount } from "@flotilla/rpc/cri";
 import type { ProcessContext } from "./context.ts";
 
 /** A read-only overlay mount at `at`. `lower` are the folders of its layers, the topmost first. */

@@ -3,7 +3,7 @@ import { dirname, normalize } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { criErrors, isMachine, type MountPoint, mountOf, mountTable, treeOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
-import { type Mount, MountPropagation } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import { bindTree } from "./bind-tree.ts";
 import { DEVICES } from "./devices.ts";
 import type { Overlay, PlannedMount } from "./image-volumes.ts";

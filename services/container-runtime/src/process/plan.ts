@@ -4,14 +4,7 @@ import { criErrors, tool, treeOf } from "@flotilla/cri";
 import { execute } from "@flotilla/cri/launcher/execute.ts";
 import type { Step } from "@flotilla/cri/launcher/program.ts";
 import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
-import {
-  type ContainerConfig,
-  type Device,
-  Mount,
-  MountPropagation,
-  NamespaceMode,
-  SecurityProfile_ProfileType,
-} from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type ContainerConfig, type Device, Mount, MountPropagation, NamespaceMode, SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";
 import { confinementOf } from "./confinement.ts";
 import { isHostNetwork, needContainer, type ProcessContext } from "./context.ts";

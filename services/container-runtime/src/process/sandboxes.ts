@@ -6,7 +6,7 @@ import type { Readable } from "node:stream";
 import { type Attachment, criErrors, isConnected, podAttachment, podCgroupName, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
 import { buildProgram } from "@flotilla/cri/launcher/program.ts";
 import { childrenOf, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
-import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/cri";
 import { findSandbox, isHostNetwork, needSandbox, newId, type ProcessContext } from "./context.ts";
 import type { SandboxState } from "./state.ts";
 import { refuseForeignSysctls } from "./sysctls.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { exited, podConfig, runPod, skipReason, startRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { MountPropagation } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { MountPropagation } from "@flotilla/rpc/cri";
 import { programOf } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");

@@ -4,7 +4,7 @@ import type { ProcessImage } from "@flotilla/cri";
 import { replaceVolatileFile } from "@flotilla/process";
 import { assertNoMountsIn, mountsIn } from "@flotilla/process/mount-points.ts";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import type { ContainerConfig, LinuxContainerUser, PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { ContainerConfig, LinuxContainerUser, PodSandboxConfig } from "@flotilla/rpc/cri";
 
 /** The state of a sandbox, which is saved in `<root>/sandboxes/<id>/state.json`. */
 export interface SandboxState {

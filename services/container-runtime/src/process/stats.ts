@@ -1,6 +1,6 @@
 import { nanos, run, tool } from "@flotilla/cri";
 import { readStat, usageOf } from "@flotilla/process/proc.ts";
-import type { ContainerStats } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { ContainerStats } from "@flotilla/rpc/cri";
 import type { Containers } from "./containers.ts";
 import type { ProcessContext } from "./context.ts";
 import type { ContainerRecord } from "./state.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { NamespaceMode } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { NamespaceMode } from "@flotilla/rpc/cri";
 import { programOf } from "@flotilla/testing/programs.ts";
 import { supportsUserNamespaces } from "./user-namespace.ts";
 

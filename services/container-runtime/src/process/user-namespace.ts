@@ -4,7 +4,7 @@ import { criErrors } from "@flotilla/cri";
 import { execute } from "@flotilla/cri/launcher/execute.ts";
 import type { Step } from "@flotilla/cri/launcher/program.ts";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
-import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { openWithoutLinks } from "./without-links.ts";
 
 /**

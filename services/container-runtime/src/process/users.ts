@@ -1,7 +1,7 @@
 import { criErrors, isMachine, type ProcessImage, treeOf } from "@flotilla/cri";
 import { readTextIn } from "@flotilla/oci/stack.ts";
 import { hasOtherUsers } from "@flotilla/process/proc.ts";
-import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@flotilla/rpc/cri";
 
 /** More than any real image has in /etc/passwd. */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;

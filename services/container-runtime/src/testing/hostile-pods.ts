@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import type { ContainerConfig, PodSandboxConfig } from "@flotilla/cri/messages.ts";
-import type { Part } from "@flotilla/rpc/protobuf/message.ts";
+import type { Part } from "@flotilla/rpc";
 
 /** Folders of the machine. */
 export interface Places {

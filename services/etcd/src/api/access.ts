@@ -1,7 +1,6 @@
 import type { TLSSocket } from "node:tls";
 import type { Clock } from "@flotilla/base";
-import type { Headers } from "@flotilla/rpc/http2/hpack-decoder.ts";
-import type { Session } from "@flotilla/rpc/server/router.ts";
+import type { Headers, Session } from "@flotilla/rpc/transport";
 import { Authorizer } from "../auth/authorize.ts";
 import { JwtTokens } from "../auth/jwt.ts";
 import type { Passwords } from "../auth/passwords.ts";

@@ -1,7 +1,7 @@
 import type { KeyRange } from "@flotilla/mvcc";
-import * as pb from "@flotilla/rpc/gen/etcd/rpc.ts";
-import type { MessageCodec } from "@flotilla/rpc/protobuf/message.ts";
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { MessageCodec } from "@flotilla/rpc";
+import * as pb from "@flotilla/rpc/etcd";
+import type { Router, UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthCommand } from "../auth/commands.ts";
 import { JwtTokens } from "../auth/jwt.ts";
 import { tokenPrefix } from "../auth/simple-tokens.ts";

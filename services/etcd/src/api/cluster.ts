@@ -1,8 +1,7 @@
-import { callOnce } from "@flotilla/rpc/client/call.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import type { MessageCodec } from "@flotilla/rpc/protobuf/message.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { MessageCodec } from "@flotilla/rpc";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { Router, UnaryCall } from "@flotilla/rpc/transport";
+import { callOnce, Writer } from "@flotilla/rpc/transport";
 import { rpcError } from "../errors.ts";
 import { type Member, memberId } from "../members.ts";
 import type { Replica } from "../node/replica.ts";

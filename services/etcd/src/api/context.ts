@@ -1,6 +1,6 @@
 import type { Clock, Random } from "@flotilla/base";
-import type { MessageCodec } from "@flotilla/rpc/protobuf/message.ts";
-import type { UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { MessageCodec } from "@flotilla/rpc";
+import type { UnaryCall } from "@flotilla/rpc/transport";
 import { sign } from "../auth/signed.ts";
 import type { AuthInfo } from "../auth/types.ts";
 import type { CommandKind } from "../codec/command.ts";

@@ -1,5 +1,5 @@
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import type { UnaryCall } from "@flotilla/rpc/server/router.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
 import { CLUSTER_VERSION } from "../version.ts";

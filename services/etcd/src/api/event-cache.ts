@@ -1,5 +1,5 @@
 import type { Version } from "@flotilla/mvcc";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 import { encodeEvent } from "../codec/kv-responses.ts";
 
 /** Limits the cached events, because a watcher that catches up can encode much of the history within one revision. */

@@ -1,7 +1,7 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { Router, StreamCall } from "@flotilla/rpc/server/router.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import type { Router, StreamCall } from "@flotilla/rpc/transport";
+import { Writer } from "@flotilla/rpc/transport";
 
 /** grpc.health.v1.HealthCheckResponse.ServingStatus. */
 const SERVING = 1;

@@ -1,6 +1,5 @@
 import { range, txn } from "@flotilla/mvcc";
-import type { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { Router, UnaryCall, Writer } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import type { CommandKind } from "../codec/command.ts";
 import { compactOf, deleteOf, putOf, type RangeRequest, rangeOf, txnOf } from "../codec/kv-requests.ts";

@@ -1,9 +1,8 @@
 import { randomInt } from "@flotilla/base";
-import { callOnce } from "@flotilla/rpc/client/call.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import { RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import { RpcError } from "@flotilla/rpc";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { Router, UnaryCall } from "@flotilla/rpc/transport";
+import { callOnce, Writer } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
 import { type LeaseTimes, leaseTimes, renewLease } from "../node/lease-times.ts";

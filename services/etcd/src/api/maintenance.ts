@@ -1,6 +1,6 @@
 import { hashKv } from "@flotilla/mvcc";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { Router, UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { ALARM_NAMES } from "../node/state-machine.ts";

@@ -1,4 +1,4 @@
-import type { UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { UnaryCall } from "@flotilla/rpc/transport";
 import { rpcError } from "../errors.ts";
 import { NOSPACE } from "../node/state-machine.ts";
 import type { ApiContext } from "./context.ts";

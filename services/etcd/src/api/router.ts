@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "@flotilla/base";
-import type { Headers } from "@flotilla/rpc/http2/hpack-decoder.ts";
-import { Router, type StreamCall, type StreamHandler, type UnaryHandler } from "@flotilla/rpc/server/router.ts";
+import type { Headers } from "@flotilla/rpc/transport";
+import { Router, type StreamCall, type StreamCallHandler, type UnaryHandler } from "@flotilla/rpc/transport";
 import { rangeOf } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Replica } from "../node/replica.ts";
@@ -45,7 +45,7 @@ export class ClientRouter extends Router {
     });
   }
 
-  override streaming(path: string, handler: StreamHandler, type?: "bidi_stream" | "server_stream"): void {
+  override streaming(path: string, handler: StreamCallHandler, type?: "bidi_stream" | "server_stream"): void {
     super.streaming(
       path,
       (call) => {

@@ -1,4 +1,4 @@
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import type { Router } from "@flotilla/rpc/transport";
 import { serveAuth } from "./auth.ts";
 import { serveCluster } from "./cluster.ts";
 import { serveElection } from "./concurrency/election.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import type { Router, StreamCall } from "@flotilla/rpc/server/router.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { Router, StreamCall } from "@flotilla/rpc/transport";
 import { bucketsOf, versionsByRevision } from "../restore/backend.ts";
 import { boltSize, writeBolt } from "../restore/bolt/writer.ts";
 import { type ApiContext, headerOf } from "./context.ts";

@@ -1,11 +1,9 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { isTombstone, type KeyRange, type Version, type Watcher, type WatchSink } from "@flotilla/mvcc";
-import { goError } from "@flotilla/rpc/code-names.ts";
-import type { WatchCreateRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import type { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import { RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { Router, StreamCall } from "@flotilla/rpc/server/router.ts";
+import { goError, RpcError } from "@flotilla/rpc";
+import type { WatchCreateRequest } from "@flotilla/rpc/etcd";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { Router, StreamCall, Writer } from "@flotilla/rpc/transport";
 import { framed } from "../codec/kv-responses.ts";
 import type { ApiContext } from "./context.ts";
 import { EventCache } from "./event-cache.ts";

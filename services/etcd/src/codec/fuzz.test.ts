@@ -1,6 +1,6 @@
 import { test } from "node:test";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import { Writer } from "@flotilla/rpc/transport";
 import { fuzz } from "@flotilla/testing/fuzz.ts";
 import { readSigned, sign } from "../auth/signed.ts";
 import { decodeSetRequest, encodeSetRequest } from "../faults/codec.ts";

@@ -1,6 +1,5 @@
 import { isTombstone, type OpResult, type RangeResult, type TxnResult, type Version } from "@flotilla/mvcc";
-import { FRAME_HEADER_BYTES, sealFrame } from "@flotilla/rpc/message-frames.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { FRAME_HEADER_BYTES, sealFrame, Writer } from "@flotilla/rpc/transport";
 
 /** These functions encode the responses of etcdserverpb.KV and Watch directly from the store's results. */
 

@@ -1,5 +1,5 @@
 import { Reader, WireError } from "@flotilla/base/protobuf/reader.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 import { type ClockFaults, type Direction, type DiskFaults, type FaultSet, HEALTHY, LINK_OK, type LinkFault } from "./state.ts";
 
 /**

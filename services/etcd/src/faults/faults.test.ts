@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { WireError } from "@flotilla/base/protobuf/reader.ts";
 import type { Message } from "@flotilla/raft";
-import { SetFaultsRequest } from "@flotilla/rpc/gen/flotilla/control/v1/faults.ts";
+import { SetFaultsRequest } from "@flotilla/rpc/control/faults";
 import { FakeClock } from "@flotilla/testing";
 import type { Disk, DiskFile } from "../storage/disk.ts";
 import { skewedClock } from "./clock.ts";

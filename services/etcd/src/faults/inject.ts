@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { Message, NodeId } from "@flotilla/raft";
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import type { Router } from "@flotilla/rpc/transport";
 import type { PeerTransport } from "../peer/transport.ts";
 import type { Disk } from "../storage/disk.ts";
 import { skewedClock } from "./clock.ts";

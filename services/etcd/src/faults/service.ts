@@ -1,6 +1,6 @@
 import type { Logger } from "@flotilla/base";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { Router, UnaryCall } from "@flotilla/rpc/transport";
+import { Writer } from "@flotilla/rpc/transport";
 import { decodeSetRequest, writeFaultSet } from "./codec.ts";
 import type { Faults } from "./state.ts";
 

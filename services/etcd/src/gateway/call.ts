@@ -1,7 +1,6 @@
-import type { Headers } from "@flotilla/rpc/http2/hpack-decoder.ts";
-import { Deframer, frame } from "@flotilla/rpc/message-frames.ts";
-import { Code, decodeMessage, encodeMessage, RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { CallStatus, CallStream, Session } from "@flotilla/rpc/server/call-stream.ts";
+import { Code, decodeMessage, encodeMessage, RpcError } from "@flotilla/rpc";
+import type { CallStatus, CallStream, Headers, Session } from "@flotilla/rpc/transport";
+import { Deframer, frame } from "@flotilla/rpc/transport";
 import { httpStatusOf } from "./http-status.ts";
 import { JsonTexts } from "./json-texts.ts";
 import type { JsonMethod } from "./messages.ts";

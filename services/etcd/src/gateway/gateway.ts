@@ -1,10 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { answerPings } from "@flotilla/base";
-import type { Headers } from "@flotilla/rpc/http2/hpack-decoder.ts";
-import type { Session } from "@flotilla/rpc/server/call-stream.ts";
-import type { HttpHandlers } from "@flotilla/rpc/server/listener.ts";
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import type { Headers, HttpHandlers, Router, Session } from "@flotilla/rpc/transport";
 import { type WebSocket, WebSocketServer } from "ws";
 import { CORS, send } from "../http.ts";
 import { GatewayCall, type Outlet } from "./call.ts";

@@ -1,5 +1,5 @@
 import { STATUS_CODES } from "node:http";
-import { Code } from "@flotilla/rpc/rpc-error.ts";
+import { Code } from "@flotilla/rpc";
 
 /** Maps each gRPC code to an HTTP status, as grpc-gateway does. */
 const HTTP_CODES: Record<Code, number> = {

@@ -1,4 +1,4 @@
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
+import { Code, RpcError } from "@flotilla/rpc";
 
 /**
  * Splits a body into JSON objects that follow one another, with or without white space between them. A watcher sends several

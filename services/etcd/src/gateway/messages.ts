@@ -9,8 +9,8 @@ import {
   toJson,
 } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
-import { ETCD_DESCRIPTORS } from "@flotilla/rpc/gen/etcd/descriptors.ts";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import { ETCD_DESCRIPTORS } from "@flotilla/rpc/etcd/descriptors";
 
 /**
  * A method of etcd's API that converts its messages between protobuf and JSON. The JSON has protobuf's own format

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import type { Service } from "@flotilla/rpc";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { type GrpcJsClient, grpcJsClient } from "@flotilla/rpc/testing/grpc-js.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import { type GrpcJsClient, grpcJsClient } from "@flotilla/rpc/testing";
 import type { ServiceError } from "@grpc/grpc-js";
 import { ERRORS } from "../errors.ts";
 

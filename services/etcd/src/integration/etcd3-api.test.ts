@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import * as election from "@flotilla/rpc/gen/etcd/v3election.ts";
-import * as lock from "@flotilla/rpc/gen/etcd/v3lock.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import * as election from "@flotilla/rpc/etcd/election";
+import * as lock from "@flotilla/rpc/etcd/lock";
 import { until } from "@flotilla/testing";
 import { StoreClient, waitForLeader } from "../testing/client.ts";
 import { StoreCluster } from "../testing/processes.ts";

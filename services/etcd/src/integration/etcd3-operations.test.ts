@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { grpcJsClient } from "@flotilla/rpc/testing/grpc-js.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import { grpcJsClient } from "@flotilla/rpc/testing";
 import { until } from "@flotilla/testing";
 import { Metadata, type ServiceError } from "@grpc/grpc-js";
 import { ERRORS } from "../errors.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
+import * as rpc from "@flotilla/rpc/etcd";
 import { until } from "@flotilla/testing";
 import { StoreClient, waitForLeader } from "../testing/client.ts";
 import { StoreCluster } from "../testing/processes.ts";

@@ -1,5 +1,5 @@
-import { CODE_NAMES } from "@flotilla/rpc/code-names.ts";
-import type { CallStats } from "@flotilla/rpc/server/stats.ts";
+import { CODE_NAMES } from "@flotilla/rpc";
+import type { CallStats } from "@flotilla/rpc/transport";
 import { counter, type Sample } from "./text.ts";
 
 /** Returns the metrics of go-grpc-prometheus for a server's calls, by method. */

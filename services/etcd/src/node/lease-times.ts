@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
+import * as rpc from "@flotilla/rpc/etcd";
 import type { Replica } from "./replica.ts";
 
 /** The remaining and the granted time of a lease, in seconds. The remaining time is -1 if there is no such lease. */

@@ -1,9 +1,8 @@
 import type { Clock } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { Message, NodeId } from "@flotilla/raft";
-import type { Headers } from "@flotilla/rpc/http2/hpack-decoder.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import type { Router, Session, StreamCall, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { Headers, Router, Session, StreamCall, UnaryCall } from "@flotilla/rpc/transport";
+import { Writer } from "@flotilla/rpc/transport";
 import { rpcError } from "../errors.ts";
 import type { Member } from "../members.ts";
 import { readBatch } from "../peer/codec.ts";

@@ -1,5 +1,5 @@
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import type { Router } from "@flotilla/rpc/transport";
+import { Writer } from "@flotilla/rpc/transport";
 import type { Replica } from "./replica.ts";
 
 export const ROLE_PATH = "/flotilla.control.v1.Member/GetRole";

@@ -1,7 +1,7 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { SlabFile, Store, Version } from "@flotilla/mvcc";
 import type { SnapshotMeta } from "@flotilla/raft";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 import { type AuthState, AuthStore } from "../auth/store.ts";
 import type { Member } from "../members.ts";
 import { encodeRecord, readRecord } from "../storage/record.ts";

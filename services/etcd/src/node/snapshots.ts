@@ -1,11 +1,9 @@
 import { deferred, type Logger } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { InstallSnapshot, NodeId, SnapshotMeta } from "@flotilla/raft";
-import { callHeaders, startCall } from "@flotilla/rpc/client/call.ts";
-import { frame } from "@flotilla/rpc/message-frames.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { StreamCall } from "@flotilla/rpc/server/router.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import type { StreamCall } from "@flotilla/rpc/transport";
+import { callHeaders, frame, startCall, Writer } from "@flotilla/rpc/transport";
 import { readMessage, writeMessage } from "../peer/codec.ts";
 import { PEER_PATH } from "../peer/peer.ts";
 import type { PeerTransport } from "../peer/transport.ts";

@@ -13,7 +13,7 @@ import {
   WatchHub,
 } from "@flotilla/mvcc";
 import type { NodeId } from "@flotilla/raft";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
+import * as rpc from "@flotilla/rpc/etcd";
 import { Authorizer } from "../auth/authorize.ts";
 import { type AuthCommand, applyAuth, type TokenSink } from "../auth/commands.ts";
 import { readSigned } from "../auth/signed.ts";

@@ -1,6 +1,6 @@
 import { Reader, WireError } from "@flotilla/base/protobuf/reader.ts";
 import type { Conf, Entry, Message, NodeId, Proposal, SnapshotMeta } from "@flotilla/raft";
-import type { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import type { Writer } from "@flotilla/rpc/transport";
 import { Arena } from "../codec/arena.ts";
 
 /**

@@ -1,11 +1,8 @@
 import type { Clock, Logger, Timer } from "@flotilla/base";
 import type { Message } from "@flotilla/raft";
 import type { TlsOptions } from "@flotilla/rpc";
-import { callHeaders, startCall } from "@flotilla/rpc/client/call.ts";
-import { Http2Connection } from "@flotilla/rpc/client/connection.ts";
-import type { OpenStream } from "@flotilla/rpc/client/stream.ts";
-import { FRAME_HEADER_BYTES, sealFrame } from "@flotilla/rpc/message-frames.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import type { OpenStream } from "@flotilla/rpc/transport";
+import { callHeaders, FRAME_HEADER_BYTES, Http2Connection, sealFrame, startCall, Writer } from "@flotilla/rpc/transport";
 import { isExpulsion } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
 import { sizeOf, writeBatch } from "./codec.ts";

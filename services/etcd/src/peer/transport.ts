@@ -1,5 +1,5 @@
 import type { Message, NodeId } from "@flotilla/raft";
-import type { Connection } from "@flotilla/rpc/client/stream.ts";
+import type { Connection } from "@flotilla/rpc/transport";
 import type { Member } from "../members.ts";
 
 export interface PeersEvents {

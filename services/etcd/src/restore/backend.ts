@@ -1,5 +1,5 @@
 import { isTombstone, type Store, type Version } from "@flotilla/mvcc";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 import { PERMISSIONS, type Permission, type Role, type User } from "../auth/types.ts";
 import type { StateMachine } from "../node/state-machine.ts";
 import { CLUSTER_VERSION } from "../version.ts";

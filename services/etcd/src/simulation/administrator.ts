@@ -1,5 +1,5 @@
-import { callOnce } from "@flotilla/rpc/client/call.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import { callOnce } from "@flotilla/rpc/transport";
 import { type SimMember, urlOf } from "../virtual/member.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";

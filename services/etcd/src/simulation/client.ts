@@ -1,8 +1,7 @@
 import { execute, type KvInput, type KvOutput, type Operation, type WatchedEvent, type WatchStream } from "@flotilla/checkers";
-import { callHeaders, callOnce, startCall } from "@flotilla/rpc/client/call.ts";
-import type { Event } from "@flotilla/rpc/gen/etcd/kv.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { frame } from "@flotilla/rpc/message-frames.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import type { Event } from "@flotilla/rpc/etcd/kv";
+import { callHeaders, callOnce, frame, startCall } from "@flotilla/rpc/transport";
 import type { SimConnection } from "../virtual/connection.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";

@@ -1,6 +1,5 @@
-import { callHeaders, callOnce, startCall } from "@flotilla/rpc/client/call.ts";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { frame } from "@flotilla/rpc/message-frames.ts";
+import * as rpc from "@flotilla/rpc/etcd";
+import { callHeaders, callOnce, frame, startCall } from "@flotilla/rpc/transport";
 import type { SimConnection } from "../virtual/connection.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";

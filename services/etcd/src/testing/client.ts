@@ -2,7 +2,7 @@
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { MemberClient } from "@flotilla/checkers";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 
 export class StoreClient extends MemberClient {
   /** @throws Error if the member cannot be reached or answers with an error */

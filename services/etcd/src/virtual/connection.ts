@@ -1,8 +1,6 @@
 import type { Socket } from "node:net";
-import { type Connection, type OpenStream, type StreamHandler, Unsent } from "@flotilla/rpc/client/stream.ts";
-import { type Headers, HpackDecoder } from "@flotilla/rpc/http2/hpack-decoder.ts";
-import type { CallStatus, CallStream, Session } from "@flotilla/rpc/server/call-stream.ts";
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import type { CallStatus, CallStream, Router, Session } from "@flotilla/rpc/transport";
+import { type Connection, type Headers, HpackDecoder, type OpenStream, type StreamHandler, Unsent } from "@flotilla/rpc/transport";
 
 /**
  * Simulates the part of HTTP/2 that gRPC uses. Like TCP, a connection delivers everything in order or breaks. Both ends are the

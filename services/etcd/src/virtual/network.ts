@@ -1,6 +1,5 @@
 import type { Message, NodeId } from "@flotilla/raft";
-import type { ConnectionEvents } from "@flotilla/rpc/client/stream.ts";
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import type { ConnectionEvents, Router } from "@flotilla/rpc/transport";
 import { atOnce, type Enter, SimConnection, type Wire } from "./connection.ts";
 import type { Simulator } from "./simulator.ts";
 import type { SimTransport } from "./transport.ts";

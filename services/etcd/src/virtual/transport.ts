@@ -1,6 +1,5 @@
 import type { Message, NodeId } from "@flotilla/raft";
-import { callHeaders, startCall } from "@flotilla/rpc/client/call.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { callHeaders, startCall, Writer } from "@flotilla/rpc/transport";
 import type { Start } from "../bootstrap.ts";
 import { isExpulsion } from "../errors.ts";
 import type { Member } from "../members.ts";

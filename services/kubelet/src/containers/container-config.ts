@@ -1,5 +1,5 @@
 import type { Container, Pod } from "@flotilla/api";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { ANNOTATION, containerAnnotations, containerLabels } from "../cri/labels.ts";
 import { expand } from "../env/expand.ts";
 import { linuxResources } from "./resources.ts";

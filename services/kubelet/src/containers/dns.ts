@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import type { DNSConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { DNSConfig } from "@flotilla/rpc/cri";
 
 export interface ResolvConf {
   servers: string[];

@@ -9,7 +9,7 @@ import {
   podRequests,
   quantityValue,
 } from "@flotilla/api";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { isSidecar, isStaticPod } from "../pods/pod.ts";
 import { bytes, milliCpu } from "../pods/quantity.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Pod } from "@flotilla/api";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { podLabels } from "../cri/labels.ts";
 import { allContainers, initContainers, isSidecar, mainContainers, usesHostNetwork } from "../pods/pod.ts";
 import { podResources } from "./resources.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Container, Pod } from "@flotilla/api";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { StartError } from "../errors.ts";
 import { describePod } from "../pods/pod.ts";
 import { namespaceOptions, supplementalGroups } from "./sandbox-config.ts";

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
-import { ContainerEventType } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ContainerEventType } from "@flotilla/rpc/cri";
 import type { Runtime } from "./runtime.ts";
 
 /** A stream that has been open for this time is reliable. Before, the runtime may still refuse it. */

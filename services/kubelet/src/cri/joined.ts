@@ -1,4 +1,4 @@
-import type { RuntimeCondition } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { RuntimeCondition } from "@flotilla/rpc/cri";
 import { Owners } from "./owners.ts";
 import type { Runtime } from "./runtime.ts";
 

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { ms } from "./observed.ts";
 import type { Runtime } from "./runtime.ts";
 

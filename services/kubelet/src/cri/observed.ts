@@ -1,4 +1,4 @@
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { ANNOTATION, LABEL } from "./labels.ts";
 
 /**

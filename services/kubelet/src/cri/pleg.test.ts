@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { FakeClock } from "@flotilla/testing";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { LABEL } from "./labels.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { FakeClock } from "@flotilla/testing";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { LABEL } from "./labels.ts";

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { isRpcNotFound } from "../errors.ts";
 import { LABEL } from "./labels.ts";
 import {

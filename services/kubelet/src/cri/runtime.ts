@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { Channel, Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 
 /** The calls of a CRI runtime (runtime.v1) that the kubelet uses. All promises reject with RpcError. */
 export interface Runtime {

@@ -9,7 +9,7 @@ import {
   type NodeStageVolumeRequest,
   type NodeUnpublishVolumeRequest,
   type NodeUnstageVolumeRequest,
-} from "@flotilla/rpc/gen/csi/v1/csi.ts";
+} from "@flotilla/rpc/csi";
 
 /** Upstream's limit for one call. A driver that needs more time is called again, and continues its work. */
 const CALL_LIMIT_MS = 120_000;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type CSIDriver, type PersistentVolume, type Pod, storageCapacity } from "@flotilla/api";
-import type { VolumeCapability } from "@flotilla/rpc/gen/csi/v1/csi.ts";
-import { VolumeCapability_AccessMode_Mode as Mode } from "@flotilla/rpc/gen/csi/v1/csi.ts";
+import type { VolumeCapability } from "@flotilla/rpc/csi";
+import { VolumeCapability_AccessMode_Mode as Mode } from "@flotilla/rpc/csi";
 import type { Volume } from "../pods/pod.ts";
 
 /** The name of a secret or a claim. */

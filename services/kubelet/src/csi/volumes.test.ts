@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { PersistentVolume, Pod, VolumeAttachment } from "@flotilla/api";
-import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
+import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/csi";
 import { stagingFolder, useOf } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 

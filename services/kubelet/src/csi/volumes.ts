@@ -6,7 +6,7 @@ import { csiVolumeName, isApiError } from "@flotilla/api";
 import { ignoreErrorCodes, KeyedMutex, Mutex } from "@flotilla/base";
 import { assertNoMountsIn } from "@flotilla/process/mount-points.ts";
 import { Code } from "@flotilla/rpc";
-import type { NodeExpandVolumeRequest } from "@flotilla/rpc/gen/csi/v1/csi.ts";
+import type { NodeExpandVolumeRequest } from "@flotilla/rpc/csi";
 import { Checkpoint } from "../checkpoint.ts";
 import type { ObjectSource } from "../env/resolve.ts";
 import { PodRejection } from "../errors.ts";

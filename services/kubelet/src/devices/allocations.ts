@@ -1,4 +1,4 @@
-import type { ContainerAllocateResponse } from "@flotilla/rpc/gen/deviceplugin/v1beta1/api.ts";
+import type { ContainerAllocateResponse } from "@flotilla/rpc/device-plugin";
 import type { Checkpoint } from "../checkpoint.ts";
 
 export interface Allocation {

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { Nodes, Pods } from "@flotilla/api";
 import { systemClock } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
-import { PodResourcesListerService } from "@flotilla/rpc/gen/podresources/v1/api.ts";
+import { PodResourcesListerService } from "@flotilla/rpc/pod-resources";
 import { eventually } from "@flotilla/testing";
 import { startDevicePlugin } from "../testing/device-plugin.ts";
 import { makePod, NODE, startHarness } from "../testing/harness.ts";

@@ -1,11 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
-import {
-  type ContainerAllocateResponse,
-  type Device,
-  type DevicePluginOptions,
-  DevicePluginService,
-} from "@flotilla/rpc/gen/deviceplugin/v1beta1/api.ts";
+import { type ContainerAllocateResponse, type Device, type DevicePluginOptions, DevicePluginService } from "@flotilla/rpc/device-plugin";
 
 const ALLOCATE_LIMIT_MS = 30_000;
 const PRE_START_LIMIT_MS = 30_000;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Logger } from "@flotilla/base";
-import { Container, Image } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { Container, Image } from "@flotilla/rpc/cri";
 import { FakeClock } from "@flotilla/testing";
 import { ImageCollector } from "./collector.ts";
 

@@ -1,6 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
-import type { Image } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { Image } from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
 import { messageOf } from "../errors.ts";
 

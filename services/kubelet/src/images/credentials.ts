@@ -1,6 +1,6 @@
 import type { Secret } from "@flotilla/api";
 import { type DockerAuth, matchingAuths } from "@flotilla/oci/docker-config.ts";
-import type { AuthConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { AuthConfig } from "@flotilla/rpc/cri";
 
 /** Returns the credentials from pull secrets that match the image, the most specific first. Malformed secrets are ignored. */
 export function pullCredentials(image: string, secrets: readonly Secret[]): AuthConfig[] {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Secret } from "@flotilla/api";
 import { defaultPullPolicy, parseImageReference, withDefaultTag } from "@flotilla/oci/reference.ts";
-import { AuthConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { AuthConfig } from "@flotilla/rpc/cri";
 import { Checkpoint } from "../checkpoint.ts";
 import { pullCredentials } from "./credentials.ts";
 import { PullRecords, type VerificationSettings } from "./pull-records.ts";

@@ -1,7 +1,7 @@
 import type { Pod, Secret } from "@flotilla/api";
 import { type Clock, formatDuration, type Logger } from "@flotilla/base";
 import { defaultPullPolicy, parseImageReference, withDefaultTag } from "@flotilla/oci/reference.ts";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { KeyedBackoff } from "../actions/backoff.ts";
 import type { Runtime } from "../cri/runtime.ts";
 import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { AuthConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { AuthConfig } from "@flotilla/rpc/cri";
 import type { Checkpoint } from "../checkpoint.ts";
 
 /** The values of upstream's imagePullCredentialsVerificationPolicy. */

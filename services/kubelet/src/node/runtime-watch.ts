@@ -1,5 +1,5 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
-import type { RuntimeHandler } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { RuntimeHandler } from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
 
 const READY_PERIOD_MS = 5_000;

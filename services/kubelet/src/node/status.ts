@@ -7,7 +7,7 @@ import {
   transitionTime,
 } from "@flotilla/api";
 import { GIT_VERSION, rfc3339 } from "@flotilla/base";
-import type { RuntimeHandler } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { RuntimeHandler } from "@flotilla/rpc/cri";
 import { isExtendedResource } from "../pods/quantity.ts";
 import { allocatableOf } from "./capacity.ts";
 

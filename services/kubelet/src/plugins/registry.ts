@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, hasErrorCode, type Logger, sleep } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
-import { type PluginInfo, RegistrationService } from "@flotilla/rpc/gen/pluginregistration/v1/api.ts";
+import { type PluginInfo, RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { messageOf } from "../errors.ts";
 import { FolderWatch } from "../files/folder-watch.ts";
 import { onHost, onMachine } from "../volumes/host-path.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { hasErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 
 /** How many users each pod gets (upstream's userNamespaces.idsPerPod). The machine keeps the first ones for itself. */
 const LENGTH = 65_536;

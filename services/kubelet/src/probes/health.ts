@@ -1,7 +1,5 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { callOnce } from "@flotilla/rpc/client/call.ts";
-import { Http2Connection } from "@flotilla/rpc/client/connection.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { callOnce, Http2Connection, Writer } from "@flotilla/rpc/transport";
 
 /** The names of grpc.health.v1.HealthCheckResponse.ServingStatus by number. */
 const STATUSES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];

@@ -1,7 +1,7 @@
 import { type Clock, sleep } from "@flotilla/base";
 import { Channel, type UnaryMethod } from "@flotilla/rpc";
-import { type Claim, DRAPluginService as V1 } from "@flotilla/rpc/gen/dra/v1/api.ts";
-import { type DeviceHealth, DRAResourceHealthService } from "@flotilla/rpc/gen/drahealth/v1alpha1/api.ts";
+import { type Claim, DRAPluginService as V1 } from "@flotilla/rpc/dra";
+import { type DeviceHealth, DRAResourceHealthService } from "@flotilla/rpc/dra-health";
 
 const LIMIT_MS = 45_000; // upstream's limit for each call
 

@@ -1,6 +1,6 @@
 import type { ContainerStatus } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { HealthStatus, type DeviceHealth as Reported } from "@flotilla/rpc/gen/drahealth/v1alpha1/api.ts";
+import { HealthStatus, type DeviceHealth as Reported } from "@flotilla/rpc/dra-health";
 
 type ResourceHealth = NonNullable<NonNullable<ContainerStatus["allocatedResourcesStatus"]>[number]["resources"]>[number];
 type Health = Pick<ResourceHealth, "health" | "message">;

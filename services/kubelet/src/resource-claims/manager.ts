@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { type Container, type ContainerStatus, type Pod, type ResourceClaim, ResourceClaims, ResourceSlices } from "@flotilla/api";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Claim, Device } from "@flotilla/rpc/gen/dra/v1/api.ts";
+import type { Claim, Device } from "@flotilla/rpc/dra";
 import { Checkpoint } from "../checkpoint.ts";
 import { messageOf } from "../errors.ts";
 import { describePod } from "../pods/pod.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Container, Pod } from "@flotilla/api";
 import { bind, type RunningServer, startServer } from "@flotilla/rpc";
-import { type ContainerResources, type PodResources, PodResourcesListerService } from "@flotilla/rpc/gen/podresources/v1/api.ts";
+import { type ContainerResources, type PodResources, PodResourcesListerService } from "@flotilla/rpc/pod-resources";
 import type { KubeletParts } from "../parts.ts";
 import { initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
 

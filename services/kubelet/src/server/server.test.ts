@@ -11,7 +11,7 @@ import { Nodes, PersistentVolumeClaims, PersistentVolumes, Pods, type SubjectAcc
 import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
 import { readStat } from "@flotilla/process/proc.ts";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
 import { makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";

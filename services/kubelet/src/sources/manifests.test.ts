@@ -7,7 +7,7 @@ import { apiError } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { systemClock } from "@flotilla/process";
-import { ContainerState } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ContainerState } from "@flotilla/rpc/cri";
 import { eventually } from "@flotilla/testing";
 import { startHarness } from "../testing/harness.ts";
 import { ManifestFolder } from "./manifests.ts";

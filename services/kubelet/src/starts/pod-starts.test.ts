@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pods } from "@flotilla/api";
-import type { PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { PodSandboxConfig } from "@flotilla/rpc/cri";
 import { eventually } from "@flotilla/testing";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { makePod, startHarness } from "../testing/harness.ts";

@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { bind, type Replies, startServer } from "@flotilla/rpc";
-import { type Claim, type Device, DRAPluginService } from "@flotilla/rpc/gen/dra/v1/api.ts";
-import { DRAResourceHealthService, type HealthStatus } from "@flotilla/rpc/gen/drahealth/v1alpha1/api.ts";
-import { RegistrationService } from "@flotilla/rpc/gen/pluginregistration/v1/api.ts";
+import { type Claim, type Device, DRAPluginService } from "@flotilla/rpc/dra";
+import { DRAResourceHealthService, type HealthStatus } from "@flotilla/rpc/dra-health";
+import { RegistrationService } from "@flotilla/rpc/plugin-registration";
 
 /**
  * Starts a driver that prepares the device `gpu-0` for each claim.

@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bind, type Code, RpcError, type RunningServer, startServer } from "@flotilla/rpc";
-import { NodeService } from "@flotilla/rpc/gen/csi/v1/csi.ts";
-import { RegistrationService } from "@flotilla/rpc/gen/pluginregistration/v1/api.ts";
+import { NodeService } from "@flotilla/rpc/csi";
+import { RegistrationService } from "@flotilla/rpc/plugin-registration";
 
 export interface DriverOptions {
   versions?: string[];

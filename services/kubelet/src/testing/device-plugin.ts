@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { bind, Channel, type Replies, type RunningServer, startServer } from "@flotilla/rpc";
-import { DevicePluginService, RegistrationService } from "@flotilla/rpc/gen/deviceplugin/v1beta1/api.ts";
+import { DevicePluginService, RegistrationService } from "@flotilla/rpc/device-plugin";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
 /** Starts a minimal device plug-in. Each device adds a variable, a mount, a device file and an annotation to its container. */

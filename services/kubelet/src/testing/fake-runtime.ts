@@ -1,6 +1,6 @@
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { Code, RpcError } from "@flotilla/rpc";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
 
 interface FakeContainer {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
 import { mountsIn } from "@flotilla/process/mount-points.ts";
-import type { ImageSpec } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { ImageSpec } from "@flotilla/rpc/cri";
 import type { VolumeExpansion } from "../csi/expansion.ts";
 import { useOf } from "../csi/requests.ts";
 import type { CsiSource, CsiVolumes } from "../csi/volumes.ts";

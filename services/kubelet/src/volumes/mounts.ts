@@ -2,7 +2,7 @@ import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Container, Pod } from "@flotilla/api";
 import { type Random, randomInt } from "@flotilla/base";
-import * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import * as cri from "@flotilla/rpc/cri";
 import { StartError } from "../errors.ts";
 import { absoluteMountPath } from "../pods/pod.ts";
 import type { MountedVolume } from "./manager.ts";

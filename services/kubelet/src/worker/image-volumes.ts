@@ -1,5 +1,5 @@
 import type { Container, Pod } from "@flotilla/api";
-import { ImageSpec } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ImageSpec } from "@flotilla/rpc/cri";
 import type { ImageRequest } from "../images/manager.ts";
 import type { MountedVolume } from "../volumes/manager.ts";
 import type { Kit } from "./kit.ts";

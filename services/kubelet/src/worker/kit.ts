@@ -1,6 +1,6 @@
 import type { Container, Pod, RuntimeClass, Secret, Service } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import type { DNSConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { DNSConfig } from "@flotilla/rpc/cri";
 import type { RestartDelays } from "../actions/restart-delays.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { Runtime } from "../cri/runtime.ts";

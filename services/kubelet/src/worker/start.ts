@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Container, EphemeralContainer, Pod, Secret, Service } from "@flotilla/api";
 import { raceAbort } from "@flotilla/base";
-import type * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type * as cri from "@flotilla/rpc/cri";
 import { containerConfig } from "../containers/container-config.ts";
 import { hostnameOf, hostsFile } from "../containers/hosts.ts";
 import { ANNOTATION } from "../cri/labels.ts";

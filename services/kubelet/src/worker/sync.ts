@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Container, Pod, Secret } from "@flotilla/api";
-import type { PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type { PodSandboxConfig } from "@flotilla/rpc/cri";
 import { computePodActions, type PodActions } from "../actions/compute.ts";
 import { hostnameOf, kernelHostname } from "../containers/hosts.ts";
 import { sandboxConfig } from "../containers/sandbox-config.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StatusReply } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import type { Page } from "playwright-core";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { StatusReply } from "@flotilla/rpc/control";
 import { eventually, until } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
-import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/etcd";
 import { eventually } from "@flotilla/testing";
 
 const TIMEOUT_MS = 5000;

@@ -1,4 +1,4 @@
-import type { Component, PodPlace } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Component, PodPlace } from "@flotilla/rpc/control";
 import { idOf, type PodTarget, placeOf } from "../components.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { resolveInCluster, type ServiceAddresses } from "../services.ts";

@@ -1,4 +1,4 @@
-import type { Flow, NetworkFault, PodFlow } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { Flow, NetworkFault, PodFlow } from "@flotilla/rpc/control";
 import type { End } from "./ends.ts";
 
 export type Direction = "to" | "from" | "both";

@@ -1,6 +1,6 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { parseDuration } from "@flotilla/base";
-import type { NetworkFault, PacketFaults } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { needs, refuses } from "../rules.ts";
 import { choice, duration, object } from "../schema.ts";
 

@@ -1,7 +1,7 @@
 import { type ControlBackend, leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
-import { ClusterConfig, type StatusReply } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
 import { act, onlyAtHome } from "../../machines/act.ts";
 import { findTarget, leaderOfStore, partsOf, type Status, statusOf } from "../../machines/targets.ts";
 import type { Site } from "../site.ts";

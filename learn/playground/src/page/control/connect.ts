@@ -1,6 +1,6 @@
 import { controlHandlers } from "@flotilla/control";
 import { bind, Channel } from "@flotilla/rpc";
-import { ControlService } from "@flotilla/rpc/gen/flotilla/control/v1/control.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import { SimProcess } from "../../world/process.ts";
 import type { Site } from "../site.ts";
 import { controlBackend } from "./backend.ts";

@@ -1,7 +1,7 @@
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { Reach } from "@flotilla/kubelet/probes/handler.ts";
 import { Code, RpcError } from "@flotilla/rpc";
-import { ExecSyncResponse } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ExecSyncResponse } from "@flotilla/rpc/cri";
 import type { NodeContainers } from "../../containers/node-containers.ts";
 import { NetworkError, type Place, type PodNetwork, type Server } from "../../network/pod-network.ts";
 import { unlessAborted } from "../../shell/process.ts";

@@ -7,7 +7,7 @@ import { ImageManager } from "@flotilla/kubelet/images/manager.ts";
 import { PullRecords } from "@flotilla/kubelet/images/pull-records.ts";
 import { backoffKey, checkBackoff, endedAt_ms } from "@flotilla/kubelet/worker/crash-back-off.ts";
 import type { EventSink } from "@flotilla/kubelet/worker/kit.ts";
-import { PodSandboxConfig } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { Prepared } from "../../containers/contents.ts";
 import { imageOf } from "../../containers/images/index.ts";
 import { type PreparePorts, prepare } from "./prepare.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
+import { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { folderPrefix } from "../../storage/keys.ts";
 import { apiRig } from "../testing/api.ts";
 

@@ -11,7 +11,7 @@ import {
   LeaseService,
   RangeRequest,
   RangeResponse,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
+} from "@flotilla/rpc/etcd";
 import { EtcdClient } from "./client.ts";
 
 const env = { now_ms: Date.now(), random: systemRandom };

@@ -11,7 +11,7 @@ import {
   WatchRequest,
   type WatchResponse,
   WatchService,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
+} from "@flotilla/rpc/etcd";
 
 export interface EtcdConfig {
   /** Addresses such as "https://host:2379". A member is used until it fails, beginning with the first one. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import type { TxnRequest, TxnResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import type { TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { Compactor } from "./compactor.ts";
 

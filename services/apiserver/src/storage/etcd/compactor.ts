@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from "@flotilla/base";
-import { Compare_CompareResult, Compare_CompareTarget, PutRequest, RangeRequest, TxnRequest } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { Compare_CompareResult, Compare_CompareTarget, PutRequest, RangeRequest, TxnRequest } from "@flotilla/rpc/etcd";
 import type { EtcdClient } from "./client.ts";
 
 const KEY = Buffer.from("compact_rev_key");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
-import { RangeResponse, WatchResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { RangeResponse, WatchResponse } from "@flotilla/rpc/etcd";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { Feed, type FeedClient } from "./feed.ts";
 

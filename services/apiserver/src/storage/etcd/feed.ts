@@ -1,8 +1,8 @@
 import { apiError } from "@flotilla/api";
 import { type Clock, type Logger, sleep, type Timer } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
-import { Event_EventType, type KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
-import { RangeRequest, type WatchResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import { RangeRequest, type WatchResponse } from "@flotilla/rpc/etcd";
+import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { ETCD_PREFIX } from "../keys.ts";
 import { type EtcdClient, EVERYTHING } from "./client.ts";
 import { isOurs } from "./history.ts";

@@ -1,7 +1,7 @@
 import { apiError } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { Event_EventType, type KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
-import type { WatchResponse } from "@flotilla/rpc/gen/etcd/rpc.ts";
+import type { WatchResponse } from "@flotilla/rpc/etcd";
+import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { type Entry, entryAt } from "../entry.ts";
 import { ETCD_PREFIX } from "../keys.ts";
 import type { Change } from "../resource-cache.ts";

@@ -1,4 +1,3 @@
-import type { KeyValue } from "@flotilla/rpc/gen/etcd/kv.ts";
 import {
   Compare,
   Compare_CompareResult,
@@ -9,7 +8,8 @@ import {
   type RequestOp,
   type TxnRequest,
   type TxnResponse,
-} from "@flotilla/rpc/gen/etcd/rpc.ts";
+} from "@flotilla/rpc/etcd";
+import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 
 /** Empty messages with all their fields. Copying them is faster than completing each new message. */
 const RANGE = RangeRequest.create();

@@ -1,7 +1,7 @@
 import type { Version } from "@flotilla/mvcc";
-import * as pb from "@flotilla/rpc/gen/etcd/v3election.ts";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { Router, StreamCall } from "@flotilla/rpc/server/router.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import * as pb from "@flotilla/rpc/etcd/election";
+import type { Router, StreamCall } from "@flotilla/rpc/transport";
 import { type ApiContext, headerOf, reply } from "../context.ts";
 import { contenderKey, endOf, ifCreatedAt, prefixOf } from "./requests.ts";
 import { serveCalls } from "./serve.ts";

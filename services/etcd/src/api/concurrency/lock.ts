@@ -1,7 +1,7 @@
-import * as pb from "@flotilla/rpc/gen/etcd/v3lock.ts";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
-import type { Router } from "@flotilla/rpc/server/router.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import * as pb from "@flotilla/rpc/etcd/lock";
+import type { Router } from "@flotilla/rpc/transport";
+import { Writer } from "@flotilla/rpc/transport";
 import { type ApiContext, proposed, reply } from "../context.ts";
 import { contenderKey, ifCreatedAt, prefixOf } from "./requests.ts";
 import { serveCalls } from "./serve.ts";

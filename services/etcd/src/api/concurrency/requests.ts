@@ -1,5 +1,5 @@
 import type { Bytes } from "@flotilla/mvcc";
-import { Writer } from "@flotilla/rpc/protobuf/writer.ts";
+import { Writer } from "@flotilla/rpc/transport";
 
 /** The operations of a transaction (etcdserverpb.TxnRequest): `yes` if its comparison holds, otherwise `no`. */
 export interface Branches {

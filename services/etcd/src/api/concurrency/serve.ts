@@ -1,4 +1,4 @@
-import type { Router, UnaryCall } from "@flotilla/rpc/server/router.ts";
+import type { Router, UnaryCall } from "@flotilla/rpc/transport";
 import type { ApiContext } from "../context.ts";
 import { Session } from "./session.ts";
 

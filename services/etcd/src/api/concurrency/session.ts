@@ -1,6 +1,6 @@
 import { type Bytes, range, type TxnResult, type Version } from "@flotilla/mvcc";
-import * as rpc from "@flotilla/rpc/gen/etcd/rpc.ts";
-import { Code, RpcError } from "@flotilla/rpc/rpc-error.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import * as rpc from "@flotilla/rpc/etcd";
 import type { AuthInfo } from "../../auth/types.ts";
 import { txnOf } from "../../codec/kv-requests.ts";
 import { toRpcError } from "../../errors.ts";

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { ContainerState } from "@flotilla/rpc/gen/cri/v1/api.ts";
+import { ContainerState } from "@flotilla/rpc/cri";
 import { LABEL } from "../../cri/labels.ts";
 import type { KubeletParts } from "../../parts.ts";
 import type { Kit } from "../../worker/kit.ts";

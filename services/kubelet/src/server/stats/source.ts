@@ -1,5 +1,5 @@
 import { sleep } from "@flotilla/base";
-import type * as cri from "@flotilla/rpc/gen/cri/v1/api.ts";
+import type * as cri from "@flotilla/rpc/cri";
 import { type CgroupUsage, readCgroup } from "../../cgroups/cgroup.ts";
 import { machinePressures, type PressureStalls } from "../../cgroups/pressure.ts";
 import { LABEL } from "../../cri/labels.ts";
