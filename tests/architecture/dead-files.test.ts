@@ -8,7 +8,7 @@ import { allFiles, allSources, ROOT, WORKSPACES } from "./sources.ts";
 const ENTRY = /\.test\.tsx?$|\/src\/(main|index)\.ts$|^tools\/|\.config\.[mc]?[jt]s$/;
 /** Tools find these files by themselves: git, GitHub, npm, Docker, Helm, the compiler and the linter. */
 const FOR_TOOLS =
-  /^(deploy\/helm|\.github)\/|(^|\/)(\.[a-z]+ignore|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
+  /^(deploy\/helm|\.github)\/|(^|\/)(\.[a-z]+ignore|\.gitattributes|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
 /** Examples are programs of their own, which documents and other programs name. */
 const SOURCE = /^(?!examples\/).*\.tsx?$/;
 const PICTURE = /\.(png|gif|ico|svg|woff2)$/;
@@ -16,20 +16,20 @@ const PICTURE = /\.(png|gif|ico|svg|woff2)$/;
 const CHOSEN_BY_NAME = /^tests\/perf\/(bench|soak)\/[^/]+\.ts$/;
 
 /** Returns the files to which a text refers, either by an import or by the path of a program to start. */
-function named(path: string, text: string, rooms: ReadonlyMap<string, string>): string[] {
+function named(path: string, text: string): string[] {
   const literals = [...text.matchAll(/["'`]([^"'`\s]+)["'`]/g)].map((match) => match[1]!);
   return literals.flatMap((literal) => {
-    const [, name, rest = "index.ts"] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(literal) ?? [];
-    if (name !== undefined) return [`${rooms.get(name)}/src/${rest}`];
+    const [, name, rest] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(literal) ?? [];
+    const workspace = WORKSPACES.find(({ manifest }) => manifest.name === name);
+    if (workspace) return [join(workspace.directory, workspace.manifest.exports?.[`./${rest}`] ?? `src/${rest ?? "index.ts"}`)];
     return /\.(ts|tsx|mjs)$/.test(literal) ? [join(dirname(path), literal), join(literal)] : [];
   });
 }
 
 test("every file is used by a program or a test", () => {
   const files = allSources();
-  const rooms = new Map(WORKSPACES.map(({ directory, manifest }) => [manifest.name, directory]));
   const reached = new Set([...files.keys()].filter((path) => ENTRY.test(path) || CHOSEN_BY_NAME.test(path)));
-  for (const path of reached) for (const next of named(path, files.get(path)!, rooms)) if (files.has(next)) reached.add(next);
+  for (const path of reached) for (const next of named(path, files.get(path)!)) if (files.has(next)) reached.add(next);
   assert.deepEqual(
     [...files.keys()].filter((path) => !reached.has(path)),
     [],

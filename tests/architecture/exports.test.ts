@@ -6,13 +6,13 @@ import { allSources, ROOT } from "./sources.ts";
 
 /**
  * The exports in a package's package.json are what others may rely on. Everything else can change without looking at other rooms. So no
- * package exports all of its files, except for generated code.
+ * package exports all of its files.
  */
 test("packages export only files that somebody imports", () => {
   const texts = [...allSources().values()];
   const unused = readdirSync(join(ROOT, "packages")).flatMap((name) => {
     const { exports } = JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));
-    const paths = Object.keys(exports).filter((path) => path !== "." && path !== "./gen/*.ts");
+    const paths = Object.keys(exports).filter((path) => path !== ".");
     const specifiers = paths.map((path) => `@flotilla/${name}/${path.slice(2)}`);
     return specifiers.filter((specifier) => !texts.some((text) => text.includes(`"${specifier}"`)));
   });

@@ -6,7 +6,7 @@ export { CODE_NAMES, goError } from "./code-names.ts";
 export * from "./http-codes.ts";
 export * from "./kubernetes-status.ts";
 export type { ClientStreamMethod, Method, ServerStreamMethod, Service, UnaryMethod } from "./method.ts";
-export type { MessageCodec, Part } from "./protobuf/message.ts";
+export { type DeepPartial, decode, encode, type MessageFns } from "./protobuf/message.ts";
 export { Code, decodeMessage, encodeMessage, type Metadata, RpcError } from "./rpc-error.ts";
 export type { ServerTls } from "./server/listener.ts";
 export type { UnaryCall } from "./server/router.ts";

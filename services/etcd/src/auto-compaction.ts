@@ -1,5 +1,6 @@
 import type { Clock, Timer } from "@flotilla/base";
-import { Writer } from "@flotilla/rpc/transport";
+import { encode } from "@flotilla/rpc";
+import { CompactionRequest } from "@flotilla/rpc/etcd";
 import type { Replica } from "./node/replica.ts";
 import type { EtcdConfig } from "./options.ts";
 
@@ -15,7 +16,7 @@ export function autoCompact(config: EtcdConfig["compaction"], replica: Replica, 
   if (!config) return { cancel() {} };
   const compact = (revision: number) => {
     if (!replica.isLeader || revision <= replica.machine.store.compacted) return;
-    replica.propose("compact", new Writer().int(0x08, revision).finish(), undefined, () => {});
+    replica.propose("compact", encode(CompactionRequest, { revision }), undefined, () => {});
   };
   if (config.mode === "revision") {
     return clock.setInterval(() => compact(replica.machine.store.revision - config.revisions), REVISION_CHECK_MS);

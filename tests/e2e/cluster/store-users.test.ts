@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { createAuthority, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process/system-random.ts";
-import type { MessageCodec } from "@flotilla/rpc";
+import type { MessageFns } from "@flotilla/rpc";
+import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import { callOnce, Writer } from "@flotilla/rpc/transport";
 import { until } from "@flotilla/testing";
@@ -45,8 +46,8 @@ test("users are authenticated by certificate and by signed token on every member
     clients.push(c);
     return c;
   };
-  const auth = (c: StoreClient, method: string, message?: MessageCodec<any>, value: object = {}) =>
-    c.call(`/etcdserverpb.Auth/${method}`, message ? message.encode(value).finish() : Buffer.alloc(0));
+  const auth = (c: StoreClient, method: string, message?: MessageFns<any>, value: object = {}) =>
+    c.call(`/etcdserverpb.Auth/${method}`, message ? encode(message, value) : Buffer.alloc(0));
   try {
     await waitForLeader([0, 1, 2].map((i) => as("root", i)));
     const root = as("root");

@@ -54,7 +54,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
     const { client, print, format } = session;
     const revision = Number(rev);
     const found = await each(session, cluster, "get the hash of", ({ channel }) =>
-      client.callAt(channel, MaintenanceService.hashKV, { revision }),
+      client.callAt(channel, MaintenanceService.hashKv, { revision }),
     );
     if (format === "json") {
       const item = ([address, hash]: [string, HashKVResponse]) => `{"Endpoint":${JSON.stringify(address)},"HashKV":${json(hash)}}`;

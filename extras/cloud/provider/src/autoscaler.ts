@@ -1,6 +1,7 @@
 import { availableParallelism, totalmem } from "node:os";
 import { marshal, type Node } from "@flotilla/api";
 import { CloudError, type Instance, type NodeGroup, providerIdOf, type Zone } from "@flotilla/cloud-api";
+import type { Handlers } from "@flotilla/rpc";
 import { bind, Code, RpcError, type ServiceBinding } from "@flotilla/rpc";
 import {
   CloudProviderService,
@@ -34,8 +35,8 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
       const group = await groupOf(node);
       return { nodeGroup: group ? shown(group) : { id: "", minSize: 0, maxSize: 0, debug: "" } };
     },
-    gPULabel: async () => ({ label: "" }),
-    getAvailableGPUTypes: async () => ({}),
+    gpuLabel: async () => ({ label: "" }),
+    getAvailableGpuTypes: async () => ({}),
     cleanup: async () => ({}),
     refresh: async () => ({}),
     nodeGroupTargetSize: async ({ id }: { id: string }) => ({ targetSize: groups.find(id).target }),
@@ -61,7 +62,7 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
       const node = templateNode(groups.find(id), zones.find((each) => each.id === zone)!);
       return { nodeBytes: Buffer.from(marshal("core/v1.Node", node)) };
     },
-  };
+  } satisfies Handlers<typeof CloudProviderService>;
   return bind(CloudProviderService, withCodes(handlers));
 }
 

@@ -4,7 +4,7 @@ import { cp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "@flotilla/process";
-import type { Part } from "@flotilla/rpc";
+import type { DeepPartial } from "@flotilla/rpc";
 import { grpcJsClient } from "@flotilla/rpc/testing";
 import { eventually } from "@flotilla/testing";
 import { WebSocket } from "ws";
@@ -145,7 +145,7 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
 
 let serial = 0;
 
-export function podConfig(runtime: TestRuntime, part: Part<cri.PodSandboxConfig> = {}, hostNetwork = false): cri.PodSandboxConfig {
+export function podConfig(runtime: TestRuntime, part: DeepPartial<cri.PodSandboxConfig> = {}, hostNetwork = false): cri.PodSandboxConfig {
   const name = `pod-${++serial}`;
   return cri.PodSandboxConfig.create({
     metadata: { name, uid: `uid-${process.pid}-${serial}`, namespace: "default", attempt: 0 },
@@ -160,7 +160,7 @@ export interface TestPod {
   id: string;
   config: cri.PodSandboxConfig;
   /** Creates and starts a container; returns its id. */
-  run(part: Part<cri.ContainerConfig>): Promise<string>;
+  run(part: DeepPartial<cri.ContainerConfig>): Promise<string>;
 }
 
 export async function runPod(runtime: TestRuntime, config: cri.PodSandboxConfig, runtimeHandler = ""): Promise<TestPod> {

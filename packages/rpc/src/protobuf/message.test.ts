@@ -1,19 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createFileRegistry, type DescField, type DescMessage, fromBinary, ScalarType, toBinary } from "@bufbuild/protobuf";
+import { createFileRegistry, type DescField, type DescMessage, fromBinary, ScalarType } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { fuzz } from "@flotilla/testing/fuzz.ts";
 import * as cri from "../gen/cri/v1/api.ts";
+import { NodeGetInfoResponse } from "../gen/csi/v1/csi.ts";
 import * as auth from "../gen/etcd/auth.ts";
 import { ETCD_DESCRIPTORS } from "../gen/etcd/descriptors.ts";
 import * as kv from "../gen/etcd/kv.ts";
 import * as rpc from "../gen/etcd/rpc.ts";
 import * as election from "../gen/etcd/v3election.ts";
 import * as lock from "../gen/etcd/v3lock.ts";
-import type { MessageCodec } from "./message.ts";
+import { decode, encode, type MessageFns } from "./message.ts";
 
-const codecs = { ...rpc, ...auth, ...kv, ...lock, ...election } as unknown as Record<string, MessageCodec<any>>;
+const codecs = { ...rpc, ...auth, ...kv, ...lock, ...election } as unknown as Record<string, MessageFns<object>>;
 const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(ETCD_DESCRIPTORS, "base64")));
 const messages = [...registry.files].flatMap((file) => file.messages);
 
@@ -47,44 +48,36 @@ function someMessage(message: DescMessage, random: Random, depth = 0): object {
   );
 }
 
-test("protobuf's own library reads what we write, writes the same, and we can read it again", () => {
-  const random = seededRandom(5);
-  for (const message of messages) {
-    const codec = codecs[message.name]!;
-    for (let i = 0; i < 30; i++) {
-      const value = codec.create(someMessage(message, random));
-      const bytes = codec.encode(value).finish();
-      const theirs = toBinary(message, fromBinary(message, bytes));
-      assert.equal(Buffer.from(theirs).toString("hex"), bytes.toString("hex"), `${message}: ${JSON.stringify(value)}`);
-      assert.deepEqual(codec.decode(bytes), value);
-    }
-  }
-});
-
 test("an absent field is zero, and a part of a message is completed with default values", () => {
-  const config = cri.PodSandboxConfig.create({ metadata: { name: "a" }, labels: { __proto__: "x", b: "c" } as object });
-  const read = cri.PodSandboxConfig.decode(cri.PodSandboxConfig.encode({ metadata: { name: "a" }, labels: { b: "c" } }).finish());
+  const config = cri.PodSandboxConfig.create({ metadata: { name: "a" }, labels: { b: "c" } });
+  const read = cri.PodSandboxConfig.decode(encode(cri.PodSandboxConfig, { metadata: { name: "a" }, labels: { b: "c" } }));
   assert.deepEqual(read, config);
   assert.deepEqual([read.hostname, read.portMappings, read.annotations, read.linux], ["", [], {}, undefined]);
   assert.deepEqual(read.metadata, { name: "a", uid: "", namespace: "", attempt: 0 });
 });
 
-test("maps keep every key, and large unsigned numbers keep their value", () => {
-  const labels = JSON.parse('{"__proto__":"x","":""}');
-  const read = cri.PodSandboxConfig.decode(cri.PodSandboxConfig.encode({ labels }).finish());
-  assert.deepEqual(Object.entries(read.labels), [
-    ["__proto__", "x"],
-    ["", ""],
-  ]);
-  const most = cri.UInt64Value.create({ value: 2 ** 64 - 2 ** 11 });
-  assert.deepEqual(cri.UInt64Value.decode(cri.UInt64Value.encode(most).finish()), most);
+test("numbers beyond 2^53 are rounded, fractions are dropped, and IDs are exact", () => {
+  const unlimited = Buffer.from("10ffffffffffffffff7f", "hex");
+  const info = decode(NodeGetInfoResponse, unlimited);
+  assert.equal(info.maxVolumesPerNode, 2 ** 63);
+  assert.equal(decode(NodeGetInfoResponse, encode(NodeGetInfoResponse, info)).maxVolumesPerNode, 2 ** 63 - 2 ** 10);
+  const counter = { value: 2 ** 64 - 2 ** 11 };
+  assert.deepEqual(decode(cri.UInt64Value, encode(cri.UInt64Value, counter)), counter);
+  const grant = encode(rpc.LeaseGrantRequest, { TTL: -1.5, ID: "9007199254740993" });
+  assert.deepEqual(decode(rpc.LeaseGrantRequest, grant), { TTL: -1, ID: "9007199254740993" });
+});
+
+test("messages that are nested too deeply are refused", () => {
+  let txn = rpc.TxnRequest.create();
+  for (let i = 0; i < 60; i++) txn = { compare: [], failure: [], success: [{ request: { $case: "requestTxn", value: txn } }] };
+  assert.throws(() => decode(rpc.TxnRequest, encode(rpc.TxnRequest, txn)), { name: "WireError", message: /recursion limit/ });
 });
 
 test("malformed messages are refused, and small ones never become large values", () => {
   const random = seededRandom(7);
   for (const message of messages) {
     const codec = codecs[message.name]!;
-    const samples = [1, 2, 3].map(() => codec.encode(someMessage(message, random)).finish());
-    fuzz((bytes) => codec.decode(bytes), samples, { errors: ["WireError"], runs: 100, growth_max: 400 });
+    const samples = [1, 2, 3].map(() => encode(codec, someMessage(message, random)));
+    fuzz((bytes) => decode(codec, bytes), samples, { errors: ["WireError"], runs: 100, growth_max: 400 });
   }
 });

@@ -6,7 +6,15 @@ import { after, before, test } from "node:test";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import type { ServiceError } from "@grpc/grpc-js";
 import { Channel } from "../client/channel.ts";
-import { KVService, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseService, RangeRequest, RangeResponse } from "../gen/etcd/rpc.ts";
+import {
+  KVService,
+  LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
+  LeaseService,
+  PutRequest,
+  RangeRequest,
+  RangeResponse,
+} from "../gen/etcd/rpc.ts";
 import { ApiService, WatchRequest } from "../gen/flotilla/api/v1/api.ts";
 import { apiErrorToGrpc } from "../kubernetes-status.ts";
 import { Code } from "../rpc-error.ts";
@@ -67,7 +75,7 @@ test("grpc-js gets answers, even large ones, and errors with their metadata", as
   );
   assert.deepEqual([error.code, error.details], [Code.ABORTED, "größer 😀"]);
   assert.deepEqual(JSON.parse(String(error.metadata.get("kubernetes-status-bin")[0])), { code: 409, message: "größer 😀" });
-  const put = new Promise((_, reject) => client.put({} as never, reject));
+  const put = new Promise((_, reject) => client.put(PutRequest.create(), reject));
   await assert.rejects(put, { code: Code.UNIMPLEMENTED });
   client.close();
 });

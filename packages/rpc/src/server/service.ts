@@ -1,5 +1,6 @@
 import { STREAMS_MAX } from "../http2/limits.ts";
 import type { Method, Service } from "../method.ts";
+import { decode } from "../protobuf/message.ts";
 import { Code, RpcError } from "../rpc-error.ts";
 import type { Router, Session, StreamCall, UnaryCall } from "./router.ts";
 
@@ -55,6 +56,9 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
   }
 }
 
+/** @throws WireError */
+const requestOf = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q => decode({ decode: method.requestDeserialize }, bytes);
+
 /** How many handlers are running for each connection, including those whose call was cancelled. */
 const running = new WeakMap<Session, number>();
 
@@ -79,7 +83,7 @@ const unary =
   (method: Method<any, any>, handler: Handler<Method<any, any, false, false>>) =>
   (bytes: Buffer, call: UnaryCall): void => {
     // This is outside of the promise, so that a malformed request is refused at once.
-    const request = method.requestDeserialize(bytes);
+    const request = requestOf(method, bytes);
     runHandler(call, () => answer(method, handler, request, call));
   };
 
@@ -97,7 +101,7 @@ const stream =
   (call: StreamCall): void => {
     call.onMessage = (bytes) => {
       const replies = new Replies(call, method);
-      const request = method.requestDeserialize(bytes);
+      const request = requestOf(method, bytes);
       runHandler(call, async () => handler(request, replies));
     };
   };
@@ -106,7 +110,7 @@ const converse =
   (method: Method<any, any>, handler: Handler<Method<any, any, true>>) =>
   (call: StreamCall): void => {
     const conversation = new Conversation<any, any>(call, method);
-    call.onMessage = (bytes) => conversation.onRequest(method.requestDeserialize(bytes));
+    call.onMessage = (bytes) => conversation.onRequest(requestOf(method, bytes));
     call.onEnd = () => call.end();
     handler(conversation);
   };

@@ -20,6 +20,7 @@ export function withBoundedRequests<S extends Service>(service: S): S {
 }
 
 const REF_TAG = 0x0a;
+const TAG_MAX = 2 ** 32 - 1;
 
 /** Counts the fields of a request and of its `ref`, which is field 1 and the only embedded message. @throws WireError */
 function checkFieldCount(bytes: Buffer): void {
@@ -27,6 +28,8 @@ function checkFieldCount(bytes: Buffer): void {
   const count = (reader: Reader, isRequest: boolean) => {
     for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
       if (--left < 0) throw new WireError(`proto: the request has more than ${FIELDS_MAX} fields`);
+      // The generated decoder drops the upper bits of a tag, so it would read other fields than those that are counted here.
+      if (tag > TAG_MAX) throw new WireError("proto: illegal tag");
       if (isRequest && tag === REF_TAG) count(reader.message(), false);
       else reader.skip(tag);
     }

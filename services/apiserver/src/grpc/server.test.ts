@@ -10,6 +10,7 @@ import { ANONYMOUS } from "../authn/authenticator.ts";
 import { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";
 import { Certificates } from "../tls/certificates.ts";
+import { withBoundedRequests } from "./request-limits.ts";
 import { startGrpc } from "./server.ts";
 
 const env = { now_ms: Date.now(), random: systemRandom };
@@ -88,4 +89,9 @@ test("a large request is read only from an authenticated caller, and only up to 
 test("a request with very many fields is refused before it is decoded", async () => {
   const { error, call } = await create({ dryRun: Array(1000).fill("All") }, "Bearer good");
   assert.deepEqual([error.code, call], [Code.INVALID_ARGUMENT, undefined]);
+});
+
+test("fields can't be hidden from that count behind a tag of more than 32 bits", () => {
+  const overlongRefTag = [0x8a, 0x80, 0x80, 0x80, 0x10];
+  assert.throws(() => withBoundedRequests(ApiService).create.requestDeserialize(Buffer.from([...overlongRefTag, 0])), /illegal tag/);
 });

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import type { ContainerConfig, PodSandboxConfig } from "@flotilla/cri/messages.ts";
-import type { Part } from "@flotilla/rpc";
+import type { DeepPartial } from "@flotilla/rpc";
 
 /** Folders of the machine. */
 export interface Places {
@@ -19,8 +19,8 @@ export interface HostilePod {
   image?: (root: string, places: Places) => void;
   /** Changes files after the kubelet has checked them, and before the container starts. */
   before?: (places: Places) => void;
-  pod?: Part<PodSandboxConfig>;
-  container?: (places: Places) => Part<ContainerConfig>;
+  pod?: DeepPartial<PodSandboxConfig>;
+  container?: (places: Places) => DeepPartial<ContainerConfig>;
   /** A script that runs in the container. */
   script?: string;
   /** A command for `kubectl exec`, which runs while the script sleeps. */

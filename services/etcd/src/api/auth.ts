@@ -1,5 +1,6 @@
 import type { KeyRange } from "@flotilla/mvcc";
-import type { MessageCodec } from "@flotilla/rpc";
+import type { MessageFns } from "@flotilla/rpc";
+import { decode } from "@flotilla/rpc";
 import * as pb from "@flotilla/rpc/etcd";
 import type { Router, UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthCommand } from "../auth/commands.ts";
@@ -10,7 +11,7 @@ import { type AuthInfo, PERMISSIONS, type Permission, ROOT } from "../auth/types
 import { rpcError } from "../errors.ts";
 import { type ApiContext, answering, linearizable, proposed, reply } from "./context.ts";
 
-type Response = MessageCodec<any>;
+type Response = MessageFns<any>;
 
 /** Serves etcdserverpb.Auth: changes are replicated through the log, and queries are linearizable reads. */
 export function serveAuth(router: Router, c: ApiContext): void {
@@ -41,51 +42,51 @@ export function serveAuth(router: Router, c: ApiContext): void {
   change("AuthDisable", pb.AuthDisableResponse, () => ({ op: "disable" }));
   asAdmin("AuthStatus", pb.AuthStatusResponse, (_request, { enabled, revision }) => ({ enabled, authRevision: revision }));
   router.unary("/etcdserverpb.Auth/Authenticate", (request, call) => {
-    authenticate(c, pb.AuthenticateRequest.decode(request)).then(
+    authenticate(c, decode(pb.AuthenticateRequest, request)).then(
       (token) => reply(c, call, pb.AuthenticateResponse, { token }),
       (error) => call.fail(error),
     );
   });
 
   change("UserAdd", pb.AuthUserAddResponse, async (request) => {
-    const { name, password, options } = pb.AuthUserAddRequest.decode(request);
+    const { name, password, options } = decode(pb.AuthUserAddRequest, request);
     if (name === "") throw rpcError("userEmpty");
     const noPassword = options?.noPassword ?? false;
     return { op: "user-add", name, hash: noPassword ? "" : await passwords.hash(password), noPassword };
   });
   change("UserChangePassword", pb.AuthUserChangePasswordResponse, async (request) => {
-    const { name, password } = pb.AuthUserChangePasswordRequest.decode(request);
+    const { name, password } = decode(pb.AuthUserChangePasswordRequest, request);
     return { op: "user-password", name, hash: password === "" ? "" : await passwords.hash(password) };
   });
-  change("UserDelete", pb.AuthUserDeleteResponse, (r) => ({ op: "user-delete", name: pb.AuthUserDeleteRequest.decode(r).name }));
+  change("UserDelete", pb.AuthUserDeleteResponse, (r) => ({ op: "user-delete", name: decode(pb.AuthUserDeleteRequest, r).name }));
   change("UserGrantRole", pb.AuthUserGrantRoleResponse, (request) => {
-    const { user, role } = pb.AuthUserGrantRoleRequest.decode(request);
+    const { user, role } = decode(pb.AuthUserGrantRoleRequest, request);
     return { op: "user-grant", name: user, role };
   });
   change("UserRevokeRole", pb.AuthUserRevokeRoleResponse, (request) => {
-    const { name, role } = pb.AuthUserRevokeRoleRequest.decode(request);
+    const { name, role } = decode(pb.AuthUserRevokeRoleRequest, request);
     return { op: "user-revoke", name, role };
   });
   ask("UserGet", pb.AuthUserGetResponse, (request, auth, who) => {
-    const { name } = pb.AuthUserGetRequest.decode(request);
+    const { name } = decode(pb.AuthUserGetRequest, request);
     // Users may look at themselves without being an administrator.
     if (who.user !== name || name === "") auth.requireAdmin(who);
     return { roles: auth.user(name).roles };
   });
   asAdmin("UserList", pb.AuthUserListResponse, (_request, auth) => ({ users: auth.userNames() }));
 
-  change("RoleAdd", pb.AuthRoleAddResponse, (r) => ({ op: "role-add", role: pb.AuthRoleAddRequest.decode(r).name }));
-  change("RoleDelete", pb.AuthRoleDeleteResponse, (r) => ({ op: "role-delete", role: pb.AuthRoleDeleteRequest.decode(r).role }));
+  change("RoleAdd", pb.AuthRoleAddResponse, (r) => ({ op: "role-add", role: decode(pb.AuthRoleAddRequest, r).name }));
+  change("RoleDelete", pb.AuthRoleDeleteResponse, (r) => ({ op: "role-delete", role: decode(pb.AuthRoleDeleteRequest, r).role }));
   change("RoleGrantPermission", pb.AuthRoleGrantPermissionResponse, (request) => {
-    const { name, perm } = pb.AuthRoleGrantPermissionRequest.decode(request);
+    const { name, perm } = decode(pb.AuthRoleGrantPermissionRequest, request);
     return { op: "role-grant", role: name, permission: perm && permissionOf(perm) };
   });
   change("RoleRevokePermission", pb.AuthRoleRevokePermissionResponse, (request) => {
-    const { role, key, rangeEnd } = pb.AuthRoleRevokePermissionRequest.decode(request);
+    const { role, key, rangeEnd } = decode(pb.AuthRoleRevokePermissionRequest, request);
     return { op: "role-revoke", role, ...rangeOf(key, rangeEnd) };
   });
   ask("RoleGet", pb.AuthRoleGetResponse, (request, auth, who) => {
-    const { role } = pb.AuthRoleGetRequest.decode(request);
+    const { role } = decode(pb.AuthRoleGetRequest, request);
     // Users may look at the roles that they have.
     if (!auth.findUser(who.user)?.roles.includes(role)) auth.requireAdmin(who);
     return { perm: auth.role(role).permissions.map(toWire) };

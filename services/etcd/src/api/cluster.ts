@@ -1,7 +1,9 @@
-import type { MessageCodec } from "@flotilla/rpc";
+import type { MessageFns } from "@flotilla/rpc";
+import { decode, encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
+import { ChangeMembersRequest } from "@flotilla/rpc/raft";
 import type { Router, UnaryCall } from "@flotilla/rpc/transport";
-import { callOnce, Writer } from "@flotilla/rpc/transport";
+import { callOnce } from "@flotilla/rpc/transport";
 import { rpcError } from "../errors.ts";
 import { type Member, memberId } from "../members.ts";
 import type { Replica } from "../node/replica.ts";
@@ -32,16 +34,16 @@ export function serveCluster(router: Router, c: ApiContext): void {
     );
 
   /** Answers with the members as they are now. The header's revision is 0, as in etcd, because membership has no revision. */
-  const answer = (call: UnaryCall, message: MessageCodec<any>, more: object = {}) =>
+  const answer = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
     reply(c, call, message, { header: headerOf(c, 0), members: members(), ...more });
 
   method("MemberList", async (request, call) => {
-    if (rpc.MemberListRequest.decode(request).linearizable) await linearizable(c);
+    if (decode(rpc.MemberListRequest, request).linearizable) await linearizable(c);
     answer(call, rpc.MemberListResponse);
   });
 
   change("MemberAdd", async (request, call) => {
-    const { peerURLs, isLearner } = rpc.MemberAddRequest.decode(request);
+    const { peerURLs, isLearner } = decode(rpc.MemberAddRequest, request);
     checkUrls(peerURLs);
     await linearizable(c);
     const all = [...machine.members.values()];
@@ -54,7 +56,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
   });
 
   change("MemberRemove", async (request, call) => {
-    const id = Number(rpc.MemberRemoveRequest.decode(request).ID);
+    const id = Number(decode(rpc.MemberRemoveRequest, request).ID);
     await linearizable(c);
     mustExist(c.replica, id);
     await propose(c, { steps: [{ op: "remove", id }] });
@@ -62,7 +64,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
   });
 
   change("MemberPromote", async (request, call) => {
-    const id = Number(rpc.MemberPromoteRequest.decode(request).ID);
+    const id = Number(decode(rpc.MemberPromoteRequest, request).ID);
     await linearizable(c);
     if (!mustExist(c.replica, id).isLearner) throw rpcError("memberNotLearner");
     await propose(c, { steps: [{ op: "add-voter", id }] });
@@ -70,7 +72,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
   });
 
   change("MemberUpdate", async (request, call) => {
-    const { ID, peerURLs } = rpc.MemberUpdateRequest.decode(request);
+    const { ID, peerURLs } = decode(rpc.MemberUpdateRequest, request);
     checkUrls(peerURLs);
     await linearizable(c);
     const { id } = mustExist(c.replica, Number(ID));
@@ -91,7 +93,7 @@ async function propose(c: ApiContext, entry: Change): Promise<void> {
   const leader = c.peers.connection(c.replica.leaderId);
   if (!leader) throw rpcError("noLeader");
   try {
-    await callOnce(leader, `${PEER_PATH}/ChangeMembers`, new Writer().bytes(0x0a, Buffer.from(JSON.stringify(entry))).finish());
+    await callOnce(leader, `${PEER_PATH}/ChangeMembers`, encode(ChangeMembersRequest, { entry: Buffer.from(JSON.stringify(entry)) }));
   } catch (error) {
     // This member may learn that the leader is removed, and close the connection to it, before the leader's answer arrives.
     const [step] = entry.steps;

@@ -1,5 +1,6 @@
 import type { Clock, Random } from "@flotilla/base";
-import type { MessageCodec } from "@flotilla/rpc";
+import type { MessageFns } from "@flotilla/rpc";
+import { encode } from "@flotilla/rpc";
 import type { UnaryCall } from "@flotilla/rpc/transport";
 import { sign } from "../auth/signed.ts";
 import type { AuthInfo } from "../auth/types.ts";
@@ -31,8 +32,8 @@ export const headerOf = (c: ApiContext, revision = c.replica.machine.store.revis
 });
 
 /** Answers with a message of this type and adds its header. */
-export function reply(c: ApiContext, call: UnaryCall, message: MessageCodec<any>, value: object): void {
-  call.reply(message.encode({ header: headerOf(c), ...value }).finish());
+export function reply(c: ApiContext, call: UnaryCall, message: MessageFns<object>, value: object): void {
+  call.reply(encode(message, { header: headerOf(c), ...value }));
 }
 
 export const linearizable = (c: ApiContext): Promise<void> =>

@@ -1,3 +1,4 @@
+import { decode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
@@ -15,7 +16,7 @@ const CANCEL = 2;
 export async function downgrade(c: ApiContext, request: Buffer, call: UnaryCall, who: AuthInfo): Promise<void> {
   const { machine } = c.replica;
   machine.auth.requireAdmin(who);
-  const { action, version } = rpc.DowngradeRequest.decode(request);
+  const { action, version } = decode(rpc.DowngradeRequest, request);
   await linearizable(c);
   const announce = (target: string) => proposed(c, who, "downgrade", Buffer.from(JSON.stringify({ target })));
   if ((action as number) === CANCEL) {

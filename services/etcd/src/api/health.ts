@@ -1,11 +1,8 @@
-import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { Code, RpcError } from "@flotilla/rpc";
+import { Code, decode, encode, RpcError } from "@flotilla/rpc";
+import { HealthCheckRequest, HealthCheckResponse, HealthCheckResponse_ServingStatus as ServingStatus } from "@flotilla/rpc/health";
 import type { Router, StreamCall } from "@flotilla/rpc/transport";
-import { Writer } from "@flotilla/rpc/transport";
 
-/** grpc.health.v1.HealthCheckResponse.ServingStatus. */
-const SERVING = 1;
-const SERVICE_UNKNOWN = 3;
+const { SERVING, SERVICE_UNKNOWN } = ServingStatus;
 
 /**
  * Serves grpc.health.v1.Health (grpc/proposal A17). A process that can answer is serving, so the answer is always SERVING. Only
@@ -25,14 +22,6 @@ export function serveHealth(router: Router): void {
   );
 }
 
-function serviceOf(request: Buffer): string {
-  const r = new Reader(request);
-  let service = "";
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) service = r.text();
-    else r.skip(tag);
-  }
-  return service;
-}
+const serviceOf = (request: Buffer): string => decode(HealthCheckRequest, request).service;
 
-const statusMessage = (status: number) => new Writer().int(0x08, status).finish();
+const statusMessage = (status: ServingStatus): Buffer => encode(HealthCheckResponse, { status });

@@ -1,8 +1,9 @@
 import { randomInt } from "@flotilla/base";
-import { RpcError } from "@flotilla/rpc";
+import { decode, encode, RpcError } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
+import { LeaseRequest } from "@flotilla/rpc/raft";
 import type { Router, UnaryCall } from "@flotilla/rpc/transport";
-import { callOnce, Writer } from "@flotilla/rpc/transport";
+import { callOnce } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
 import { type LeaseTimes, leaseTimes, renewLease } from "../node/lease-times.ts";
@@ -19,9 +20,9 @@ export function serveLease(router: Router, c: ApiContext): void {
   const { machine } = replica;
 
   router.unary("/etcdserverpb.Lease/LeaseGrant", (request, call) => {
-    const grant = rpc.LeaseGrantRequest.decode(request);
+    const grant = decode(rpc.LeaseGrantRequest, request);
     const ID = grant.ID === "0" ? freshId(c) : grant.ID;
-    const payload = rpc.LeaseGrantRequest.encode({ TTL: grant.TTL, ID }).finish();
+    const payload = encode(rpc.LeaseGrantRequest, { TTL: grant.TTL, ID });
     c.access.run(call, (who) => {
       machine.auth.requireUser(who);
       propose(c, who, "lease-grant", payload, undefined, (result) => {
@@ -50,12 +51,12 @@ export function serveLease(router: Router, c: ApiContext): void {
       if (ended && renewing === 0) call.end();
     };
     call.onMessage = (bytes) => {
-      const { ID } = rpc.LeaseKeepAliveRequest.decode(bytes);
+      const { ID } = decode(rpc.LeaseKeepAliveRequest, bytes);
       renewing++;
       onLeader(c, "LeaseKeepAlive", ID, renewLease).then(
         ({ ttl_s }) => {
           // The answer for a lease that no longer exists has a TTL of 0, as in etcd.
-          call.send(rpc.LeaseKeepAliveResponse.encode({ header: headerOf(c), ID, TTL: Math.max(0, ttl_s) }).finish());
+          call.send(encode(rpc.LeaseKeepAliveResponse, { header: headerOf(c), ID, TTL: Math.max(0, ttl_s) }));
           renewing--;
           endWhenDone();
         },
@@ -69,7 +70,7 @@ export function serveLease(router: Router, c: ApiContext): void {
   });
 
   const remaining = async (request: Buffer, call: UnaryCall, who: AuthInfo) => {
-    const { ID, keys } = rpc.LeaseTimeToLiveRequest.decode(request);
+    const { ID, keys } = decode(rpc.LeaseTimeToLiveRequest, request);
     await linearizable(c);
     // The caller needs the right to read the attached keys in order to see their names.
     if (keys) c.access.rights(who)?.leaseKeys(ID);
@@ -100,7 +101,7 @@ async function onLeader(c: ApiContext, method: string, id: string, local: typeof
     const leader = c.peers.connection(c.replica.leaderId);
     try {
       if (c.replica.isLeader) return await local(c.replica, id, c.clock);
-      if (leader) return decodeLeaseTimes(await callOnce(leader, `${PEER_PATH}/${method}`, new Writer().id(0x08, id).finish()));
+      if (leader) return decodeLeaseTimes(await callOnce(leader, `${PEER_PATH}/${method}`, encode(LeaseRequest, { id })));
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
       // The leader has just changed or stopped, so the loop tries again.

@@ -1,4 +1,5 @@
 import { hashKv } from "@flotilla/mvcc";
+import { decode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Router, UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
@@ -44,7 +45,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
   });
 
   method("Alarm", async (request, call, who) => {
-    const { action, memberID, alarm } = rpc.AlarmRequest.decode(request);
+    const { action, memberID, alarm } = decode(rpc.AlarmRequest, request);
     if (action === 0) return reply(c, call, rpc.AlarmResponse, { alarms: alarms() });
     machine.auth.requireAdmin(who);
     const targets = memberID === "0" ? alarms().filter((a) => alarm === 0 || a.alarm === alarm) : [{ memberID, alarm }];
@@ -64,7 +65,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
 
   admin("HashKV", async (request, call) => {
     try {
-      const { revision } = rpc.HashKVRequest.decode(request);
+      const { revision } = decode(rpc.HashKVRequest, request);
       reply(c, call, rpc.HashKVResponse, { hash: hashKv(machine.store, revision), compactRevision: machine.store.compacted });
     } catch (error) {
       throw toRpcError(error);
@@ -73,7 +74,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
 
   admin("MoveLeader", async (request, call) => {
     if (!replica.isLeader) throw rpcError("notLeader");
-    const target = Number(rpc.MoveLeaderRequest.decode(request).targetID);
+    const target = Number(decode(rpc.MoveLeaderRequest, request).targetID);
     if (!replica.node.conf.voters.includes(target)) throw rpcError("badTransferee");
     if (target !== replica.leaderId) {
       if (!replica.node.transferLeader(target)) throw rpcError("badTransferee");

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Router, StreamCall } from "@flotilla/rpc/transport";
 import { bucketsOf, versionsByRevision } from "../restore/backend.ts";
@@ -33,7 +34,7 @@ async function stream(c: ApiContext, call: StreamCall, client: { gone: boolean; 
   const { machine } = c.replica;
   const turn = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
   const send = async (blob: Buffer, remainingBytes: number) => {
-    call.send(rpc.SnapshotResponse.encode({ header: headerOf(c), remainingBytes, blob }).finish());
+    call.send(encode(rpc.SnapshotResponse, { header: headerOf(c), remainingBytes, blob }));
     if (call.writable || client.gone) return turn();
     await new Promise<void>((resolve) => {
       client.wake = resolve;

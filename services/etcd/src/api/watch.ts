@@ -1,6 +1,6 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { isTombstone, type KeyRange, type Version, type Watcher, type WatchSink } from "@flotilla/mvcc";
-import { goError, RpcError } from "@flotilla/rpc";
+import { decode, goError, RpcError } from "@flotilla/rpc";
 import type { WatchCreateRequest } from "@flotilla/rpc/etcd";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Router, StreamCall, Writer } from "@flotilla/rpc/transport";
@@ -98,8 +98,8 @@ class WatchSession implements WatchSink {
   private request(bytes: Buffer): void {
     const r = new Reader(bytes);
     for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-      if (tag === 0x0a) this.admit(rpc.WatchCreateRequest.decode(r.message()));
-      else if (tag === 0x12) this.cancel(rpc.WatchCancelRequest.decode(r.message()).watchId);
+      if (tag === 0x0a) this.admit(decode(rpc.WatchCreateRequest, r.bytes()));
+      else if (tag === 0x12) this.cancel(decode(rpc.WatchCancelRequest, r.bytes()).watchId);
       else if (tag === 0x1a) {
         r.message();
         this.progress();

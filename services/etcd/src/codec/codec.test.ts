@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { WireError } from "@flotilla/base/protobuf/reader.ts";
 import type { Message } from "@flotilla/raft";
+import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import { Batch, type Message as WireMessage } from "@flotilla/rpc/raft";
 import { Writer } from "@flotilla/rpc/transport";
@@ -122,7 +123,7 @@ test("no bytes make a decoder crash, hang or read too far", () => {
 
 test("a transaction with too many operations at all levels together is refused while it is decoded", () => {
   const inner = { request: { $case: "requestTxn" as const, value: { compare: Array(9).fill({}) } } };
-  const request = Buffer.from(rpc.TxnRequest.encode({ success: Array(10).fill(inner) }).finish());
+  const request = encode(rpc.TxnRequest, { success: Array(10).fill(inner) });
   assert.equal(txnOf(request, 100).success.length, 10);
   assert.throws(() => txnOf(request, 99), /too many operations in txn request/);
 });

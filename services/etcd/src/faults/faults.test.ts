@@ -21,7 +21,7 @@ const ALL: FaultSet = {
   clock: { offset_ms: -3000, drift_ppm: -200_000 },
 };
 
-test("requests have the same bytes as those of the generated code", () => {
+test("faults are converted to and from their messages", () => {
   const disk = { syncDelayMs: 1500, syncFailurePermille: 20, full: true, fullAfterBytes: 4096 };
   const links = [
     { peer: "m1", direction: 2 as const, cut: true },

@@ -278,11 +278,13 @@ async function rejoin(i: number): Promise<void> {
   const m: Member = cluster.members[i]!;
   const [admin] = others(i);
   const call = (method: string, request: Uint8Array) => admin!.call(`/etcdserverpb.Cluster/${method}`, request);
-  const { members } = rpc.MemberListResponse.decode(await call("MemberList", rpc.MemberListRequest.encode({}).finish()));
+  const { members } = rpc.MemberListResponse.decode(
+    await call("MemberList", rpc.MemberListRequest.encode({ linearizable: false }).finish()),
+  );
   const { ID } = members.find((x) => x.name === m.name)!;
   await until(() => call("MemberRemove", rpc.MemberRemoveRequest.encode({ ID }).finish()));
   rmSync(dataDir(i), { recursive: true, force: true });
-  const added = await until(() => call("MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [m.peerUrl] }).finish()));
+  const added = await until(() => call("MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [m.peerUrl], isLearner: false }).finish()));
   assert.notEqual(rpc.MemberAddResponse.decode(added).member!.ID, ID);
   cluster.run(m, ["--initial-cluster-state", "existing"]);
   await allThere();

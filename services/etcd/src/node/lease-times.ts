@@ -1,4 +1,5 @@
 import type { Clock } from "@flotilla/base";
+import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Replica } from "./replica.ts";
 
@@ -59,7 +60,7 @@ export class LeaseExpiry {
     if (passed_ms > 2 * EXPIRY_EVERY_MS) lessor.postpone(passed_ms - EXPIRY_EVERY_MS);
     for (const lease of lessor.expired(now_ms, EXPIRED_PER_ROUND_MAX)) {
       lease.ending = true;
-      const payload = rpc.LeaseRevokeRequest.encode({ ID: lease.id }).finish();
+      const payload = encode(rpc.LeaseRevokeRequest, { ID: lease.id });
       this.replica.proposeAsLeader("lease-expire", payload, () => {
         lease.ending = false;
       });

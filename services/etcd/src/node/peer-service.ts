@@ -1,8 +1,8 @@
 import type { Clock } from "@flotilla/base";
-import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { Message, NodeId } from "@flotilla/raft";
+import { decode, encode } from "@flotilla/rpc";
+import { ChangeMembersRequest, LeaseRequest, LeaseResponse, MembersResponse } from "@flotilla/rpc/raft";
 import type { Headers, Router, Session, StreamCall, UnaryCall } from "@flotilla/rpc/transport";
-import { Writer } from "@flotilla/rpc/transport";
 import { rpcError } from "../errors.ts";
 import type { Member } from "../members.ts";
 import { readBatch } from "../peer/codec.ts";
@@ -84,27 +84,15 @@ export function servePeers(router: Router, ports: PeerServicePorts): PeerService
   });
   router.unary(`${PEER_PATH}/ChangeMembers`, (request, call) => {
     checkHeard(call);
-    const entry = new Reader(request);
-    let bytes: Buffer = Buffer.alloc(0);
-    for (let tag = entry.tag(); tag !== 0; tag = entry.tag()) {
-      if (tag === 0x0a) bytes = Buffer.from(entry.bytes());
-      else entry.skip(tag);
-    }
-    ports.changeMembers(bytes).then(
+    ports.changeMembers(decode(ChangeMembersRequest, request).entry).then(
       () => call.reply(Buffer.alloc(0)),
       (error) => call.fail(error),
     );
   });
   const lease = (answer: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
     checkHeard(call);
-    const r = new Reader(request);
-    let id = "0";
-    for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-      if (tag === 0x08) id = r.id();
-      else r.skip(tag);
-    }
-    answer(replica, id, ports.clock).then(
-      ({ ttl_s, granted_s }) => call.reply(new Writer().int(0x08, ttl_s).int(0x10, granted_s).finish()),
+    answer(replica, decode(LeaseRequest, request).id, ports.clock).then(
+      ({ ttl_s, granted_s }) => call.reply(encode(LeaseResponse, { ttl: ttl_s, grantedTtl: granted_s })),
       (error) => call.fail(error),
     );
   };
@@ -118,50 +106,25 @@ export function servePeers(router: Router, ports: PeerServicePorts): PeerService
 }
 
 export function decodeLeaseTimes(bytes: Buffer): LeaseTimes {
-  const r = new Reader(bytes);
-  const times = { ttl_s: 0, granted_s: 0 };
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) times.ttl_s = r.int();
-    else if (tag === 0x10) times.granted_s = r.int();
-    else r.skip(tag);
-  }
-  return times;
+  const { ttl, grantedTtl } = decode(LeaseResponse, bytes);
+  return { ttl_s: ttl, granted_s: grantedTtl };
 }
 
 export function encodeMembers(clusterId: string, members: readonly Member[]): Buffer {
-  const w = new Writer().id(0x08, clusterId);
-  for (const m of members) {
-    w.message(0x12, () => {
-      w.int(0x08, m.id).text(0x12, m.name);
-      for (const url of m.peerURLs) w.text(0x1a, url);
-      for (const url of m.clientURLs) w.text(0x22, url);
-      w.bool(0x28, m.isLearner);
-    });
-  }
-  return w.finish();
+  const converted = members.map(({ id, name, peerURLs, clientURLs, isLearner }) => ({
+    id,
+    name,
+    peerUrls: [...peerURLs],
+    clientUrls: [...clientURLs],
+    isLearner,
+  }));
+  return encode(MembersResponse, { clusterId, members: converted });
 }
 
 export function decodeMembers(bytes: Buffer): { clusterId: string; members: Member[] } {
-  const r = new Reader(bytes);
-  let clusterId = "0";
-  const members: Member[] = [];
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) clusterId = r.uid();
-    else if (tag === 0x12) members.push(decodeMember(r.message()));
-    else r.skip(tag);
-  }
-  return { clusterId, members };
-}
-
-function decodeMember(r: Reader): Member {
-  const m = { id: 0, name: "", peerURLs: [] as string[], clientURLs: [] as string[], isLearner: false };
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) m.id = r.int();
-    else if (tag === 0x12) m.name = r.text();
-    else if (tag === 0x1a) m.peerURLs.push(r.text());
-    else if (tag === 0x22) m.clientURLs.push(r.text());
-    else if (tag === 0x28) m.isLearner = r.bool();
-    else r.skip(tag);
-  }
-  return m;
+  const { clusterId, members } = decode(MembersResponse, bytes);
+  return {
+    clusterId,
+    members: members.map(({ peerUrls, clientUrls, ...rest }) => ({ ...rest, peerURLs: peerUrls, clientURLs: clientUrls })),
+  };
 }

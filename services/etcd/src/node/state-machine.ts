@@ -13,6 +13,7 @@ import {
   WatchHub,
 } from "@flotilla/mvcc";
 import type { NodeId } from "@flotilla/raft";
+import { decode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import { Authorizer } from "../auth/authorize.ts";
 import { type AuthCommand, applyAuth, type TokenSink } from "../auth/commands.ts";
@@ -155,14 +156,14 @@ export class StateMachine {
         return { kind: "done" };
       case "lease-grant": {
         this.refuseWhenFull();
-        const { ID, TTL } = rpc.LeaseGrantRequest.decode(payload);
+        const { ID, TTL } = decode(rpc.LeaseGrantRequest, payload);
         const lease = this.lessor.grant(ID, TTL, now_ms);
         this.counts.granted++;
         return { kind, id: lease.id, ttl_s: lease.ttl_s };
       }
       case "lease-revoke":
       case "lease-expire": {
-        const { ID } = rpc.LeaseRevokeRequest.decode(payload);
+        const { ID } = decode(rpc.LeaseRevokeRequest, payload);
         if (kind === "lease-revoke") rights?.lease(ID);
         this.revoke(ID);
         this.counts[kind === "lease-revoke" ? "revoked" : "expired"]++;

@@ -1,6 +1,9 @@
 import { isTombstone, type Store, type Version } from "@flotilla/mvcc";
+import { encode } from "@flotilla/rpc";
+import { AlarmMember, AlarmType } from "@flotilla/rpc/etcd";
+import * as authpb from "@flotilla/rpc/etcd/auth";
 import { Writer } from "@flotilla/rpc/transport";
-import { PERMISSIONS, type Permission, type Role, type User } from "../auth/types.ts";
+import type { Permission, Role, User } from "../auth/types.ts";
 import type { StateMachine } from "../node/state-machine.ts";
 import { CLUSTER_VERSION } from "../version.ts";
 import type { Bucket } from "./bolt/writer.ts";
@@ -166,27 +169,21 @@ function leaseKey(id: string): Buffer {
   return out;
 }
 
-const alarmOf = (id: number, alarm: number) => new Writer().int(0x08, id).int(0x10, alarm).finish();
+const alarmOf = (id: number, alarm: number) => encode(AlarmMember, { memberID: String(id), alarm: Object.values(AlarmType)[alarm] });
 
 const memberJson = (m: { id: number; name: string; peerURLs: readonly string[]; clientURLs: readonly string[]; isLearner: boolean }) =>
   JSON.stringify({ id: m.id, peerURLs: m.peerURLs, ...(m.isLearner ? { isLearner: true } : {}), name: m.name, clientURLs: m.clientURLs });
 
-/** Encodes a user as an authpb.User. */
-function userOf({ name, hash, roles, noPassword }: User): Buffer {
-  const w = new Writer().text(0x0a, name).text(0x12, hash);
-  for (const role of roles) w.text(0x1a, role);
-  return w.message(0x22, () => w.bool(0x08, noPassword)).finish();
-}
+const userOf = ({ name, hash, roles, noPassword }: User): Buffer =>
+  encode(authpb.User, { name: Buffer.from(name), password: Buffer.from(hash), roles: [...roles], options: { noPassword } });
 
-/** Encodes a role as an authpb.Role. */
-function roleOf({ name, permissions }: Role): Buffer {
-  const w = new Writer().text(0x0a, name);
-  for (const p of permissions) w.message(0x12, () => writePermission(w, p));
-  return w.finish();
-}
+const roleOf = ({ name, permissions }: Role): Buffer =>
+  encode(authpb.Role, { name: Buffer.from(name), keyPermission: permissions.map(permissionOf) });
 
-const writePermission = (w: Writer, { kind, key, end }: Permission) =>
-  w
-    .int(0x08, PERMISSIONS.indexOf(kind))
-    .latin1(0x12, key)
-    .latin1(0x1a, end ?? "");
+const { READ, WRITE, READWRITE } = authpb.Permission_Type;
+
+const permissionOf = ({ kind, key, end = "" }: Permission): authpb.Permission => ({
+  permType: { read: READ, write: WRITE, readwrite: READWRITE }[kind],
+  key: Buffer.from(key, "latin1"),
+  rangeEnd: Buffer.from(end, "latin1"),
+});

@@ -1,5 +1,7 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { Store, type VersionFields } from "@flotilla/mvcc";
+import { decode } from "@flotilla/rpc";
+import * as authpb from "@flotilla/rpc/etcd/auth";
 import type { AuthState } from "../auth/store.ts";
 import { AuthStore } from "../auth/store.ts";
 import { PERMISSIONS, type Permission, type Role, type User } from "../auth/types.ts";
@@ -103,43 +105,17 @@ function authOf(db: BoltReader): AuthState {
 }
 
 function userOf(bytes: Buffer): User {
-  const user = { name: "", hash: "", noPassword: false, roles: [] as string[] };
-  const r = new Reader(bytes);
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) user.name = r.text();
-    else if (tag === 0x12) user.hash = r.text();
-    else if (tag === 0x1a) user.roles.push(r.text());
-    else if (tag === 0x22) {
-      const options = r.message();
-      for (let field = options.tag(); field !== 0; field = options.tag()) {
-        if (field === 0x08) user.noPassword = options.bool();
-        else options.skip(field);
-      }
-    } else r.skip(tag);
-  }
-  return user;
+  const { name, password, roles, options } = decode(authpb.User, bytes);
+  return { name: name.toString(), hash: password.toString(), noPassword: options?.noPassword ?? false, roles };
 }
 
 function roleOf(bytes: Buffer): Role {
-  const role = { name: "", permissions: [] as Permission[] };
-  const r = new Reader(bytes);
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) role.name = r.text();
-    else if (tag === 0x12) role.permissions.push(permissionOf(r.message()));
-    else r.skip(tag);
-  }
-  return role;
+  const { name, keyPermission } = decode(authpb.Role, bytes);
+  return { name: name.toString(), permissions: keyPermission.map(permissionOf) };
 }
 
-function permissionOf(r: Reader): Permission {
-  let kind = 0;
-  let key = "";
-  let end: string | undefined;
-  for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) kind = r.int();
-    else if (tag === 0x12) key = r.latin1();
-    else if (tag === 0x1a) end = r.latin1() || undefined;
-    else r.skip(tag);
-  }
-  return { kind: PERMISSIONS[kind] ?? "read", key, end };
-}
+const permissionOf = ({ permType, key, rangeEnd }: authpb.Permission): Permission => ({
+  kind: PERMISSIONS[permType] ?? "read",
+  key: key.toString("latin1"),
+  end: rangeEnd.toString("latin1") || undefined,
+});

@@ -1,5 +1,5 @@
 import type { Version } from "@flotilla/mvcc";
-import { Code, RpcError } from "@flotilla/rpc";
+import { Code, decode, encode, RpcError } from "@flotilla/rpc";
 import * as pb from "@flotilla/rpc/etcd/election";
 import type { Router, StreamCall } from "@flotilla/rpc/transport";
 import { type ApiContext, headerOf, reply } from "../context.ts";
@@ -19,26 +19,26 @@ export function serveElection(router: Router, c: ApiContext): void {
   const method = serveCalls(router, c, "v3electionpb.Election");
 
   method("Campaign", async (request, call, session) => {
-    const { name, lease, value } = pb.CampaignRequest.decode(request);
+    const { name, lease, value } = decode(pb.CampaignRequest, request);
     const leader = await campaign(session, name, lease, value.toString("latin1"));
     reply(c, call, pb.CampaignResponse, { leader });
   });
 
   method("Proclaim", async (request, call, session) => {
-    const { leader, value } = pb.ProclaimRequest.decode(request);
+    const { leader, value } = decode(pb.ProclaimRequest, request);
     if (!leader) throw leaderMissing();
     await proclaim(session, leader, value.toString("latin1"));
     reply(c, call, pb.ProclaimResponse, {});
   });
 
   method("Leader", async (request, call, session) => {
-    const leader = await session.oldest(prefixOf(pb.LeaderRequest.decode(request).name));
+    const leader = await session.oldest(prefixOf(decode(pb.LeaderRequest, request).name));
     if (!leader) throw noLeader();
     reply(c, call, pb.LeaderResponse, { kv: toWire(leader) });
   });
 
   method("Resign", async (request, call, session) => {
-    const { leader } = pb.ResignRequest.decode(request);
+    const { leader } = decode(pb.ResignRequest, request);
     if (!leader) throw leaderMissing();
     await resign(session, leader);
     reply(c, call, pb.ResignResponse, {});
@@ -52,7 +52,7 @@ export function serveElection(router: Router, c: ApiContext): void {
       call.onMessage = (request) =>
         c.access.run(call, (who) => {
           session = new Session(c, who);
-          const prefix = prefixOf(pb.LeaderRequest.decode(request).name);
+          const prefix = prefixOf(decode(pb.LeaderRequest, request).name);
           observe(session, prefix, call).catch((error) => {
             if (!(error instanceof Cancelled)) call.fail(error);
           });
@@ -98,7 +98,7 @@ async function resign(session: Session, { key, rev }: pb.LeaderKey): Promise<voi
 
 /** Sends the present leader, then everything that it and its successors proclaim, until the call ends. */
 async function observe(session: Session, prefix: string, call: StreamCall): Promise<void> {
-  const send = (kv: Version) => call.send(pb.LeaderResponse.encode({ header: headerOf(session.c), kv: toWire(kv) }).finish());
+  const send = (kv: Version) => call.send(encode(pb.LeaderResponse, { header: headerOf(session.c), kv: toWire(kv) }));
   const { machine } = session.c.replica;
   call.open();
   for (;;) {

@@ -1,7 +1,7 @@
-import { Code, RpcError } from "@flotilla/rpc";
+import { Code, decode, encode, RpcError } from "@flotilla/rpc";
+import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
 import * as pb from "@flotilla/rpc/etcd/lock";
 import type { Router } from "@flotilla/rpc/transport";
-import { Writer } from "@flotilla/rpc/transport";
 import { type ApiContext, proposed, reply } from "../context.ts";
 import { contenderKey, ifCreatedAt, prefixOf } from "./requests.ts";
 import { serveCalls } from "./serve.ts";
@@ -15,13 +15,13 @@ export function serveLock(router: Router, c: ApiContext): void {
   const method = serveCalls(router, c, "v3lockpb.Lock");
 
   method("Lock", async (request, call, session) => {
-    const { name, lease } = pb.LockRequest.decode(request);
+    const { name, lease } = decode(pb.LockRequest, request);
     const key = await acquire(session, prefixOf(name), lease);
     reply(c, call, pb.LockResponse, { key: Buffer.from(key, "latin1") });
   });
 
   method("Unlock", async (request, call, session) => {
-    const { key } = pb.UnlockRequest.decode(request);
+    const { key } = decode(pb.UnlockRequest, request);
     await release(session, key.toString("latin1"));
     reply(c, call, pb.UnlockResponse, {});
   });
@@ -55,4 +55,5 @@ async function acquire(session: Session, prefix: string, given: string): Promise
   }
 }
 
-const release = ({ c, who }: Session, key: string) => proposed(c, who, "delete", new Writer().latin1(0x0a, key).finish());
+const release = ({ c, who }: Session, key: string) =>
+  proposed(c, who, "delete", encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }));

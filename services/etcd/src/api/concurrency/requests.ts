@@ -1,5 +1,6 @@
 import type { Bytes } from "@flotilla/mvcc";
-import { Writer } from "@flotilla/rpc/transport";
+import { type DeepPartial, encode } from "@flotilla/rpc";
+import { Compare_CompareTarget, RangeRequest_SortOrder, RangeRequest_SortTarget, type RequestOp, TxnRequest } from "@flotilla/rpc/etcd";
 
 /** The operations of a transaction (etcdserverpb.TxnRequest): `yes` if its comparison holds, otherwise `no`. */
 export interface Branches {
@@ -19,24 +20,29 @@ export type Step =
  * exist.
  */
 export function ifCreatedAt(key: Bytes, revision: number, { yes, no = [] }: Branches): Buffer {
-  const w = new Writer();
-  w.message(0x0a, () => w.int(0x10, CREATE).latin1(0x1a, key).int(0x28, revision));
-  for (const step of yes) w.message(0x12, () => writeStep(w, step));
-  for (const step of no) w.message(0x1a, () => writeStep(w, step));
-  return w.finish();
+  return encode(TxnRequest, {
+    compare: [{ target: Compare_CompareTarget.CREATE, key: bytesOf(key), targetUnion: { $case: "createRevision", value: revision } }],
+    success: yes.map((step) => ({ request: requestOf(step) })),
+    failure: no.map((step) => ({ request: requestOf(step) })),
+  });
 }
 
-const CREATE = 1;
-const ASCEND = 1;
-const BY_CREATE = 2;
+const bytesOf = (text: Bytes): Buffer => Buffer.from(text, "latin1");
 
-function writeStep(w: Writer, step: Step): void {
-  if ("put" in step) w.message(0x12, () => w.latin1(0x0a, step.put).latin1(0x12, step.value).id(0x18, step.lease));
-  else if ("get" in step) w.message(0x0a, () => w.latin1(0x0a, step.get));
-  else if ("delete" in step) w.message(0x1a, () => w.latin1(0x0a, step.delete));
-  else {
-    w.message(0x0a, () => w.latin1(0x0a, step.first).latin1(0x12, endOf(step.first)).int(0x18, 1).int(0x28, ASCEND).int(0x30, BY_CREATE));
-  }
+function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
+  if ("put" in step) return { $case: "requestPut", value: { key: bytesOf(step.put), value: bytesOf(step.value), lease: step.lease } };
+  if ("get" in step) return { $case: "requestRange", value: { key: bytesOf(step.get) } };
+  if ("delete" in step) return { $case: "requestDeleteRange", value: { key: bytesOf(step.delete) } };
+  return {
+    $case: "requestRange",
+    value: {
+      key: bytesOf(step.first),
+      rangeEnd: bytesOf(endOf(step.first)),
+      limit: 1,
+      sortOrder: RangeRequest_SortOrder.ASCEND,
+      sortTarget: RangeRequest_SortTarget.CREATE,
+    },
+  };
 }
 
 /**

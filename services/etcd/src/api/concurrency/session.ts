@@ -1,5 +1,5 @@
 import { type Bytes, range, type TxnResult, type Version } from "@flotilla/mvcc";
-import { Code, RpcError } from "@flotilla/rpc";
+import { Code, encode, RpcError } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { AuthInfo } from "../../auth/types.ts";
 import { txnOf } from "../../codec/kv-requests.ts";
@@ -40,7 +40,7 @@ export class Session {
   async lease(given: string): Promise<string> {
     if (given !== "0") return given;
     const ID = freshId(this.c);
-    await proposed(this.c, this.who, "lease-grant", rpc.LeaseGrantRequest.encode({ TTL: SESSION_TTL_S, ID }).finish());
+    await proposed(this.c, this.who, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_S, ID }));
     return ID;
   }
 

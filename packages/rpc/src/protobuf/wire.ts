@@ -1,0 +1,35 @@
+/**
+ * The reader and writer of the code in `gen/`. They are those of @bufbuild/protobuf, except that numbers are rounded where ts-proto
+ * would throw: CSI drivers report 2^63 - 1 for "unlimited", CPU counters pass 2^53 ns after 104 days, and durations have fractions.
+ * Fields that need all 64 bits, such as IDs, have `jstype = JS_STRING` and are exact.
+ */
+import { BinaryWriter as StrictWriter } from "@bufbuild/protobuf/wire";
+
+export { BinaryReader } from "@bufbuild/protobuf/wire";
+
+/** The largest numbers below 2^63 and 2^64. */
+const INT64_MAX = 2 ** 63 - 2 ** 10;
+const UINT64_MAX = 2 ** 64 - 2 ** 11;
+
+const toInteger = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, Math.trunc(value) || 0));
+
+/** Drops fractions, and writes the nearest value that the field can hold. */
+export class BinaryWriter extends StrictWriter {
+  override int32(value: number): this {
+    return super.int32(toInteger(value, -(2 ** 31), 2 ** 31 - 1));
+  }
+
+  override int64(value: string | number | bigint): this {
+    // Most values take the shorter way, which needs no bigint.
+    if (typeof value === "number" && value >>> 0 === value) return this.uint32(value);
+    return super.int64(typeof value === "number" ? toInteger(value, -(2 ** 63), INT64_MAX) : value);
+  }
+
+  override uint64(value: string | number | bigint): this {
+    if (typeof value === "number" && value >>> 0 === value) return this.uint32(value);
+    return super.uint64(typeof value === "number" ? toInteger(value, 0, UINT64_MAX) : value);
+  }
+}
+
+/** Beyond 2^53, this returns the nearest number. */
+export const longToNumber = (value: bigint | string): number => Number(value);
