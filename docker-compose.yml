@@ -23,7 +23,7 @@ services:
   flotilla:
     image: ${FLOTILLA_IMAGE:-flotilla/machine:dev}
     # In a clone, the first `up` builds the image from deploy/Dockerfile, with Docker Hub's images of Node and Debian. When that fails
-    # because Docker Hub doesn't answer, run `npm run image`: it makes the image from this Linux machine's own programs, and `up` then
+    # because Docker Hub doesn't answer, run `npm run build -- image`: it makes the image from this Linux machine's own programs, and `up` then
     # uses that one. After a change of the sources, build again: `docker compose up -d --build`.
     # Only this service builds it: Compose 2 builds all services at once, and the same image name twice fails.
     pull_policy: never

@@ -18,7 +18,7 @@
 ARG NODE_IMAGE=node:24-bookworm-slim
 ARG BASE_IMAGE=debian:bookworm-slim
 
-# When these images can't be pulled: `npm run image` makes Flotilla's image without them.
+# When these images can't be pulled: `npm run build -- image` makes Flotilla's image without them.
 FROM ${NODE_IMAGE} AS manifests
 COPY . /src
 RUN find /src -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
@@ -29,9 +29,13 @@ WORKDIR /src
 COPY --from=manifests /src ./
 RUN npm install --omit=dev --ignore-scripts --no-save
 COPY . .
-RUN node tools/build.mjs
+RUN node tools/build/main.ts
 
+# The image gets the same Node.js as a clone and the npm package. npm verifies it against the hash in the lock file.
 FROM ${NODE_IMAGE} AS node
+WORKDIR /src
+COPY --from=manifests /src ./
+RUN npm install --omit=dev --ignore-scripts --no-save && cp node_modules/node-linux-*/bin/node /node
 
 FROM ${BASE_IMAGE} AS kubectl
 ARG KUBECTL_URL=https://dl.k8s.io/release
@@ -50,11 +54,11 @@ RUN apt-get update \
     busybox ca-certificates curl iproute2 iptables iputils-ping nftables libcap2-bin procps redis-server util-linux \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && mkdir /opt/busybox && busybox --install -s /opt/busybox
-# The image of Node also has npm, yarn and headers, which nothing here uses.
-COPY --from=node /usr/local/bin/node /usr/local/bin/node
+COPY --from=node /node /usr/local/bin/node
 COPY --from=kubectl /kubectl /usr/local/bin/kubectl
 COPY --from=bundles /src/dist/*js /opt/flotilla/dist/
 COPY --from=bundles /src/dist/dashboard /opt/flotilla/dist/dashboard
+COPY --from=bundles /src/LICENSE /src/dist/THIRD_PARTY_NOTICES.txt /opt/flotilla/
 COPY examples/chaos /opt/flotilla/examples/chaos
 COPY examples/clusters /opt/flotilla/examples/clusters
 COPY examples/dockercoins /opt/flotilla/examples/dockercoins

@@ -5,9 +5,9 @@
 set -eu
 cd "$(dirname "$0")/.."
 IMAGE="${1:-flotilla/machine:dev}"
-NODE=node_modules/node/bin/node
 
-node tools/start.mjs --prepare
+node tools/run.mjs tools/start.ts --prepare
+NODE=$(echo node_modules/node-linux-*/bin/node)
 command -v docker >/dev/null || { echo "docker not found; it is required to build the image" >&2; exit 1; }
 
 work=$(mktemp -d)
@@ -65,7 +65,7 @@ for extensions in /usr/lib/*/xtables; do [ -d "$extensions" ] && cp -R --parents
 take "$NODE" /usr/bin/node
 if command -v strip >/dev/null; then strip "$root/usr/bin/node"; fi # its symbols take 18 MB
 cp -R dist/*js dist/dashboard "$root/opt/flotilla/dist/"
-cp -R labs deploy/start.sh "$root/opt/flotilla/"
+cp -R labs deploy/start.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
 mkdir "$root/opt/flotilla/examples"
 cp -R examples/chaos examples/clusters examples/hosts "$root/opt/flotilla/examples/"
 tar -C examples -c --exclude=dist dockercoins | tar -C "$root/opt/flotilla/examples" -x

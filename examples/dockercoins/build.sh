@@ -8,7 +8,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 repository=$(cd "$here/../.." && pwd)
 out=${OUT:-$here/dist}
 TAG=${TAG:-v0.1}
-NODE=${NODE_BINARY:-$repository/node_modules/node/bin/node} # npm sets NODE to its own node, which may be too old
+NODE=${NODE_BINARY:-$(echo "$repository"/node_modules/node-linux-*/bin/node)} # npm sets NODE to its own node, which may be too old
 [ -x "$NODE" ] || NODE=$(command -v node)
 with_docker=yes
 [ "${1:-}" = --no-docker ] && with_docker=no

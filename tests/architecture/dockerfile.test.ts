@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { withNativeStages } from "../../tools/release/images.ts";
 import { ROOT } from "./sources.ts";
 
 const dockerfile = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
@@ -14,8 +15,7 @@ test("Docker gets every file that deploy/Dockerfile copies", () => {
   assert.deepEqual(missing, [], "add them to .dockerignore");
 });
 
-test("for another processor, this one installs the libraries and builds the sources", async () => {
-  const { crossBuilt } = await import(join(ROOT, "tools/release/images.mjs"));
-  const stages = [...crossBuilt(dockerfile).matchAll(/^FROM --platform=\$BUILDPLATFORM \S+ AS (\w+)$/gm)].map(([, stage]) => stage);
+test("for another processor, this one installs the libraries and builds the sources", () => {
+  const stages = [...withNativeStages(dockerfile).matchAll(/^FROM --platform=\$BUILDPLATFORM \S+ AS (\w+)$/gm)].map(([, stage]) => stage);
   assert.deepEqual(stages, ["manifests", "bundles"]);
 });

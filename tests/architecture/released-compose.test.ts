@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
+import { releaseComposeFile } from "../../tools/release/compose-file.ts";
 import { ROOT } from "../support/run.ts";
 
-const { releasedCompose } = createRequire(import.meta.url)("../../tools/release/compose-file.mjs");
-
 test("the docker-compose.yml of a release needs nothing but its image", () => {
-  const text = releasedCompose(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), "flotilla/machine:0.2.0");
+  const text = releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), "flotilla/machine:0.2.0");
   const { services, volumes } = parse(text, { merge: true }) as { services: Record<string, object>; volumes: object };
   const mounts = /^(state|switches):/;
   assert.deepEqual(Object.keys(volumes), ["state", "switches"]);

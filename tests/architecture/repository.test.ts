@@ -18,5 +18,5 @@ test("the lock file records no download addresses", () => {
 });
 
 test("the generated schema modules are up to date with packages/api/schema", () => {
-  execFileSync(process.execPath, [join(ROOT, "tools/gen-schema.mjs"), "--check"], { stdio: "pipe" });
+  execFileSync(process.execPath, [join(ROOT, "tools/gen/schema.ts"), "--check"], { stdio: "pipe" });
 });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { workspaces } from "../../tools/lib/repository.ts";
 
 export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
@@ -14,18 +14,7 @@ export interface Source {
   isTest: boolean;
 }
 
-export interface Workspace {
-  /** Relative to the repository root, such as "packages/raft". */
-  directory: string;
-  manifest: {
-    name: string;
-    exports?: Record<string, string>;
-    dependencies?: Record<string, string>;
-    devDependencies?: Record<string, string>;
-  };
-}
-
-export const WORKSPACES: Workspace[] = createRequire(import.meta.url)("../../tools/workspaces.mjs").workspaces();
+export const WORKSPACES = workspaces();
 
 const SKIPPED = new Set(["node_modules", "dist", "gen", "testdata", "public"]);
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { buildForBrowser } from "@flotilla/testing/programs.ts";
-import { simulateCluster } from "./simulate.ts";
+import { simulateCluster } from "./in-worker.ts";
 
 const SEED = 7;
 const folder = mkdtempSync(join(tmpdir(), "flotilla-browser-"));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { simulateCluster } from "./in-worker.ts";
 import { PLANTS, type Plant, type PlantedBug } from "./plants.ts";
-import { simulateCluster } from "./simulate.ts";
 
 const SEEDS_MAX = 20;
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { simulateCluster } from "./simulate.ts";
+import { simulateCluster } from "./in-worker.ts";
 
 /**
  * Defines a test for each of the seeds [from, from + count). The seeds are distributed over two test files, which run in parallel.

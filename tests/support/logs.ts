@@ -2,7 +2,7 @@
 import { appendFileSync } from "node:fs";
 import type { Result } from "./run.ts";
 
-/** The file for the logs of this test process. It is set by tools/run-jobs.mjs. */
+/** The file for the logs of this test process. It is set by tools/test/scheduler.ts. */
 const FILE = process.env["FLOTILLA_TEST_LOGS"];
 const LINES_MAX = 5000;
 /** Prints the end of each log of flotillad, of the machines and of their pods, each below its path. */

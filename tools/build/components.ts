@@ -1,16 +1,17 @@
 // Bundles every component into dist/<component>.js, which dist/<component>.mjs runs. A process that loads a single file starts
 // ten times as fast as one that loads hundreds of sources.
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from "node:fs";
+import { utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
-import { buildPage } from "./build-page.mjs";
+import { join } from "node:path";
+import { type OnResolveArgs, type Plugin, transform } from "esbuild";
+import { installedNode } from "../../cluster/cli/bin/pinned-node.mjs";
+import { git, ROOT, readText } from "../lib/repository.ts";
+import { buildDashboard } from "./dashboard.ts";
+import { writeIfChanged } from "./files.ts";
+import { Bundler, formatNotices, NOTICES_FILE, type Notice, nodeNotice } from "./notices.ts";
 
-const begun = new Date();
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const only = process.argv.slice(2);
+const DIST = join(ROOT, "dist");
+
 /** The entry point of each program, by the name of its bundle. */
 const PROGRAMS = {
   etcd: "services/etcd/src/main.ts",
@@ -44,24 +45,23 @@ const PROGRAMS = {
   federation: "extras/federation/controller/src/main.ts",
   classroom: "extras/classroom/src/main.ts",
 };
-const entries = Object.fromEntries(
-  Object.entries(PROGRAMS)
-    .filter(([name]) => only.length === 0 || only.includes(name))
-    .map(([name, main]) => [name, join(root, main)]),
-);
-// Libraries load these modules at their start, and most processes never use them. Together they would take 2.5 MB and 10 ms of each.
+
+/** Returns the names that `buildDist` accepts. */
+export const componentNames = (): string[] => [...Object.keys(PROGRAMS), "dashboard"];
+
+// Libraries import these modules eagerly, but most processes never use them. Together they would cost each process 2.5 MB and 10 ms.
 const LAZY = new Set(["assert", "cluster", "dgram", "dns", "perf_hooks", "readline", "v8", "vm", "zlib"]);
-// Stands for a module, which is loaded when one of its exports is read.
-const lazyModule = (load, names) =>
-  new Proxy(() => {}, {
-    get: (_, name) => load()[name],
-    apply: (_, self, args) => load().apply(self, args),
-    ownKeys: () => names,
-    getOwnPropertyDescriptor: () => undefined,
-  });
+/** The source of a function that returns a proxy for a module, which loads it when an export is first read. */
+const LAZY_MODULE = `(load, names) => new Proxy(() => {}, {
+  get: (_, name) => load()[name],
+  apply: (_, self, args) => load().apply(self, args),
+  ownKeys: () => names,
+  getOwnPropertyDescriptor: () => undefined,
+})`;
+
 // An ES import of a built-in module reads all of its exports. One export of node:http is a lazy getter that loads a whole HTTP
 // client, which would cost every process 50 ms and 14 MB. process.getBuiltinModule avoids that.
-const builtins = {
+const builtins: Plugin = {
   name: "builtins",
   setup(build) {
     build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
@@ -72,15 +72,15 @@ const builtins = {
       const names = JSON.stringify(
         [...new Set([...Object.getOwnPropertyNames(module), "default"])].filter((name) => !(name in (() => {}))),
       );
-      // The module is kept, because looking it up takes longer than some of its functions, such as a checksum of a few bytes.
+      // The module is cached, because looking it up takes longer than some of its functions, such as a checksum of a few bytes.
       const load = `() => (loaded ??= process.getBuiltinModule("${path}"))`;
-      return { contents: `let loaded; module.exports = (${lazyModule})(${load}, ${names});`, loader: "js" };
+      return { contents: `let loaded; module.exports = (${LAZY_MODULE})(${load}, ${names});`, loader: "js" };
     });
     // Some libraries write "crypto" instead of "node:crypto".
     build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
       kind === "import-statement" && isBuiltin(path) ? { path, namespace: "builtin" } : undefined,
     );
-    // The mark tells esbuild that it can leave out exports that nothing imports. So they are never read.
+    // The annotation lets esbuild drop the exports that nothing imports, so they are never read.
     build.onLoad({ filter: /.*/, namespace: "builtin" }, ({ path }) => {
       const names = Object.getOwnPropertyNames(process.getBuiltinModule(path)).filter((name) => /^[\w$]+$/.test(name));
       const exports = names.map((name) => `export const ${name} = /* @__PURE__ */ (() => builtin.${name})();`);
@@ -89,12 +89,13 @@ const builtins = {
     });
   },
 };
+
 // Replaces what libraries load but we never use: ssh2 is for Docker over SSH, gRPC's and protobufjs' packages are for channelz and
 // BuildKit sessions, thread-stream is for loggers in a thread of their own, and prom-client's files are for metrics that we don't have.
-const unused = {
+const unused: Plugin = {
   name: "unused",
   setup(build) {
-    const empty = ({ path }) => ({ path, namespace: "unused" });
+    const empty = ({ path }: OnResolveArgs) => ({ path, namespace: "unused" });
     build.onResolve({ filter: /^(ssh2|protobufjs|@grpc\/grpc-js|@grpc\/proto-loader|thread-stream)$/ }, empty);
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, (file) =>
       file.importer.endsWith("/prom-client/index.js") ? empty(file) : undefined,
@@ -107,12 +108,12 @@ const unused = {
     }));
   },
 };
-// Returns the commit and its date. The date is not the time of the build, so that the same sources always produce the same files.
-function builtFrom() {
-  const git = (...args) => execFileSync("git", ["-C", root, ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
+
+/** Returns the commit and its date. The date is not the time of the build, so that builds are reproducible. */
+function builtFrom(): { commit: string; clean: boolean; date: string } | undefined {
   try {
-    if (git("rev-parse", "--show-prefix") !== "") return undefined; // the sources are in a subfolder of another repository
-    const [commit, date] = git("log", "-1", "--format=%H %cI").split(" ");
+    if (git("rev-parse", "--show-prefix") !== "") return undefined; // the sources are in a subdirectory of another repository
+    const [commit = "", date = ""] = git("log", "-1", "--format=%H %cI").split(" ");
     return {
       commit,
       clean: git("status", "--porcelain", "--untracked-files=no") === "",
@@ -122,47 +123,54 @@ function builtFrom() {
     return undefined; // the sources are not in a repository but, for example, in an image or an archive
   }
 }
-const built = builtFrom();
-const result = await build({
-  define: { "import.meta.url": "__url", ...(built && { BUILT_FROM: JSON.stringify(built) }) },
-  plugins: [unused, builtins],
-  entryPoints: entries,
-  outdir: join(root, "dist"),
-  bundle: true,
-  platform: "node",
-  target: "node24",
-  format: "esm",
-  sourcemap: "linked",
-  sourcesContent: false, // they are here anyway
-  minifySyntax: true,
-  minifyWhitespace: true,
-  // The launcher calls this function. A bundle may wait for promises, and its imports of built-in modules have become calls.
-  banner: { js: '(async (require, __filename, __dirname, __url) => {"use strict";' },
-  footer: { js: "})" },
-  lineLimit: 160, // Node prints the line in which a program crashed, so lines must be short
-  logLevel: "warning",
-  write: false,
-  external: ["*.node"],
-});
-if (result.errors.length) process.exit(1);
 
-// Replaces a file atomically, and only if it has changed, so that a component that starts meanwhile reads either the old or the
-// new file.
-function replace(path, contents) {
-  if (existsSync(path) && readFileSync(path).equals(contents)) return;
-  writeFileSync(`${path}.new-${process.pid}`, contents);
-  renameSync(`${path}.new-${process.pid}`, path);
-}
 /** Escapes the non-ASCII characters that esbuild leaves in regular expressions and comments. */
-const toAscii = (text) => text.replace(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
-mkdirSync(join(root, "dist"), { recursive: true });
-for (const { path, contents, text } of result.outputFiles) replace(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
-const launcher = readFileSync(join(root, "tools/launcher.mjs"));
-for (const name of Object.keys(entries)) replace(join(root, `dist/${name}.mjs`), launcher);
-if (only.length === 0 || only.includes("dashboard")) await buildPage();
-if (only.length === 0) {
-  const stamp = join(root, "dist/.built");
+const toAscii = (text: string) => text.replace(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+async function buildPrograms(bundler: Bundler, entryPoints: Record<string, string>): Promise<void> {
+  const built = builtFrom();
+  const outputs = await bundler.bundle({
+    define: { "import.meta.url": "__url", ...(built && { BUILT_FROM: JSON.stringify(built) }) },
+    plugins: [unused, builtins],
+    entryPoints,
+    outdir: DIST,
+    platform: "node",
+    target: "node24",
+    format: "esm",
+    sourcemap: "linked",
+    sourcesContent: false, // the sources are next to dist/
+    minifySyntax: true,
+    minifyWhitespace: true,
+    // The launcher calls this function. It is async for top-level await, and the imports of built-in modules have become calls.
+    banner: { js: '(async (require, __filename, __dirname, __url) => {"use strict";' },
+    footer: { js: "})" },
+    lineLimit: 160, // Node prints the line in which a process crashed, so lines must be short
+    external: ["*.node"],
+  });
+  for (const { path, contents, text } of outputs) writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
+  const launcher = await transform(readText("tools/build/launcher.ts"), { loader: "ts" });
+  for (const name of Object.keys(entryPoints)) writeIfChanged(join(DIST, `${name}.mjs`), Buffer.from(launcher.code));
+}
+
+const KUBECTL_NOTICE: Notice = {
+  title: "kubectl (only in the container image)",
+  license: "Apache-2.0",
+  text: "Copyright The Kubernetes Authors. The file LICENSE has the text of the license.\nThe licenses of its dependencies are at https://github.com/kubernetes/kubernetes/tree/master/LICENSES.",
+};
+
+/** Builds these components into dist/. An empty list builds all of them, and their license notices. */
+export async function buildDist(names: string[]): Promise<void> {
+  const start = new Date();
+  const isSelected = (name: string) => names.length === 0 || names.includes(name);
+  const bundler = new Bundler();
+  await buildPrograms(bundler, Object.fromEntries(Object.entries(PROGRAMS).filter(([name]) => isSelected(name))));
+  if (isSelected("dashboard")) await buildDashboard(bundler);
+  if (names.length > 0) return;
+
+  const notices = [...bundler.notices(), nodeNotice(installedNode() ?? process.execPath), KUBECTL_NOTICE];
+  writeIfChanged(join(DIST, NOTICES_FILE), formatNotices(notices));
+  const stamp = join(DIST, ".built");
   writeFileSync(stamp, "");
-  // A source that was changed during the build is newer than this, so the next start builds again.
-  utimesSync(stamp, begun, begun);
+  // A source that changed during the build is newer than this, so the next start rebuilds.
+  utimesSync(stamp, start, start);
 }

@@ -1,18 +1,30 @@
-// Bundles the live page (learn/dashboard) into dist/dashboard: index.html, and in assets/ everything else. The names there contain a
-// hash of the content, so that browsers may keep these files forever. Next to each file are its compressed forms.
+// Bundles the dashboard (learn/dashboard) into index.html and assets/. Asset names contain a content hash, so browsers can cache them
+// indefinitely. Each file also has a Brotli and a gzip version.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { readdirSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
-import { build } from "esbuild";
+import type { BuildOptions } from "esbuild";
+import { ROOT, readText } from "../lib/repository.ts";
+import { writeIfChanged } from "./files.ts";
+import type { Bundler } from "./notices.ts";
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const room = join(root, "learn/dashboard");
+/** File contents by path, relative to the output directory. */
+export type Files = Map<string, Buffer>;
 
-const OPTIONS = {
+/** The entry points of a page, relative to the repository root. */
+export interface Page {
+  script: string;
+  html: string;
+}
+
+const DASHBOARD: Page = { script: "learn/dashboard/src/main.ts", html: "learn/dashboard/src/index.html" };
+const RECORDING: Page = { script: "learn/dashboard/src/recorded.ts", html: "learn/dashboard/src/recorded.html" };
+const STYLE = "learn/dashboard/src/style/index.css";
+const ICON = "learn/dashboard/src/style/icon.svg";
+
+const OPTIONS: BuildOptions = {
   outdir: "/assets",
-  bundle: true,
   format: "esm",
   platform: "browser",
   target: "es2022",
@@ -20,94 +32,99 @@ const OPTIONS = {
   legalComments: "none",
   jsx: "automatic",
   jsxImportSource: "preact",
-  logLevel: "warning",
-  write: false,
 };
 
+export const contentHash = (contents: Uint8Array): string => createHash("sha256").update(contents).digest("hex").slice(0, 8);
+
 /**
- * Puts texts in the place of words in capital letters. All are replaced in one pass, because an inserted text may contain such a word by
- * chance: a megabyte of base64 contains "LABS" in one of thirteen builds.
- * @param texts by the word that stands for each. Only its first place is filled.
+ * Replaces the first occurrence of each uppercase placeholder. It makes a single pass, because an inserted value may contain another
+ * placeholder by chance: a megabyte of base64 contains "LABS" in one of thirteen builds.
+ * @throws Error if the template lacks one of the placeholders
  */
-export function fill(template, texts) {
-  const left = new Map(Object.entries(texts));
+export function fillTemplate(template: string, values: Record<string, string>): string {
+  const remaining = new Map(Object.entries(values));
   const filled = template.replace(/\b[A-Z][A-Z-]+\b/g, (word) => {
-    const text = left.get(word) ?? word;
-    left.delete(word);
-    return text;
+    const value = remaining.get(word) ?? word;
+    remaining.delete(word);
+    return value;
   });
-  if (left.size > 0) throw new Error(`the page has no place for ${[...left.keys()].join(", ")}`);
+  if (remaining.size > 0) throw new Error(`the template has no placeholder ${[...remaining.keys()].join(", ")}`);
   return filled;
 }
 
-/** Writes the page into a folder. */
-export async function buildPage(folder = join(root, "dist/dashboard")) {
-  replaceFiles(folder, await pageFiles("learn/dashboard/src/main.ts", "learn/dashboard/src/index.html"));
+/** Returns the hashed file name of an entry point's asset, such as "main-5NQ2XK7B.js". */
+export function assetName(files: Files, entry: string, extension: string): string {
+  const path = [...files.keys()].find((each) => each.startsWith(`assets/${entry}-`) && each.endsWith(extension));
+  if (!path) throw new Error(`the build produced no ${entry}${extension}`);
+  return basename(path);
+}
+
+/** Writes the dashboard to dist/dashboard. */
+export async function buildDashboard(bundler: Bundler): Promise<void> {
+  const files = await bundlePage(bundler, DASHBOARD);
+  files.set("recorded.html", await bundleStandalonePage(bundler, RECORDING));
+  writeSite(join(ROOT, "dist/dashboard"), files);
 }
 
 /**
- * Returns the files of a page by their paths.
- * @param script the page's program, and its HTML
- * @param others further files for assets/, by the word in capital letters that stands for each in the HTML
- * @param quality of the compression, from 0 to 11. With 10, files are 2 % larger, and compressing them takes half as long
+ * Bundles a page into index.html and its assets.
+ * @param scripts additional assets, by the placeholder for their file name in the HTML
+ * @param quality of Brotli, from 0 to 11. At 10, files are 2% larger, and compression takes half as long
  */
-export async function pageFiles(script, page, others = {}, quality = constants.BROTLI_MAX_QUALITY) {
-  const result = await build({
+export async function bundlePage(
+  bundler: Bundler,
+  page: Page,
+  scripts: Record<string, Buffer> = {},
+  quality: number = constants.BROTLI_MAX_QUALITY,
+): Promise<Files> {
+  const outputs = await bundler.bundle({
     ...OPTIONS,
-    entryPoints: { main: join(root, script), style: join(room, "src/style/index.css"), icon: join(room, "src/style/icon.svg") },
+    entryPoints: { main: page.script, style: STYLE, icon: ICON },
     splitting: true,
     loader: { ".svg": "copy" },
     entryNames: "[name]-[hash]",
     chunkNames: "part-[hash]",
   });
-  const files = new Map(result.outputFiles.map(({ path, contents }) => [`assets/${basename(path)}`, Buffer.from(contents)]));
-  const named = (name, end) => basename([...files.keys()].find((path) => path.startsWith(`assets/${name}-`) && path.endsWith(end)));
-  const names = { SCRIPT: named("main", ".js"), STYLE: named("style", ".css"), ICON: named("icon", ".svg") };
-  for (const [word, contents] of Object.entries(others)) {
-    names[word] = `${word.toLowerCase()}-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}.js`;
-    files.set(`assets/${names[word]}`, contents);
+  const files: Files = new Map(outputs.map(({ path, contents }) => [`assets/${basename(path)}`, Buffer.from(contents)]));
+  const names: Record<string, string> = {
+    SCRIPT: assetName(files, "main", ".js"),
+    STYLE: assetName(files, "style", ".css"),
+    ICON: assetName(files, "icon", ".svg"),
+  };
+  for (const [placeholder, contents] of Object.entries(scripts)) {
+    const name = `${placeholder.toLowerCase()}-${contentHash(contents)}.js`;
+    names[placeholder] = name;
+    files.set(`assets/${name}`, contents);
   }
-  files.set("index.html", Buffer.from(fill(readFileSync(join(root, page), "utf8"), names)));
-  const recorded = Buffer.from(await singlePage("learn/dashboard/src/recorded.ts", "learn/dashboard/src/recorded.html"));
+  files.set("index.html", Buffer.from(fillTemplate(readText(page.html), names)));
   for (const [path, contents] of [...files]) {
     files.set(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: quality } }));
     files.set(`${path}.gz`, gzipSync(contents, { level: 9 }));
   }
-  files.set("recorded.html", recorded);
   return files;
 }
 
-/** Writes files into a folder, and removes from its assets what an earlier build left there. */
-export function replaceFiles(folder, files) {
-  mkdirSync(join(folder, "assets"), { recursive: true });
-  // index.html is last, so that at any time all files exist that it names.
-  for (const [path, contents] of [...files].sort(([a], [b]) => Number(a.startsWith("index")) - Number(b.startsWith("index")))) {
-    const target = join(folder, path);
-    mkdirSync(dirname(target), { recursive: true });
-    if (existsSync(target) && readFileSync(target).equals(contents)) continue;
-    writeFileSync(`${target}.new-${process.pid}`, contents);
-    renameSync(`${target}.new-${process.pid}`, target);
+/** Writes files to a directory, and removes the assets of earlier builds. */
+export function writeSite(directory: string, files: Files): void {
+  // index.html is written last, so that it never refers to a file that doesn't exist yet.
+  const ordered = [...files].sort(([a], [b]) => Number(a.startsWith("index")) - Number(b.startsWith("index")));
+  for (const [path, contents] of ordered) writeIfChanged(join(directory, path), contents);
+  for (const name of readdirSync(join(directory, "assets"))) {
+    if (!files.has(`assets/${name}`)) rmSync(join(directory, "assets", name), { force: true });
   }
-  for (const name of readdirSync(join(folder, "assets")))
-    if (!files.has(`assets/${name}`)) rmSync(join(folder, "assets", name), { force: true });
 }
 
 /**
- * Returns a page as a single file. A recording takes the place of the word RECORDING when somebody saves the page.
- * @param script the page's program, and its HTML
- * @param others further texts, by the word in capital letters that stands for each in the HTML
+ * Bundles a page into one HTML file. Its placeholder RECORDING is filled later, when a user saves the page.
+ * @param values additional values, by their placeholder in the HTML
  */
-export async function singlePage(script, page, others = {}) {
-  const { outputFiles } = await build({
-    ...OPTIONS,
-    entryPoints: { script: join(root, script), style: join(room, "src/style/index.css") },
-    entryNames: "[name]",
-  });
-  const [written, style] = ["script.js", "style.css"].map((file) => outputFiles.find(({ path }) => basename(path) === file).text);
-  // In HTML, a script with a text such as "<!-- <script>" wouldn't end at its end tag, and browsers don't run scripts without an end.
-  const program = written.replaceAll("<!--", "\\x3c!--");
-  // The browser only runs the script and the style with these hashes, whatever else somebody writes into the file.
-  const hashOf = (text) => `sha256-${createHash("sha256").update(text).digest("base64")}`;
-  const hashes = { "HASH-OF-STYLE": hashOf(style), "HASH-OF-SCRIPT": hashOf(program) };
-  return fill(readFileSync(join(root, page), "utf8"), { ...hashes, STYLE: style, SCRIPT: program, ...others });
+export async function bundleStandalonePage(bundler: Bundler, page: Page, values: Record<string, string> = {}): Promise<Buffer> {
+  const bundleText = async (entry: string) => (await bundler.bundleFile({ ...OPTIONS, entryPoints: [entry] })).toString();
+  const style = await bundleText(STYLE);
+  // After "<!-- <script>", an HTML parser would ignore the script's end tag, and browsers don't run an unterminated script.
+  const script = (await bundleText(page.script)).replaceAll("<!--", "\\x3c!--");
+  // The Content Security Policy allows only the script and style with these hashes, whatever else is written into the file.
+  const cspHash = (text: string) => `sha256-${createHash("sha256").update(text).digest("base64")}`;
+  const hashes = { "HASH-OF-STYLE": cspHash(style), "HASH-OF-SCRIPT": cspHash(script) };
+  return Buffer.from(fillTemplate(readText(page.html), { ...hashes, STYLE: style, SCRIPT: script, ...values }));
 }

@@ -1,19 +1,21 @@
-// Writes the site into the folder `site`, or into the one that is given: static files for any web server. Its page shows a cluster that
-// runs in the reader's browser.
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+// Builds the playground: static files for any web server, with a cluster that runs in the browser.
+import { readFileSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
-import { build } from "esbuild";
-import { fill, pageFiles, replaceFiles, singlePage } from "./build-page.mjs";
-import { documentPages } from "./site-documents.mjs";
+import type { Plugin } from "esbuild";
+import { glob, ROOT, readText } from "../lib/repository.ts";
+import { documentPages } from "../site-documents.mjs";
+import { assetName, bundlePage, bundleStandalonePage, contentHash, type Files, fillTemplate, type Page, writeSite } from "./dashboard.ts";
+import { Bundler, formatNotices, NOTICES_FILE } from "./notices.ts";
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const CLUSTER = "learn/playground/src/main.ts";
+const PLAYGROUND: Page = { script: "learn/dashboard/src/site.ts", html: "learn/dashboard/src/site.html" };
+const SAVED: Page = { script: "learn/dashboard/src/saved.ts", html: "learn/dashboard/src/saved.html" };
 
-// What the components need of Node's modules, and of the library ws. Everything else of them only works on real machines.
-const STAND_INS = {
+/** Browser implementations of what the components use from Node's built-in modules and from the library ws. */
+const SHIMS = {
   crypto: "learn/playground/src/node/crypto.ts",
   events: "learn/playground/src/node/events.ts",
   https: "learn/playground/src/node/https.ts",
@@ -23,131 +25,123 @@ const STAND_INS = {
   ws: "learn/playground/src/node/ws.ts",
   zlib: "learn/playground/src/node/zlib.ts",
 };
+const SHIM_PATHS = new Map(Object.entries(SHIMS).map(([name, path]) => [name, join(ROOT, path)]));
 
-/** The module that takes the place of one of Node's. What has no stand-in becomes a function that says so when it is called. */
-function browserModule(name) {
-  const file = STAND_INS[name] && join(root, STAND_INS[name]);
-  const own = file ? [...readFileSync(file, "utf8").matchAll(/^export (?:const|function|class) (\w+)/gm)].map((match) => match[1]) : [];
+/** Returns the source that replaces a built-in module. An export without a shim becomes a function that throws when it is called. */
+function browserModule(name: string): string {
+  const shim = SHIM_PATHS.get(name);
+  const shimmed = shim ? [...readFileSync(shim, "utf8").matchAll(/^export (?:const|function|class) (\w+)/gm)].map((match) => match[1]) : [];
   const names = Object.getOwnPropertyNames(process.getBuiltinModule(name));
-  const missing = names.filter((one) => /^[A-Za-z_$][\w$]*$/.test(one) && one !== "default" && !own.includes(one));
+  const missing = names.filter((each) => /^[A-Za-z_$][\w$]*$/.test(each) && each !== "default" && !shimmed.includes(each));
   return [
-    'const onlyOnMachines = (name) => function () { throw new Error(name + " needs a real machine"); };',
+    'const unavailableInBrowser = (name) => function () { throw new Error(name + " is not available in a browser"); };',
     ...missing.map(
-      (one, at) => `const missing${at} = /* @__PURE__ */ onlyOnMachines("${name}.${one}"); export { missing${at} as ${one} };`,
+      (each, i) => `const missing${i} = /* @__PURE__ */ unavailableInBrowser("${name}.${each}"); export { missing${i} as ${each} };`,
     ),
-    file ? `export * from ${JSON.stringify(file)};` : "",
-    `export default /* @__PURE__ */ onlyOnMachines("${name}");`,
+    shim ? `export * from ${JSON.stringify(shim)};` : "",
+    `export default /* @__PURE__ */ unavailableInBrowser("${name}");`,
   ].join("\n");
 }
 
-const nodeModules = {
-  name: "node-modules",
+const nodeShims: Plugin = {
+  name: "node-shims",
   setup(build) {
-    // The library that reads command lines can also start programs, which no command does here.
+    // commander can also spawn subcommands, which no command does here.
     build.onResolve({ filter: /^node:/ }, ({ path, importer }) => {
       if (!importer.includes("/commander/")) return undefined;
-      // It needs a copy of its own: it is loaded late, as a CommonJS module, and the others need theirs from the start.
-      if (path === "node:events") return { path: join(root, STAND_INS.events), suffix: "?commander" };
+      // It needs its own copy: as a CommonJS module it is initialized late, and other importers need theirs from the start.
+      if (path === "node:events") return { path: join(ROOT, SHIMS.events), suffix: "?commander" };
       return { path, namespace: path === "node:process" ? "process" : "empty" };
     });
     build.onLoad({ filter: /.*/, namespace: "process" }, () => ({ contents: "module.exports = process;", loader: "js" }));
     build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
       isBuiltin(path) ? { path: path.replace("node:", ""), namespace: "node", sideEffects: false } : undefined,
     );
-    build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({ contents: browserModule(path), loader: "js", resolveDir: root }));
-    build.onResolve({ filter: /^ws$/ }, () => ({ path: join(root, STAND_INS.ws) }));
-    // prom-client's files are for metrics of a process.
+    build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({ contents: browserModule(path), loader: "js", resolveDir: ROOT }));
+    build.onResolve({ filter: /^ws$/ }, () => ({ path: join(ROOT, SHIMS.ws) }));
+    // These files of prom-client are for process metrics.
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({ path, namespace: "empty" }));
     build.onLoad({ filter: /.*/, namespace: "empty" }, () => ({ contents: "module.exports = {};", loader: "js" }));
   },
 };
 
-/** Returns the files of all labs as one, by their paths. The page loads it when somebody opens the labs. */
-function labTexts() {
-  const folder = join(root, "labs");
-  const paths = readdirSync(folder, { recursive: true }).filter((path) => /\/(lab\.yaml|\w+\.md)$/.test(path));
-  return Buffer.from(JSON.stringify(Object.fromEntries(paths.sort().map((path) => [path, readFileSync(join(folder, path), "utf8")]))));
+/** Returns the files of all labs as one JSON object, by path. The page loads it when a user opens the labs. */
+function labsJson(): Buffer {
+  const paths = glob("labs/*/**/*").filter((path) => /\/(lab\.yaml|\w+\.md)$/.test(path));
+  return Buffer.from(JSON.stringify(Object.fromEntries(paths.map((path) => [path.slice("labs/".length), readText(path)]))));
 }
 
-const CLUSTER = join(root, "learn/playground/src/main.ts");
-
-/** Bundles a program for browsers, by default the cluster that runs in a Web Worker. */
-async function bundle(program = CLUSTER, minify = true) {
-  const { outputFiles } = await build({
-    entryPoints: [program],
-    bundle: true,
+/** Bundles code that was written for Node.js, such as the cluster that runs in a Web Worker. */
+function bundleWithShims(bundler: Bundler, entry: string, minify = true): Promise<Buffer> {
+  return bundler.bundleFile({
+    entryPoints: [entry],
     format: "esm",
     platform: "browser",
     target: "es2022",
     minify,
     legalComments: "none",
-    logLevel: "warning",
-    inject: [join(root, "learn/playground/src/node/globals.ts")],
-    plugins: [nodeModules],
-    write: false,
-    outfile: "cluster.js",
+    inject: [join(ROOT, "learn/playground/src/node/globals.ts")],
+    plugins: [nodeShims],
   });
-  return outputFiles[0];
 }
 
-/** Returns the functions of Node, such as "fs.close", that the cluster names although they don't exist in a browser. */
-async function leftOfNode() {
-  const { text } = await bundle(CLUSTER, false);
-  return [...text.matchAll(/onlyOnMachines\d*\("([^"]+\.[^"]+)"\)/g)].map((match) => match[1]).sort();
+/** Returns the Node.js APIs without a shim that the cluster's bundle refers to, such as "fs.close". */
+async function missingNodeApis(bundler: Bundler): Promise<string[]> {
+  const code = (await bundleWithShims(bundler, CLUSTER, false)).toString();
+  return (code.match(/(?<=unavailableInBrowser\d*\(")[^"]+\.[^"]+(?="\))/g) ?? []).sort();
 }
 
-/** Bundles a small program of the page that has a fixed name, because other pages or the browser know it by that. */
-async function bundleSmall(program, define = {}) {
-  const options = { bundle: true, format: "esm", target: "es2022", minify: true, write: false, define, logLevel: "warning" };
-  const { outputFiles } = await build({ ...options, entryPoints: [join(root, program)] });
-  return Buffer.from(outputFiles[0].contents);
+/** Bundles a small script whose name has no content hash, because other pages or the browser refer to it. */
+function bundleScript(bundler: Bundler, entry: string, define: Record<string, string> = {}): Promise<Buffer> {
+  return bundler.bundleFile({ entryPoints: [entry], format: "esm", target: "es2022", minify: true, define });
 }
 
-async function siteFiles(quality) {
-  const cluster = Buffer.from((await bundle()).contents);
-  const files = await pageFiles("learn/dashboard/src/site.ts", "learn/dashboard/src/site.html", { CLUSTER: cluster }, quality);
-  const labs = labTexts();
-  const packed = (contents) => gzipSync(contents, { level: 9 }).toString("base64");
-  const contents = { PROGRAM: packed(`(() => {"use strict";${cluster}\n})();`), LABS: packed(labs) };
-  const saved = await singlePage("learn/dashboard/src/saved.ts", "learn/dashboard/src/saved.html", contents);
-  files.delete("recorded.html");
-  files.set("saved.html", Buffer.from(saved));
+async function playgroundFiles(bundler: Bundler, quality?: number): Promise<Files> {
+  const cluster = await bundleWithShims(bundler, CLUSTER);
+  const files = await bundlePage(bundler, PLAYGROUND, { CLUSTER: cluster }, quality);
+  const labs = labsJson();
+  const compressed = (contents: string | Buffer) => gzipSync(contents, { level: 9 }).toString("base64");
+  const embedded = { PROGRAM: compressed(`(() => {"use strict";${cluster}\n})();`), LABS: compressed(labs) };
+  files.set("saved.html", await bundleStandalonePage(bundler, SAVED, embedded));
   files.set("labs.json", labs);
-  const { outputFiles } = await build({
-    entryPoints: [join(root, "learn/dashboard/src/style/documents.css")],
-    bundle: true,
-    minify: true,
-    write: false,
-  });
-  const style = `documents-${hashOf(outputFiles[0].contents)}.css`;
-  files.set(`assets/${style}`, Buffer.from(outputFiles[0].contents));
-  const icon = [...files.keys()].find((path) => /^assets\/icon.*svg$/.test(path)).slice("assets/".length);
-  for (const [path, contents] of documentPages(root, { style, icon })) files.set(path, contents);
-  const example = readFileSync(join(root, "learn/dashboard/src/embed/example.html"), "utf8");
-  files.set("example.html", Buffer.from(fill(example, { ICON: icon, DOCS: style })));
-  files.set("flotilla-cluster.js", await bundleSmall("learn/dashboard/src/embed/flotilla-cluster.ts"));
-  files.set("offline.js", await offlineProgram(files));
+  const css = await bundler.bundleFile({ entryPoints: ["learn/dashboard/src/style/documents.css"], minify: true });
+  const style = `documents-${contentHash(css)}.css`;
+  files.set(`assets/${style}`, css);
+  const icon = assetName(files, "icon", ".svg");
+  for (const [path, contents] of documentPages(ROOT, { style, icon })) files.set(path, contents);
+  files.set("example.html", Buffer.from(fillTemplate(readText("learn/dashboard/src/embed/example.html"), { ICON: icon, DOCS: style })));
+  files.set("flotilla-cluster.js", await bundleScript(bundler, "learn/dashboard/src/embed/flotilla-cluster.ts"));
+  files.set("offline.js", await bundleServiceWorker(bundler, files));
+  files.set(NOTICES_FILE, formatNotices(bundler.notices()));
   return files;
 }
 
-/** Returns the service worker, which keeps all files in the browser. */
-async function offlineProgram(files) {
-  const kept = [...files].filter(([path]) => !/\.(br|gz)$/.test(path));
-  const version = hashOf(Buffer.concat(kept.map(([, contents]) => contents)));
-  const paths = kept.map(([path]) => path.replace(/^index\.html$/, "./"));
-  return bundleSmall("learn/dashboard/src/offline.ts", { VERSION: JSON.stringify(version), FILES: JSON.stringify(paths) });
+/** Bundles the service worker, which caches these files for offline use. */
+function bundleServiceWorker(bundler: Bundler, files: Files): Promise<Buffer> {
+  const cached = [...files].filter(([path]) => !/\.(br|gz)$/.test(path));
+  const version = contentHash(Buffer.concat(cached.map(([, contents]) => contents)));
+  const paths = cached.map(([path]) => path.replace(/^index\.html$/, "./"));
+  return bundleScript(bundler, "learn/dashboard/src/offline.ts", { VERSION: JSON.stringify(version), FILES: JSON.stringify(paths) });
 }
 
-const hashOf = (contents) => createHash("sha256").update(contents).digest("hex").slice(0, 8);
+/** The flags are for tests. */
+const FLAGS = {
+  /** Compresses faster. */
+  fast: { type: "boolean" },
+  /** Bundles only this entry point, into a file instead of a directory. */
+  entry: { type: "string" },
+  "list-missing-apis": { type: "boolean" },
+} as const;
 
-if (process.argv[2] === "--left-of-node") console.log((await leftOfNode()).join("\n"));
-else if (process.argv[2] === "--program") writeFileSync(process.argv[4], (await bundle(process.argv[3])).contents);
-else {
-  const forTests = process.argv[2] === "--for-tests";
-  const folder = process.argv[forTests ? 3 : 2] ?? join(root, "site");
-  const files = await siteFiles(forTests ? 10 : undefined);
-  replaceFiles(folder, files);
+export async function main(args: string[]): Promise<void> {
+  const { values, positionals } = parseArgs({ args, options: FLAGS, allowPositionals: true });
+  const [output = join(ROOT, "site")] = positionals;
+  const bundler = new Bundler();
+  if (values["list-missing-apis"]) return console.log((await missingNodeApis(bundler)).join("\n"));
+  if (values.entry) return writeFileSync(output, await bundleWithShims(bundler, resolve(values.entry)));
+  const files = await playgroundFiles(bundler, values.fast ? 10 : undefined);
+  writeSite(output, files);
   const bytes = [...files].filter(([path]) => path.endsWith(".js.br")).reduce((sum, [, { length }]) => sum + length, 0);
-  console.log(`The site is in ${folder}. Its scripts have ${Math.round(bytes / 1000)} kB when compressed.`);
-  console.log(`Any web server can serve it, for example: npx http-server ${folder}`);
+  console.log(`Built the playground in ${output}. Its scripts are ${Math.round(bytes / 1000)} kB compressed.`);
+  console.log(`Serve it with any web server, for example: npx http-server ${output}`);
 }

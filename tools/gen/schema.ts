@@ -1,6 +1,6 @@
 // Compiles the types of Kubernetes' API from packages/api/schema/*.txt into packages/api/src/schema/gen. Each group and version
 // becomes one module with a JSON string, which is parsed when one of its types is first used.
-// Usage: node tools/gen-schema.mjs [--check]. With --check it writes nothing, and fails if the modules are not up to date.
+// Usage: node tools/gen/schema.ts [--check]. With --check it writes nothing, and fails if the modules are not up to date.
 //
 // Each text file first defines names for other types, then structs with their fields, as in Go with its protobuf tags:
 //
@@ -18,22 +18,42 @@
 // written as meta/v1.ObjectMeta.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { ROOT } from "../lib/repository.ts";
 
-const input = new URL("../packages/api/schema/", import.meta.url).pathname;
-const output = new URL("../packages/api/src/schema/gen/", import.meta.url).pathname;
+const input = join(ROOT, "packages/api/schema");
+const output = join(ROOT, "packages/api/src/schema/gen");
 
-/** Maps a package such as "core/v1" to {named: name → the type it stands for, structs: name → {atomic, fields: lines}}. */
+/** The contents of one schema file. */
+interface Package {
+  /** The underlying type of each named type. */
+  named: Map<string, string>;
+  /** The fields of each struct are unparsed lines. */
+  structs: Map<string, { atomic: boolean; fields: string[] }>;
+}
+
+interface FieldType {
+  type: string;
+  container?: "[]" | "{}";
+  pointer?: boolean;
+  /** The name of the named type, if it is one. */
+  alias?: string;
+  /** Whether protobuf wraps the list in a message. */
+  message?: boolean;
+}
+
+/** By group and version, such as "core/v1". */
 const packages = new Map(
   readdirSync(input)
     .sort()
     .map((file) => [file.slice(0, -".txt".length).replace("-", "/"), parse(readFileSync(join(input, file), "utf8"))]),
 );
 
-function parse(text) {
-  const [named, structs] = [new Map(), new Map()];
-  let fields = [];
+function parse(text: string): Package {
+  const named: Package["named"] = new Map();
+  const structs: Package["structs"] = new Map();
+  let fields: string[] = [];
   for (const line of text.split("\n").filter(Boolean)) {
-    const [name, mark, ...rest] = line.trim().split(" ");
+    const [name = "", mark, ...rest] = line.trim().split(" ");
     if (line.startsWith("  ")) fields.push(line.trim());
     else if (mark === "=") named.set(name, rest.join(" "));
     else structs.set(name, { atomic: mark === "atomic", fields: (fields = []) });
@@ -41,32 +61,34 @@ function parse(text) {
   return { named, structs };
 }
 
-/** Parses a type into {type, container, …}. For example, "[]Container" in core/v1 is a list ("[]") of core/v1.Container. */
-function typeOf(text, home) {
-  if (text.startsWith("*")) return { ...typeOf(text.slice(1), home), pointer: true };
-  if (text.startsWith("[]")) return { ...typeOf(text.slice(2), home), container: "[]" };
+/** Parses a type. For example, "[]Container" in core/v1 is a list ("[]") of core/v1.Container. */
+function typeOf(text: string, current: string): FieldType {
+  if (text.startsWith("*")) return { ...typeOf(text.slice(1), current), pointer: true };
+  if (text.startsWith("[]")) return { ...typeOf(text.slice(2), current), container: "[]" };
   if (text.startsWith("map ")) {
-    const { type, container = "", ...value } = typeOf(text.slice("map ".length), home);
+    const { type, container = "", ...value } = typeOf(text.slice("map ".length), current);
     return { ...value, type: container + type, container: "{}" };
   }
   if (text === "types.UID") return { type: "string", alias: text };
   if (/^[a-z]\w*$/.test(text)) return { type: text };
-  const full = text.includes("/") ? text : `${home}.${text}`;
-  const [place, name] = full.split(".");
-  const { named, structs } = packages.get(place) ?? {};
+  const full = text.includes("/") ? text : `${current}.${text}`;
+  const [owner = "", name = ""] = full.split(".");
+  const { named, structs } = packages.get(owner) ?? {};
   if (structs?.has(name)) return { type: full };
   const base = named?.get(name);
-  if (base === undefined) throw new Error(`${home}: there is no type ${text}`);
+  if (base === undefined) throw new Error(`${current}: unknown type ${text}`);
   if (base.startsWith('"')) return { type: "string", alias: full };
-  return { ...typeOf(base.replace("message ", ""), place), alias: full, message: base.startsWith("message ") };
+  return { ...typeOf(base.replace("message ", ""), owner), alias: full, message: base.startsWith("message ") };
 }
 
 const FIELD = /^(?:\.\.\.|(?<json>[^ ?]+?)(?<optional>\?)?: )(?<type>(?:map )?\S+)(?: (?<number>\d+))?(?<marks>.*)$/;
 
-function compileField(line, home) {
-  const { json = "", optional, type: text, number = "0", marks } = FIELD.exec(line).groups;
-  const { type, container = "", alias, pointer, message } = typeOf(text, home);
-  const mark = (name) => new RegExp(` ${name}=([^( ]*)(?:\\((\\S+)\\))?`).exec(marks) ?? [];
+function compileField(line: string, current: string): unknown[] {
+  const groups = FIELD.exec(line)?.groups;
+  if (!groups) throw new Error(`${current}: invalid field: ${line}`);
+  const { json = "", optional, type: text = "", number = "0", marks = "" } = groups;
+  const { type, container = "", alias, pointer, message } = typeOf(text, current);
+  const mark = (name: string) => new RegExp(` ${name}=([^( ]*)(?:\\((\\S+)\\))?`).exec(marks) ?? [];
   const [, patch, patchKey] = mark("patch");
   const [, list, listKeys] = mark("list");
   const extra = {
@@ -87,23 +109,23 @@ function compileField(line, home) {
   return [json, container + type, Number(number), ...(Object.values(extra).some((value) => value !== undefined) ? [extra] : [])];
 }
 
-function compile({ named, structs }, home) {
-  const types = {};
-  for (const [name, { fields }] of structs) types[name] = fields.map((line) => compileField(line, home));
-  const enums = {};
+function compile({ named, structs }: Package, current: string): object {
+  const types: Record<string, unknown[]> = {};
+  for (const [name, { fields }] of structs) types[name] = fields.map((line) => compileField(line, current));
+  const enums: Record<string, string[]> = {};
   for (const [name, base] of named) if (base.startsWith('"')) enums[name] = base.split(" | ").map((value) => JSON.parse(value));
   return { types, enums, atomic: [...structs].filter(([, { atomic }]) => atomic).map(([name]) => name) };
 }
 
-const HEAD = "// Generated by tools/gen-schema.mjs: do not edit.\n";
-const files = new Map();
-const imports = [];
-const entries = [];
-for (const [home, found] of packages) {
-  const file = `${home.replace("/", "-")}.ts`;
-  files.set(file, `${HEAD}export default ${JSON.stringify(JSON.stringify(compile(found, home)))};\n`);
-  imports.push(`import ${home.replace("/", "_")} from "./${file}";\n`);
-  entries.push(`  "${home}": ${home.replace("/", "_")},\n`);
+const HEAD = "// Generated by tools/gen/schema.ts: do not edit.\n";
+const files = new Map<string, string>();
+const imports: string[] = [];
+const entries: string[] = [];
+for (const [current, found] of packages) {
+  const file = `${current.replace("/", "-")}.ts`;
+  files.set(file, `${HEAD}export default ${JSON.stringify(JSON.stringify(compile(found, current)))};\n`);
+  imports.push(`import ${current.replace("/", "_")} from "./${file}";\n`);
+  entries.push(`  "${current}": ${current.replace("/", "_")},\n`);
 }
 files.set(
   "index.ts",
@@ -113,7 +135,7 @@ files.set(
 if (process.argv.includes("--check")) {
   const present = readdirSync(output);
   const stale = present.length !== files.size || present.some((file) => files.get(file) !== readFileSync(join(output, file), "utf8"));
-  if (stale) throw new Error("packages/api/src/schema/gen differs from packages/api/schema: run node tools/gen-schema.mjs");
+  if (stale) throw new Error("packages/api/src/schema/gen differs from packages/api/schema: run npm run gen");
 } else {
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output, { recursive: true });

@@ -1,23 +1,55 @@
-// The npm workspaces of Flotilla's own code, from the root package.json. This also runs before anything is installed.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { execFileSync } from "node:child_process";
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
-const manifestOf = (directory) => JSON.parse(readFileSync(join(ROOT, directory, "package.json"), "utf8"));
+/** The root directory of the repository. */
+export const ROOT = join(import.meta.dirname, "../..");
 
-/** Expands a pattern such as `packages/*`. A trailing asterisk is the only wildcard. */
-function expand(pattern) {
-  if (!pattern.endsWith("/*")) return [pattern];
-  const parent = pattern.slice(0, -"/*".length);
-  return readdirSync(join(ROOT, parent)).map((name) => `${parent}/${name}`);
+/** The fields of a package.json that the tools read. */
+export interface Manifest {
+  name: string;
+  version: string;
+  description?: string;
+  keywords?: string[];
+  license?: string;
+  sideEffects?: boolean | string[];
+  engines?: Record<string, string>;
+  workspaces?: string[];
+  bin?: Record<string, string>;
+  exports?: Record<string, string>;
+  dependencies?: Record<string, string>;
+  devDependencies?: Record<string, string>;
+  optionalDependencies?: Record<string, string>;
+  peerDependencies?: Record<string, string>;
+  publishConfig?: { access?: string; bin?: Record<string, string> };
 }
 
-/** Returns each workspace's directory, relative to the repository root, and its package.json. Examples and tests are left out. */
-export function workspaces() {
-  return manifestOf(".")
-    .workspaces.filter((pattern) => !/^(examples|tests)\b/.test(pattern))
-    .flatMap(expand)
-    .filter((directory) => existsSync(join(ROOT, directory, "package.json")))
-    .map((directory) => ({ directory, manifest: manifestOf(directory) }));
+export interface Workspace {
+  /** Relative to the repository root. */
+  directory: string;
+  manifest: Manifest;
 }
+
+/** Reads a file, given its path relative to the repository root. */
+export const readText = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+
+/** Reads the package.json of a directory that is relative to the repository root. */
+export const readManifest = (directory: string): Manifest => JSON.parse(readText(join(directory, "package.json")));
+
+/** Returns the sorted paths that match any of the patterns. Both are relative to the repository root. */
+export const glob = (patterns: string | string[]): string[] => globSync(patterns, { cwd: ROOT }).sort();
+
+/** Returns the npm workspaces of Flotilla's own code, without the examples and tests. */
+export function workspaces(): Workspace[] {
+  const patterns = (readManifest(".").workspaces ?? []).filter((pattern) => !/^(examples|tests)\b/.test(pattern));
+  return glob(patterns.map((pattern) => `${pattern}/package.json`))
+    .map((path) => dirname(path))
+    .map((directory) => ({ directory, manifest: readManifest(directory) }));
+}
+
+/**
+ * Runs git in the repository and returns its trimmed output.
+ * @throws Error with git's message if it fails
+ */
+export const git = (...args: string[]): string =>
+  execFileSync("git", args, { cwd: ROOT, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim();

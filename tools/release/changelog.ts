@@ -1,13 +1,14 @@
-// CHANGELOG.md has the form of https://keepachangelog.com: what has changed since the last release stands below "Unreleased".
+// CHANGELOG.md follows https://keepachangelog.com: the changes since the last release are listed under "Unreleased".
 const UNRELEASED = "## [Unreleased]";
 
-/** Returns what the next release brings, or "" if nothing is written down. */
-export function unreleased(changelog) {
-  const [, after = ""] = changelog.split(`${UNRELEASED}\n`);
-  return after.split(/^## /m)[0].trim();
+/** Returns the changes for the next release, or "" if there are none. */
+export function unreleasedChanges(changelog: string): string {
+  const [, rest = ""] = changelog.split(`${UNRELEASED}\n`);
+  const [section = ""] = rest.split(/^## /m);
+  return section.trim();
 }
 
-/** Returns the changelog in which everything that was unreleased belongs to this version. */
-export function released(changelog, version, date) {
+/** Returns the changelog with the unreleased changes moved under this version. */
+export function markReleased(changelog: string, version: string, date: string): string {
   return changelog.replace(`${UNRELEASED}\n`, `${UNRELEASED}\n\n## [${version}] - ${date}\n`);
 }

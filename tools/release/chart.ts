@@ -2,17 +2,17 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ROOT } from "../prepare.mjs";
+import { ROOT } from "../lib/repository.ts";
 
-/** Writes the Helm chart of a release as an archive that `helm install` takes. It uses the release's image. */
-export function writeChart(version, folder) {
-  const work = mkdtempSync(join(tmpdir(), "flotilla-chart-"));
+/** Writes a release's Helm chart as an archive for `helm install`. The chart uses the release's image. */
+export function writeChart(version: string, directory: string): void {
+  const staging = mkdtempSync(join(tmpdir(), "flotilla-chart-"));
   try {
-    cpSync(join(ROOT, "deploy/helm/flotilla"), join(work, "flotilla"), { recursive: true });
-    const file = join(work, "flotilla/Chart.yaml");
+    cpSync(join(ROOT, "deploy/helm/flotilla"), join(staging, "flotilla"), { recursive: true });
+    const file = join(staging, "flotilla/Chart.yaml");
     writeFileSync(file, readFileSync(file, "utf8").replace(/^appVersion: dev$/m, `appVersion: "${version}"`));
-    execFileSync("tar", ["-C", work, "-czf", join(folder, `helm-chart-${version}.tar.gz`), "flotilla"]);
+    execFileSync("tar", ["-C", staging, "-czf", join(directory, `helm-chart-${version}.tar.gz`), "flotilla"]);
   } finally {
-    rmSync(work, { recursive: true, force: true });
+    rmSync(staging, { recursive: true, force: true });
   }
 }

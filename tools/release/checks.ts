@@ -1,49 +1,49 @@
-// What must be true before a release. Each check returns what is wrong, or undefined.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { ROOT } from "../prepare.mjs";
-import { unreleased } from "./changelog.mjs";
-import { git } from "./git.mjs";
-import { versionsFound } from "./versions.mjs";
+import { git, readManifest, readText } from "../lib/repository.ts";
+import { unreleasedChanges } from "./changelog.ts";
+import { currentVersions } from "./versions.ts";
 
-const partsOf = (version) => version.split(/[.-]/).slice(0, 3).map(Number);
-
-/** Compares major, minor and patch. */
-function compare(a, b) {
-  const [left, right] = [partsOf(a), partsOf(b)];
-  const at = left.findIndex((part, i) => part !== right[i]);
-  return at < 0 ? 0 : left[at] - right[at];
+interface Precondition {
+  name: string;
+  /** Returns the problem, or undefined if the precondition holds. */
+  check(version: string): string | undefined;
 }
 
-export const CHECKS = [
+/** Compares major, minor and patch. */
+function compareVersions(a: string, b: string): number {
+  const withoutPrerelease = (version: string) => version.replace(/-.*/, "");
+  return withoutPrerelease(a).localeCompare(withoutPrerelease(b), "en", { numeric: true });
+}
+
+/** What must be true before a release. */
+export const PRECONDITIONS: Precondition[] = [
   {
-    name: "the work tree has no changes",
-    problem: () => git("status", "--porcelain") && "commit or undo them (git status)",
+    name: "the working tree is clean",
+    check: () => (git("status", "--porcelain") ? "commit or revert your changes (git status)" : undefined),
   },
   {
-    name: "this is the branch main",
-    problem: () => {
+    name: "the current branch is main",
+    check: () => {
       const branch = git("branch", "--show-current");
-      return branch === "main" ? undefined : `it is ${branch || "no branch"}`;
+      return branch === "main" ? undefined : `it is ${branch || "a detached HEAD"}`;
     },
   },
   {
-    name: "all files agree about the present version",
-    problem: () => {
-      const found = versionsFound();
-      return found.size === 1 ? undefined : [...found].map(([version, path]) => `${version} in ${path}`).join(", ");
+    name: "all files have the same version",
+    check: () => {
+      const versions = currentVersions();
+      return versions.size === 1 ? undefined : [...versions].map(([version, path]) => `${version} in ${path}`).join(", ");
     },
   },
   {
     name: "the version is new",
-    problem: (version) => {
+    check: (version) => {
       if (git("tag", "--list", `v${version}`)) return `the tag v${version} exists`;
-      const [present] = versionsFound().keys();
-      return compare(version, present) < 0 ? `the present version is ${present}` : undefined;
+      const current = readManifest(".").version;
+      return compareVersions(version, current) < 0 ? `the current version is ${current}` : undefined;
     },
   },
   {
-    name: "CHANGELOG.md says what has changed",
-    problem: () => (unreleased(readFileSync(join(ROOT, "CHANGELOG.md"), "utf8")) ? undefined : 'nothing stands below "Unreleased"'),
+    name: "CHANGELOG.md lists the changes",
+    check: () => (unreleasedChanges(readText("CHANGELOG.md")) ? undefined : 'there is nothing under "Unreleased"'),
   },
 ];

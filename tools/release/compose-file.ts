@@ -1,10 +1,10 @@
-// Makes the docker-compose.yml of a release. It works alone in an empty folder.
-
-/** What only matters in a clone: where the image comes from, with the comment before it. */
-const IN_CLONES = /^ +# In a clone,.*\n(?: +#.*\n)*|^ +(?:pull_policy|build): .*\n/gm;
+/** The settings that build the image, with the comment above them. They only apply in a clone. */
+const BUILD_SETTINGS = /^ +# In a clone,.*\n(?: +#.*\n)*|^ +(?:pull_policy|build): .*\n/gm;
 
 /**
- * @param text the repository's own docker-compose.yml
- * @param image the name of the release's image, which Docker pulls unless it is there
+ * Returns a release's docker-compose.yml, which works standalone in an empty directory.
+ * @param text the repository's docker-compose.yml
+ * @param image the release's image, which Docker pulls if it is missing
  */
-export const releasedCompose = (text, image) => text.replace(IN_CLONES, "").replaceAll("flotilla/machine:dev", image);
+export const releaseComposeFile = (text: string, image: string): string =>
+  text.replace(BUILD_SETTINGS, "").replaceAll("flotilla/machine:dev", image);

@@ -1,96 +1,92 @@
-// Builds the image of Flotilla from deploy/Dockerfile for each architecture that this machine can run.
+// Builds Flotilla's image from deploy/Dockerfile, for each architecture that this host can run.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ROOT, run } from "../prepare.mjs";
+import { messageOf, run } from "../lib/command.ts";
+import { readText } from "../lib/repository.ts";
 
-const PLATFORMS = ["amd64", "arm64"];
-const own = { x64: "amd64" }[process.arch] ?? process.arch;
+const ARCHITECTURES = ["amd64", "arm64"];
+const HOST_ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
 
-const buildx = (...args) => spawnSync("docker", ["buildx", ...args], { encoding: "utf8" });
+const buildx = (...args: string[]) => spawnSync("docker", ["buildx", ...args], { encoding: "utf8" });
 
-/** Returns whether Docker can run programs of this architecture during a build. */
-function canBuild(architecture) {
-  if (architecture === own) return true;
+/** Returns whether Docker can run binaries of this architecture during a build. */
+function canBuild(architecture: string): boolean {
+  if (architecture === HOST_ARCHITECTURE) return true;
   const { status, stdout } = buildx("inspect", "--bootstrap");
   return status === 0 && stdout.includes(`linux/${architecture}`);
 }
 
-/** Returns the architectures that can be built here, and those that can't. */
-export function imagePlan() {
-  if (spawnSync("docker", ["version"]).status !== 0) return { possible: [], impossible: PLATFORMS, why: "no Docker engine answers" };
-  const possible = PLATFORMS.filter(canBuild);
-  const impossible = PLATFORMS.filter((architecture) => !possible.includes(architecture));
+/** Returns the architectures that this host can build, those that it can't, and why not. */
+export function imagePlan(): { supported: string[]; unsupported: string[]; reason: string } {
+  if (spawnSync("docker", ["version"]).status !== 0) {
+    return { supported: [], unsupported: ARCHITECTURES, reason: "no Docker engine is reachable" };
+  }
+  const supported = ARCHITECTURES.filter(canBuild);
   return {
-    possible,
-    impossible,
-    why: "it needs `docker buildx` and an emulator, which `docker run --privileged tonistiigi/binfmt --install all` adds",
+    supported,
+    unsupported: ARCHITECTURES.filter((architecture) => !supported.includes(architecture)),
+    reason: "it needs `docker buildx` and an emulator, which `docker run --privileged tonistiigi/binfmt --install all` adds",
   };
 }
 
-/** Returns the name of the image for one architecture. @param name the one for all */
-export const nameFor = (name, architecture) => `${name}-${architecture}`;
+/** Returns the tag of one architecture's image, given the tag of the multi-architecture image. */
+export const tagFor = (name: string, architecture: string): string => `${name}-${architecture}`;
 
 /**
- * Returns the Dockerfile in which this machine's own processor runs the stages that make the same files for every architecture. An
- * emulator would need several times as long for them. Docker's old builder doesn't know the variable.
+ * Makes the architecture-independent stages of the Dockerfile run natively, which is several times as fast as emulation. The Dockerfile
+ * can't say this itself, because Docker's legacy builder doesn't define BUILDPLATFORM.
  */
-export const crossBuilt = (dockerfile) =>
+export const withNativeStages = (dockerfile: string): string =>
   dockerfile.replace(/^FROM (?=\$\{NODE_IMAGE\} AS (?:manifests|bundles)$)/gm, "FROM --platform=$BUILDPLATFORM ");
 
 /**
  * Builds the image for one architecture.
- * @param options further ones of `docker build`
+ * @param flags additional flags of `docker build`
  * @throws Error if the build fails
  */
-export function buildImage(architecture, image, options = []) {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-image-"));
+export function buildImage(architecture: string, image: string, flags: string[] = []): void {
+  const directory = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   try {
-    const file = join(folder, "Dockerfile");
-    const dockerfile = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
-    writeFileSync(file, buildx("version").status === 0 ? crossBuilt(dockerfile) : dockerfile);
-    const args = ["build", `--platform=linux/${architecture}`, "--tag", image, "--file", file, ...options, "."];
-    // With an attestation, an image would be a list already, and couldn't become a part of the one that `publishing` makes.
+    const file = join(directory, "Dockerfile");
+    const dockerfile = readText("deploy/Dockerfile");
+    writeFileSync(file, buildx("version").status === 0 ? withNativeStages(dockerfile) : dockerfile);
+    const args = ["build", `--platform=linux/${architecture}`, "--tag", image, "--file", file, ...flags, "."];
+    // With an attestation, the image would itself be a manifest list, and couldn't be part of the one that `publishCommands` creates.
     run("docker", args, { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
-/** Returns the commands that publish images of several architectures under one name. Each is a list of words. */
-export const publishing = (name, images) => [
-  ...images.map((image) => ["docker", "push", image]),
-  ["docker", "buildx", "imagetools", "create", "--tag", name, ...images],
+/** Returns the arguments of the `docker` commands that publish the images of several architectures under one name. */
+export const publishCommands = (name: string, images: string[]): string[][] => [
+  ...images.map((image) => ["push", image]),
+  ["buildx", "imagetools", "create", "--tag", name, ...images],
 ];
 
 /**
- * Builds the image of a release for these architectures, and writes each into a file that `docker load` reads.
- * @returns the architectures whose images can be published
+ * Builds a release's image for each architecture, and saves it as a file for `docker load`.
+ * @returns the tags of the images that can be published
  */
-export function buildImages(name, architectures, folder) {
-  return architectures.filter((architecture) => {
-    const image = nameFor(name, architecture);
-    const isFromDockerfile = tryToBuild(architecture, image);
-    if (!isFromDockerfile && architecture !== own) {
-      console.log(`There is no image for ${architecture}, since the Dockerfile has failed.`);
-      return false;
-    }
-    if (!isFromDockerfile) {
-      console.log("The image is made from this machine's own programs, since the Dockerfile has failed. Try it, but don't publish it.");
+export function saveImages(name: string, architectures: string[], directory: string): string[] {
+  const publishable: string[] = [];
+  for (const architecture of architectures) {
+    const image = tagFor(name, architecture);
+    try {
+      buildImage(architecture, image);
+      publishable.push(image);
+    } catch (error) {
+      console.log(messageOf(error));
+      if (architecture !== HOST_ARCHITECTURE) {
+        console.log(`There is no image for ${architecture}, because the Dockerfile failed to build.`);
+        continue;
+      }
+      console.log("The Dockerfile failed to build, so the image is assembled from this host's binaries. Test it, but don't publish it.");
       run("sh", ["deploy/build-image.sh", image]);
     }
-    run("sh", ["-c", 'docker save "$1" | gzip >"$2"', "save", image, join(folder, `${image.replace(/[/:]/g, "-")}.tar.gz`)]);
-    return isFromDockerfile;
-  });
-}
-
-function tryToBuild(architecture, image) {
-  try {
-    buildImage(architecture, image);
-    return true;
-  } catch (error) {
-    console.log(error.message);
-    return false;
+    run("sh", ["-c", 'docker save "$1" | gzip >"$2"', "save", image, join(directory, `${image.replace(/[/:]/g, "-")}.tar.gz`)]);
   }
+  return publishable;
 }

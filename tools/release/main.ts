@@ -1,95 +1,120 @@
-// `npm run release -- 0.2.0` makes a release: it checks everything first, sets the version, and builds the packages and images with their
-// checksums and a tag. It publishes nothing, but prints the commands for it. `--dry-run` only checks, and says what would happen.
+// `npm run release` creates a release: it runs all checks, sets the version, builds the packages and images with their checksums, and tags
+// the commit. It publishes nothing, but prints the commands that do. See docs/releasing.md.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { NODE, ROOT, run } from "./prepare.mjs";
-import { released } from "./release/changelog.mjs";
-import { writeChart } from "./release/chart.mjs";
-import { CHECKS } from "./release/checks.mjs";
-import { releasedCompose } from "./release/compose-file.mjs";
-import { git } from "./release/git.mjs";
-import { buildImages, imagePlan, nameFor, publishing } from "./release/images.mjs";
-import { setVersion } from "./release/versions.mjs";
+import { exitWithUsage, messageOf, run } from "../lib/command.ts";
+import { git, ROOT, readText } from "../lib/repository.ts";
+import { markReleased } from "./changelog.ts";
+import { writeChart } from "./chart.ts";
+import { PRECONDITIONS } from "./checks.ts";
+import { releaseComposeFile } from "./compose-file.ts";
+import { buildImage, imagePlan, publishCommands, saveImages, tagFor } from "./images.ts";
+import { setVersion } from "./versions.ts";
 
-const {
-  values: { "dry-run": isDry },
-  positionals: [version],
-} = parseArgs({ options: { "dry-run": { type: "boolean" } }, allowPositionals: true });
-if (!/^\d+\.\d+\.\d+(-[0-9a-z.]+)?$/.test(version ?? "")) {
-  console.error("name the version: npm run release -- 0.2.0 [--dry-run]");
-  process.exit(2);
+const USAGE = `Usage:
+  npm run release -- VERSION [--dry-run]                create a release, such as 0.2.0. --dry-run only runs the checks
+  npm run release -- image NAME [--push] [-- FLAG...]   only build the multi-architecture image. FLAGs are passed to docker build`;
+
+/** Records the Git tree that has passed all tests, so that retrying a failed release doesn't repeat them. */
+const TESTED_STAMP = join(ROOT, "node_modules/.cache/release-tested");
+
+const [command, ...commandArgs] = process.argv.slice(2);
+try {
+  if (command === "image") releaseImage(commandArgs);
+  else release(process.argv.slice(2));
+} catch (error) {
+  console.error(messageOf(error));
+  process.exitCode = 1;
 }
 
-let isReady = true;
-for (const { name, problem } of CHECKS) {
-  const wrong = problem(version);
-  console.log(wrong ? `✗ ${name}: ${wrong}` : `✓ ${name}`);
-  if (wrong) isReady = false;
+/** Builds the image for amd64 and arm64. With --push, it publishes both under one name. */
+function releaseImage(args: string[]): void {
+  const end = args.includes("--") ? args.indexOf("--") : args.length;
+  const { values, positionals } = parseArgs({ args: args.slice(0, end), options: { push: { type: "boolean" } }, allowPositionals: true });
+  const [name] = positionals;
+  if (!name || positionals.length > 1) exitWithUsage(USAGE);
+  const { supported, unsupported, reason } = imagePlan();
+  if (unsupported.length > 0) throw new Error(`cannot build the image for ${unsupported.join(" and ")}: ${reason}`);
+
+  for (const architecture of supported) buildImage(architecture, tagFor(name, architecture), args.slice(end + 1));
+  const images = supported.map((architecture) => tagFor(name, architecture));
+  if (values.push) for (const dockerArgs of publishCommands(name, images)) run("docker", dockerArgs);
+  console.log(values.push ? `Published ${name} for ${supported.join(" and ")}.` : `Built ${images.join(", ")}`);
 }
-const images = imagePlan();
-if (images.impossible.length > 0) console.log(`! no image for ${images.impossible.join(" and ")}: ${images.why}`);
 
-/** Remembers which sources have passed all tests, so that a release that failed afterwards needn't wait for them again. */
-const stamp = join(ROOT, "node_modules/.cache/release-tested");
-const tree = git("rev-parse", "HEAD^{tree}");
-const isTested = existsSync(stamp) && readFileSync(stamp, "utf8") === tree;
-const folder = join(ROOT, "releases", version);
-const image = `flotilla/machine:${version}`;
+function release(args: string[]): void {
+  const { values, positionals } = parseArgs({ args, options: { "dry-run": { type: "boolean" } }, allowPositionals: true });
+  const [version = ""] = positionals;
+  if (!/^\d+\.\d+\.\d+(-[0-9a-z.]+)?$/.test(version)) exitWithUsage(USAGE);
 
-if (isDry) {
+  let isReady = true;
+  for (const { name, check } of PRECONDITIONS) {
+    const problem = check(version);
+    console.log(problem ? `✗ ${name}: ${problem}` : `✓ ${name}`);
+    if (problem) isReady = false;
+  }
+  const { supported, unsupported, reason } = imagePlan();
+  if (unsupported.length > 0) console.log(`! no image for ${unsupported.join(" and ")}: ${reason}`);
+  const tree = git("rev-parse", "HEAD^{tree}");
+  const isTested = existsSync(TESTED_STAMP) && readFileSync(TESTED_STAMP, "utf8") === tree;
+
+  if (values["dry-run"]) printPlan(version, supported, isTested);
+  if (!isReady) throw new Error("\nThe release can't be created yet. First fix what is marked with ✗.");
+  if (values["dry-run"]) return;
+
+  if (!isTested) {
+    run("npm", ["test"]);
+    run("npm", ["test", "--", "--suite", "packages"]);
+    mkdirSync(dirname(TESTED_STAMP), { recursive: true });
+    writeFileSync(TESTED_STAMP, tree);
+  }
+  const previousCommit = git("rev-parse", "HEAD");
+  try {
+    createRelease(version, supported);
+  } catch (error) {
+    // The working tree was clean, so nothing else is lost.
+    git("reset", "--hard", previousCommit);
+    throw new Error(`${messageOf(error)}\nNothing was released, and the version is unchanged.`, { cause: error });
+  }
+}
+
+function printPlan(version: string, architectures: string[], isTested: boolean): void {
+  const images = architectures.length > 0 ? `the image for ${architectures.join(" and ")}, ` : "";
   console.log(`
 A release would
-- ${isTested ? "not repeat the tests, which these sources have passed" : "run all tests: npm test, npm test -- --suite packages"}
-- set the version ${version} everywhere, date the changes in CHANGELOG.md, and commit both
-- write the packages, docker-compose.yml, the Helm chart, ${images.possible.length > 0 ? `the image for ${images.possible.join(" and ")}, ` : ""}and SHA256SUMS into releases/${version}
-- make the tag v${version}
-- print the commands that publish it${isReady ? "" : "\n\nIt can't be made yet. First mend what is marked with ✗."}`);
-  process.exit(isReady ? 0 : 1);
-}
-if (!isReady) process.exit(1);
-
-if (!isTested) {
-  run("npm", ["test"]);
-  run("npm", ["test", "--", "--suite", "packages"]);
-  mkdirSync(join(ROOT, "node_modules/.cache"), { recursive: true });
-  writeFileSync(stamp, tree);
+- ${isTested ? "skip the tests, which this tree has already passed" : "run all tests: npm test, npm test -- --suite packages"}
+- set the version to ${version} everywhere, date the changes in CHANGELOG.md, and commit both
+- write the packages, docker-compose.yml, the Helm chart, ${images}and SHA256SUMS to releases/${version}
+- create the tag v${version}
+- print the commands that publish it`);
 }
 
-const before = git("rev-parse", "HEAD");
-try {
+function createRelease(version: string, architectures: string[]): void {
+  const directory = join(ROOT, "releases", version);
+  const image = `flotilla/machine:${version}`;
   setVersion(version);
-  const changelog = join(ROOT, "CHANGELOG.md");
-  writeFileSync(changelog, released(readFileSync(changelog, "utf8"), version, new Date().toISOString().slice(0, 10)));
-  // The programs name the commit from which they were built, so it must exist first.
+  writeFileSync(join(ROOT, "CHANGELOG.md"), markReleased(readText("CHANGELOG.md"), version, new Date().toISOString().slice(0, 10)));
+  // The bundles embed the commit that they were built from, so it must exist first.
   git("commit", "--all", "--message", `Release ${version}`);
-  rmSync(folder, { recursive: true, force: true });
-  run(NODE, ["tools/package.mjs", "--to", folder]);
-  const compose = readFileSync(join(ROOT, "docker-compose.yml"), "utf8");
-  writeFileSync(join(folder, "docker-compose.yml"), releasedCompose(compose, image));
-  writeChart(version, folder);
-  const names = buildImages(image, images.possible, folder).map((architecture) => nameFor(image, architecture));
-  const files = readdirSync(folder).sort();
-  const sumOf = (file) =>
+  rmSync(directory, { recursive: true, force: true });
+  run(process.execPath, ["tools/build/main.ts", "packages", "--to", directory]);
+  writeFileSync(join(directory, "docker-compose.yml"), releaseComposeFile(readText("docker-compose.yml"), image));
+  writeChart(version, directory);
+  const images = saveImages(image, architectures, directory);
+  const files = readdirSync(directory).sort();
+  const checksum = (file: string) =>
     createHash("sha256")
-      .update(readFileSync(join(folder, file)))
+      .update(readFileSync(join(directory, file)))
       .digest("hex");
-  writeFileSync(join(folder, "SHA256SUMS"), files.map((file) => `${sumOf(file)}  ${file}\n`).join(""));
+  writeFileSync(join(directory, "SHA256SUMS"), files.map((file) => `${checksum(file)}  ${file}\n`).join(""));
   git("tag", "--annotate", `v${version}`, "--message", `Flotilla ${version}`);
-  explainPublishing(names, files);
-} catch (error) {
-  // The work tree had no changes, so nothing else is lost.
-  git("reset", "--hard", before);
-  console.error(`${error.message}\nNothing was released. The version is as before.`);
-  process.exit(1);
-}
 
-function explainPublishing(names, files) {
   const commands = [
     `git push origin main v${version}`,
     ...files.filter((file) => file.endsWith(".tgz")).map((file) => `npm publish releases/${version}/${file}`),
-    ...(names.length > 0 ? publishing(image, names).map((words) => words.join(" ")) : []),
+    ...(images.length > 0 ? publishCommands(image, images).map((dockerArgs) => `docker ${dockerArgs.join(" ")}`) : []),
   ];
   console.log(`\nreleases/${version} has ${files.length} files and their checksums. These commands publish them (docs/releasing.md):\n`);
   console.log(commands.join("\n"));

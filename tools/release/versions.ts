@@ -1,50 +1,46 @@
-// All places that contain Flotilla's version. They change together.
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+// Reads and sets Flotilla's version in all files that contain it.
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../prepare.mjs";
-import { workspaces } from "../workspaces.mjs";
+import { glob, ROOT, readText, workspaces } from "../lib/repository.ts";
 
-const PROGRAM = "packages/base/src/version.ts";
-const LOCK = "package-lock.json";
+const LOCK_FILE = "package-lock.json";
 
-const filesBelow = (folder, isWanted) =>
-  readdirSync(join(ROOT, folder))
-    .map((name) => `${folder}/${name}`)
-    .filter(isWanted);
+interface LockFile {
+  version: string;
+  packages: Record<string, { version?: string }>;
+}
 
-/** Each place with a pattern whose first group stands before the version. */
-function places() {
+/** Returns each file, with a pattern that matches the version in it. */
+function versionedFiles(): { path: string; pattern: RegExp }[] {
   const manifests = ["package.json", "tests/package.json", ...workspaces().map(({ directory }) => `${directory}/package.json`)];
   return [
-    ...manifests.map((path) => ({ path, pattern: /^( {2}"version": ")([^"]+)/gm })),
-    { path: PROGRAM, pattern: /(FLOTILLA_VERSION = ")([^"]+)/g },
-    { path: "deploy/helm/flotilla/Chart.yaml", pattern: /^(version: )(\S+)/gm },
-    { path: "deploy/kubernetes.yaml", pattern: /(helm\.sh\/chart: flotilla-)(\S+)/g },
-    // The answers of kubectl contain it, too.
-    ...filesBelow("tests/e2e/cluster/sessions", (path) => path.endsWith(".txt")).map((path) => ({
-      path,
-      pattern: /(\+flotilla\.)(\d+\.\d+\.\d+)/g,
-    })),
+    ...manifests.map((path) => ({ path, pattern: /(?<=^ {2}"version": ")[^"]+/gm })),
+    { path: "packages/base/src/version.ts", pattern: /(?<=FLOTILLA_VERSION = ")[^"]+/g },
+    { path: "deploy/helm/flotilla/Chart.yaml", pattern: /(?<=^version: )\S+/gm },
+    { path: "deploy/kubernetes.yaml", pattern: /(?<=helm\.sh\/chart: flotilla-)\S+/g },
+    // The golden files with kubectl's output.
+    ...glob("tests/e2e/cluster/sessions/*.txt").map((path) => ({ path, pattern: /(?<=\+flotilla\.)\d+\.\d+\.\d+/g })),
   ];
 }
 
-/** Returns every version that is found, each with one of its places. */
-export function versionsFound() {
-  const found = new Map();
-  for (const { path, pattern } of places())
-    for (const [, , version] of readFileSync(join(ROOT, path), "utf8").matchAll(pattern)) if (!found.has(version)) found.set(version, path);
-  return found;
+/** Maps each version that occurs to the first file that has it. */
+export function currentVersions(): Map<string, string> {
+  const versions = new Map<string, string>();
+  for (const { path, pattern } of versionedFiles()) {
+    for (const version of readText(path).match(pattern) ?? []) if (!versions.has(version)) versions.set(version, path);
+  }
+  return versions;
 }
 
-export function setVersion(version) {
-  for (const { path, pattern } of places()) {
-    const text = readFileSync(join(ROOT, path), "utf8");
-    const changed = text.replace(pattern, `$1${version}`);
-    if (changed !== text) writeFileSync(join(ROOT, path), changed);
+export function setVersion(version: string): void {
+  for (const { path, pattern } of versionedFiles()) {
+    const text = readText(path);
+    const updated = text.replace(pattern, version);
+    if (updated !== text) writeFileSync(join(ROOT, path), updated);
   }
-  const lock = JSON.parse(readFileSync(join(ROOT, LOCK), "utf8"));
+  const lock: LockFile = JSON.parse(readText(LOCK_FILE));
   lock.version = version;
-  // The packages of this repository are those outside of node_modules.
+  // The workspaces are the entries outside of node_modules.
   for (const [path, entry] of Object.entries(lock.packages)) if (!path.includes("node_modules/") && entry.version) entry.version = version;
-  writeFileSync(join(ROOT, LOCK), `${JSON.stringify(lock, undefined, 2)}\n`);
+  writeFileSync(join(ROOT, LOCK_FILE), `${JSON.stringify(lock, undefined, 2)}\n`);
 }

@@ -1,43 +1,49 @@
-// Finds the tests that the latest changes concern.
-import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path/posix";
-import { ROOT } from "./prepare.mjs";
-import { workspaces } from "./workspaces.mjs";
+// Finds the tests that the changes on this branch affect.
+import { existsSync } from "node:fs";
+import { dirname, join, relative } from "node:path/posix";
+import { fileURLToPath } from "node:url";
+import { git, ROOT, readText, workspaces } from "../lib/repository.ts";
 
-const DIRECTORIES = new Map(workspaces().map(({ directory, manifest }) => [manifest.name, directory]));
-const workspaceOf = (path) => [...DIRECTORIES.values()].find((directory) => path.startsWith(`${directory}/`));
-const git = (...args) => execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).split("\n").filter(Boolean);
-
-/** Returns the files that differ from where this branch has left `main`, whether they are committed or not. */
-function changedFiles() {
-  const [base] = git("merge-base", "HEAD", "main");
-  return [...git("diff", "--name-only", base), ...git("ls-files", "--others", "--exclude-standard")];
+/** Returns the files that differ from the merge base with `main`, whether they are committed or not. */
+function changedFiles(): string[] {
+  const base = git("merge-base", "HEAD", "main");
+  return [git("diff", "--name-only", base), git("ls-files", "--others", "--exclude-standard")].join("\n").split("\n").filter(Boolean);
 }
 
-/** Returns the sources that a source imports. Types are left out, since they don't exist any more when a test runs. */
-function importsOf(path) {
-  const text = readFileSync(join(ROOT, path), "utf8").replace(/^(import|export) type [^;]*;/gm, "");
-  return [...text.matchAll(/(?:from|import)\s*\(?\s*["']([^"']+)["']/g)].flatMap(([, specifier]) => {
-    const [, name, file = "index.ts"] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(specifier) ?? [];
-    const paths = name ? [`${DIRECTORIES.get(name)}/src/${file}`] : specifier.startsWith(".") ? [join(dirname(path), specifier)] : [];
-    return paths.filter((found) => /\.(ts|tsx|mjs)$/.test(found) && existsSync(join(ROOT, found)));
-  });
+/** Resolves an import of a file in this repository to its path relative to the root. */
+function resolveImport(importer: string, specifier: string): string | undefined {
+  if (specifier.startsWith(".")) return join(dirname(importer), specifier);
+  if (!specifier.startsWith("@flotilla/")) return undefined;
+  try {
+    return relative(ROOT, fileURLToPath(import.meta.resolve(specifier)));
+  } catch {
+    return undefined; // a string that only looks like an import, or a broken import, which the type check reports
+  }
 }
 
-/** Returns all tests of the rooms that have changed, and the tests of other rooms that import a changed source. */
-export function changedTests(tests) {
-  const changed = new Set(changedFiles());
-  const changedWorkspaces = new Set([...changed].flatMap((path) => workspaceOf(path) ?? []));
-  const importers = new Map();
-  const seen = new Set(tests);
-  for (const path of seen) {
+/** Returns the files that a file imports. Type-only imports are ignored, because they don't exist at run time. */
+function importsOf(path: string): string[] {
+  const text = readText(path).replace(/^(import|export) type [^;]*;/gm, "");
+  return (text.match(/(?<=(?:from|import)\s*\(?\s*["'])[^"']+(?=["'])/g) ?? [])
+    .flatMap((specifier) => resolveImport(path, specifier) ?? [])
+    .filter((imported) => /\.(ts|tsx|mjs)$/.test(imported) && existsSync(join(ROOT, imported)));
+}
+
+/** Returns all tests of the changed workspaces, and the other tests that import a changed file, directly or indirectly. */
+export function changedTests(tests: string[]): string[] {
+  const changed = changedFiles();
+  const changedWorkspaces = workspaces()
+    .map(({ directory }) => `${directory}/`)
+    .filter((prefix) => changed.some((path) => path.startsWith(prefix)));
+  const importers = new Map<string, string[]>();
+  const visited = new Set(tests);
+  for (const path of visited) {
     for (const imported of importsOf(path)) {
-      seen.add(imported);
+      visited.add(imported);
       importers.set(imported, [...(importers.get(imported) ?? []), path]);
     }
   }
-  const concerned = new Set(changed);
-  for (const path of concerned) for (const importer of importers.get(path) ?? []) concerned.add(importer);
-  return tests.filter((path) => changedWorkspaces.has(workspaceOf(path)) || concerned.has(path));
+  const affected = new Set(changed);
+  for (const path of affected) for (const importer of importers.get(path) ?? []) affected.add(importer);
+  return tests.filter((path) => affected.has(path) || changedWorkspaces.some((prefix) => path.startsWith(prefix)));
 }

@@ -1,6 +1,16 @@
-// Usage: npm run compare -- [WORD …]. Runs the scenarios of tests/upstream/differential with upstream's controllers and with ours, and
-// prints the differences.
-import { npmInstall, runDefault } from "./prepare.mjs";
+// `npm run compare` runs the differential tests, which compare Flotilla's components with upstream's binaries.
+import { exitWithUsage, flushAndExit, runMain } from "../lib/command.ts";
 
-npmInstall((text) => console.error(text));
-process.exit(runDefault("tests/upstream/differential/main.ts", process.argv.slice(2)));
+const USAGE = `Usage:
+  npm run compare -- api [FLAG...] [DIRECTORY...]    fuzz the API server against kube-apiserver
+  npm run compare -- controllers [WORD...]           run scenarios on both controller managers and schedulers
+  npm run compare -- kubelets [WORD...]              run pods on both kubelets
+
+Each has --help.`;
+const DIFFERENTIAL = "tests/upstream/differential/main.ts";
+
+const [target, ...args] = process.argv.slice(2);
+if (target === "api") flushAndExit(await runMain("tests/upstream/api-fuzzer/main.ts", args));
+else if (target === "controllers") flushAndExit(await runMain(DIFFERENTIAL, args));
+else if (target === "kubelets") flushAndExit(await runMain(DIFFERENTIAL, ["--kubelets", ...args]));
+else exitWithUsage(USAGE);

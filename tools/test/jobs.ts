@@ -1,13 +1,12 @@
-// Decides which test files run in one process, and what each process needs. A process loads the sources that its tests need, which takes
-// longer than most tests, so short tests share one.
+// Decides which test files share a process. Loading the modules that a test imports takes longer than most tests, so quick tests share one.
 import { availableParallelism } from "node:os";
-import { PER_PROCESSOR } from "./run-jobs.mjs";
-import { SUITES } from "./test-suites.mjs";
+import { type Job, MAX_PROCESSES_PER_CPU } from "./scheduler.ts";
+import { SUITES } from "./suites.ts";
 
-/** Tests in these folders start programs or simulate clusters. */
-const LONG_FOLDER = /\/(integration|simulation|leaks)(?=\/)/;
-/** These files start browsers, many containers, many programs or many simulated clusters. */
-const LONG_FILES = [
+/** Tests in these directories start processes or simulate clusters. */
+const SLOW_DIRECTORY = /\/(integration|simulation|leaks)(?=\/)/;
+/** These files start browsers, many containers, many processes or many simulated clusters. */
+const SLOW_FILES = [
   "learn/playground/src/labs/labs.test.ts",
   "learn/playground/src/site.test.ts",
   "learn/dashboard/src/page.test.ts",
@@ -19,54 +18,55 @@ const LONG_FILES = [
   "services/container-runtime/src/process/pods.test.ts",
   "services/etcd/src/integration/etcdctl.test.ts",
 ];
-const isLong = (file) => LONG_FOLDER.test(file) || LONG_FILES.includes(file);
-/** These tests start servers, which is why they take long. */
+const isSlow = (file: string) => SLOW_DIRECTORY.test(file) || SLOW_FILES.includes(file);
+/** These tests start servers. */
 const INTEGRATION = /\/integration\//;
-/** These tests only compute, with a time of their own. So they may wait for a processor as long as necessary. */
-const COMPUTES = /\/simulation\//;
-/** So many short files share a process at most. With more, the last process would run alone for long. */
-const TOGETHER = 60;
-/** A run with more short files than this tests several rooms. It puts neighbouring files into one process, since they load the same sources. */
-const ROOM_FILES_MAX = 200;
-/** So many files of a folder `integration` share a process. They mostly wait, but with more, the last process would run alone for long. */
-const INTEGRATION_TOGETHER = 4;
+/** These tests run in virtual time, so they can wait for a CPU as long as necessary. */
+const SIMULATION = /\/simulation\//;
+/** With more quick files per process, the last process would run alone for a long time. */
+const MAX_QUICK_FILES_PER_PROCESS = 60;
+/** Integration tests mostly wait, so a few can share a process. */
+const INTEGRATION_FILES_PER_PROCESS = 4;
+/** A run with more quick files than this covers several workspaces. Adjacent files then share a process, since they load the same modules. */
+const MAX_FILES_PER_WORKSPACE = 200;
 
 /**
- * Leaves out the tests that take long, unless one of the paths leads to them alone.
- * @returns the other test files, and the folders and files that were left out
+ * Removes the slow tests, except those that one of the paths selects specifically.
+ * @returns the remaining files, and the directories and files that were skipped
  */
-export function quickOnly(files, paths) {
-  const isNamed = (file) => paths.some((path) => file === path || (file.startsWith(path) && LONG_FOLDER.test(`${path}/`)));
-  const long = files.filter((file) => isLong(file) && !isNamed(file));
-  const place = (file) => {
-    const folder = LONG_FOLDER.exec(file);
-    return folder ? file.slice(0, folder.index + folder[0].length) : file;
+export function withoutSlowTests(files: string[], paths: string[]): { quick: string[]; skipped: string[] } {
+  const isSelected = (file: string) => paths.some((path) => file === path || (file.startsWith(path) && SLOW_DIRECTORY.test(`${path}/`)));
+  const slow = files.filter((file) => isSlow(file) && !isSelected(file));
+  const selectingPath = (file: string) => {
+    const match = SLOW_DIRECTORY.exec(file);
+    return match ? file.slice(0, match.index + match[0].length) : file;
   };
-  return { quick: files.filter((file) => !long.includes(file)), left: [...new Set(long.map(place))] };
+  return { quick: files.filter((file) => !slow.includes(file)), skipped: [...new Set(slow.map(selectingPath))] };
 }
 
 /** Distributes test files over processes. Returns the files of each process, in the order in which the processes should start. */
-function processesOf(files) {
-  const shares = (file) => INTEGRATION.test(file) && !LONG_FILES.includes(file);
-  // Those that take longest begin first.
-  const alone = files.filter((file) => isLong(file) && !shares(file)).map((file) => [file]);
-  const short = files.filter((file) => !isLong(file)).sort();
-  const atOnce = availableParallelism() * PER_PROCESSOR;
-  const together = Math.min(TOGETHER, Math.ceil(short.length / atOnce));
-  // The tests of a single room are few, and should keep all processors busy, too.
-  const groups = short.length > ROOM_FILES_MAX ? inGroups(short, together) : inTurn(short, atOnce);
-  return [...alone, ...inGroups(files.filter(shares).sort(), INTEGRATION_TOGETHER), ...groups];
+function groupFiles(files: string[]): string[][] {
+  const isIntegration = (file: string) => INTEGRATION.test(file) && !SLOW_FILES.includes(file);
+  // The slowest start first.
+  const isolated = files.filter((file) => isSlow(file) && !isIntegration(file)).map((file) => [file]);
+  const quick = files.filter((file) => !isSlow(file)).sort();
+  const parallelism = availableParallelism() * MAX_PROCESSES_PER_CPU;
+  const chunkSize = Math.min(MAX_QUICK_FILES_PER_PROCESS, Math.ceil(quick.length / parallelism));
+  // The few tests of a single workspace should also keep all CPUs busy.
+  const groups = quick.length > MAX_FILES_PER_WORKSPACE ? chunks(quick, chunkSize) : roundRobin(quick, parallelism);
+  return [...isolated, ...chunks(files.filter(isIntegration).sort(), INTEGRATION_FILES_PER_PROCESS), ...groups];
 }
 
-/** Divides a list among so many groups at most, in turn. Neighbouring files often take similarly long, and this separates them. */
-const inTurn = (list, count) => list.slice(0, count).map((_, first) => list.filter((_, at) => at % count === first));
+/** Deals a list into at most `count` groups. Adjacent files often take similarly long, and this separates them. */
+const roundRobin = (list: string[], count: number) => list.slice(0, count).map((_, first) => list.filter((_, i) => i % count === first));
 
-/** Divides a list into groups of this size. The last one may be smaller. */
-const inGroups = (list, size) => Array.from({ length: Math.ceil(list.length / size) }, (_, at) => list.slice(at * size, (at + 1) * size));
+/** Splits a list into groups of this size. The last one may be smaller. */
+const chunks = (list: string[], size: number) =>
+  Array.from({ length: Math.ceil(list.length / size) }, (_, i) => list.slice(i * size, (i + 1) * size));
 
-/** A test file of this kind may take so long. Simulations may have to wait for a processor for long. */
-const LIMITS_S = { tests: 1200, clusters: 1800, simulations: 3600 };
-/** These have the largest clusters. They take longest, so they begin first. */
+/** The timeout of each test file. Simulations may have to wait for a CPU for a long time. */
+const TIMEOUTS_S = { default: 1200, e2e: 1800, simulation: 3600 };
+/** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
   "tests/e2e/cluster/transcripts.test.ts",
@@ -75,17 +75,14 @@ const LARGE = [
 /** These start no cluster, so they needn't wait until no other cluster runs. */
 const NO_CLUSTER = /^tests\/(e2e\/cluster\/store-|(e2e\/browsers|packaging\/(image|packages))\/smoke)/;
 
-/**
- * Returns the processes for test files, see `runJobs`, in the order in which they should start.
- * @param stage is noted in each job
- */
-export function jobsOf(stage, files) {
+/** Returns the jobs for the test files of a stage, in the order in which they should start. */
+export function jobsOf(stage: string, files: string[]): Job[] {
   if (stage === "e2e" || stage in SUITES) {
     const sorted = [...LARGE.filter((file) => files.includes(file)), ...files.filter((file) => !LARGE.includes(file))];
-    return sorted.map((file) => ({ stage, files: [file], limit_s: LIMITS_S.clusters, hasCluster: !NO_CLUSTER.test(file) }));
+    return sorted.map((file) => ({ stage, files: [file], timeout_s: TIMEOUTS_S.e2e, kind: NO_CLUSTER.test(file) ? "default" : "cluster" }));
   }
-  return processesOf(files).map((some) => {
-    const computes = some.every((file) => COMPUTES.test(file));
-    return { stage, files: some, limit_s: computes ? LIMITS_S.simulations : LIMITS_S.tests, computes };
+  return groupFiles(files).map((group) => {
+    const kind = group.every((file) => SIMULATION.test(file)) ? "simulation" : "default";
+    return { stage, files: group, timeout_s: TIMEOUTS_S[kind], kind };
   });
 }

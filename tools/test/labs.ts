@@ -1,28 +1,34 @@
-// Usage: npm run labs [-- LAB …]. Starts a cluster, plays the solutions of all labs or of those named, and removes the cluster.
-// With --in-browser, it is the cluster of a browser's tab, in a process of its own, or in a real browser with --chromium or --firefox.
-// With --in-docker, it is a cluster in a container.
+// `npm test -- --labs [LAB...]` creates a cluster, runs the solutions of all labs or of the given ones, and deletes the cluster.
+// --in-browser uses the playground's cluster, in Node.js or, with --chromium or --firefox, in a real browser.
+// --in-docker uses a cluster in a container.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NODE, npmInstall, ROOT, run, systemPackages } from "./prepare.mjs";
+import { buildComponents, type Log } from "../lib/command.ts";
+import { installClusterTools } from "../lib/host.ts";
+import { ROOT } from "../lib/repository.ts";
 
-const say = (text) => console.log(`\n=== ${text}`);
-npmInstall(say);
-const ELSEWHERE = { "--in-browser": "learn/playground/src/testing/play-labs.ts", "--in-docker": "tests/e2e/compose/play-labs.ts" };
-const program = ELSEWHERE[process.argv[2]];
-if (program) process.exit(spawnSync(NODE, [program, ...process.argv.slice(3)], { stdio: "inherit", cwd: ROOT }).status ?? 1);
-systemPackages(say);
-run(NODE, ["tools/build.mjs"]);
+const RUNNERS: Record<string, string> = {
+  "--in-browser": "learn/playground/src/testing/play-labs.ts",
+  "--in-docker": "tests/e2e/compose/play-labs.ts",
+};
 
-const home = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
-const env = { ...process.env, FLOTILLA_HOME: home, KUBECONFIG: join(home, "kubeconfig") };
-const flotilla = (...args) => spawnSync(join(ROOT, "flotilla"), [...args, "--name", "labs"], { stdio: "inherit", env }).status ?? 1;
-let code = 1;
-try {
-  code = flotilla("up", "--workers", "2", "--failover", "fast") || flotilla("lab", "test", ...process.argv.slice(2));
-} finally {
-  flotilla("down");
-  rmSync(home, { recursive: true, force: true });
+/** Returns the exit code. */
+export function testLabs(args: string[], log: Log): number {
+  const runner = RUNNERS[args[0] ?? ""];
+  if (runner) return spawnSync(process.execPath, [runner, ...args.slice(1)], { stdio: "inherit", cwd: ROOT }).status ?? 1;
+  installClusterTools(log);
+  buildComponents();
+
+  const home = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
+  const env = { ...process.env, FLOTILLA_HOME: home, KUBECONFIG: join(home, "kubeconfig") };
+  const flotilla = (...command: string[]) =>
+    spawnSync(join(ROOT, "flotilla"), [...command, "--name", "labs"], { stdio: "inherit", env }).status ?? 1;
+  try {
+    return flotilla("up", "--workers", "2", "--failover", "fast") || flotilla("lab", "test", ...args);
+  } finally {
+    flotilla("down");
+    rmSync(home, { recursive: true, force: true });
+  }
 }
-process.exit(code);

@@ -1,20 +1,20 @@
-// Loads the test files that stand behind "--" on the command line, see run-tests.mjs. Each becomes a group of its own. So hooks outside of
-// all groups, such as `before`, only act on the tests of their file, and any files can share a process.
+// Loads the test files that follow "--" on the command line of run-files.ts. Each becomes a suite, so top-level hooks such as `before`
+// apply only to the tests of their own file, and any files can share a process.
 import { createRequire, flushCompileCache } from "node:module";
 import { resolve } from "node:path";
 import { before, suite } from "node:test";
-import { begins } from "./results.mjs";
+import { recordStart } from "./results.ts";
 
-const behind = (flag) => process.argv.indexOf(flag) + 1;
-/** A file may take so long. Its tests inherit this limit. */
-const timeout = Number(process.argv[behind("--limit")]) * 1000;
-// The runner only knows to which group a test belongs while the group's function runs. An import would end later, so this is `require`.
+const indexAfter = (flag: string) => process.argv.indexOf(flag) + 1;
+/** The timeout of each file, which its tests inherit. */
+const timeout = Number(process.argv[indexAfter("--timeout")]) * 1000;
+// The runner assigns a test to a suite only while the suite's function runs. `import` would finish later, so this uses `require`.
 const load = createRequire(import.meta.url);
-for (const file of process.argv.slice(behind("--"))) {
+for (const file of process.argv.slice(indexAfter("--"))) {
   suite(file, { timeout }, () => {
-    before(() => begins(file));
+    before(() => recordStart(file));
     load(resolve(file));
   });
 }
-// Node would only write what it has compiled when this process ends. Others that start until then need it, too.
+// Node only writes its compile cache on exit, but the test processes that start before then can use it too.
 flushCompileCache();

@@ -1,31 +1,33 @@
-// `npm test`. It installs what the selected tests need, so it also works on a fresh machine. See USAGE.
-import { spawn, spawnSync } from "node:child_process";
+// `npm test`. It installs what the selected tests need, so it also works on a fresh host. See USAGE.
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { changedTests } from "./changed.mjs";
-import { NODE, npmInstall, ROOT } from "./prepare.mjs";
-import { processorTime, summary } from "./results.mjs";
-import { runJobs } from "./run-jobs.mjs";
-import { jobsOf, quickOnly } from "./test-jobs.mjs";
-import { prepareHost } from "./test-needs.mjs";
-import { directoryOf, patternOf, SUITES, smokeTestOf } from "./test-suites.mjs";
-import { workspaces } from "./workspaces.mjs";
+import { exitWithUsage, flushAndExit, type Log, messageOf } from "../lib/command.ts";
+import { glob, ROOT, workspaces } from "../lib/repository.ts";
+import { changedTests } from "./changed.ts";
+import { jobsOf, withoutSlowTests } from "./jobs.ts";
+import { testLabs } from "./labs.ts";
+import { prepareHost } from "./requirements.ts";
+import { cpuBreakdown, type Result, summary } from "./results.ts";
+import { runJobs } from "./scheduler.ts";
+import { directoryOf, SUITES, smokeTestOf } from "./suites.ts";
 
 const TESTS = {
   architecture: ["tests/architecture/*.test.ts"],
   unit: [
     ...workspaces().map(({ directory }) => `${directory}/src/**/*.test.ts`),
     "tests/{perf/{bench,soak/leaks,soak/tab},simulation,support,upstream/{api-fuzzer,conformance,kubectl}}/*.test.ts",
+    "tools/**/*.test.ts",
   ],
   e2e: ["tests/e2e/cluster/*.test.ts", ...Object.keys(SUITES).map(smokeTestOf)],
 };
-/** The programs of the stages without tests. */
-const CHECKS = {
-  types: ["npm", "run", "--silent", "types"],
-  lint: [NODE, "node_modules/@biomejs/biome/bin/biome", "check", "."],
-  build: [NODE, "tools/build.mjs"],
+/** The stages without test files, each with its script and arguments. */
+const CHECKS: Record<string, string[]> = {
+  types: ["tools/check.ts", "types"],
+  lint: ["tools/check.ts", "lint"],
+  build: ["tools/build/main.ts"],
 };
 const STAGES = [...Object.keys(CHECKS), ...Object.keys(TESTS)];
 const USAGE = `Usage:
@@ -34,158 +36,160 @@ const USAGE = `Usage:
   npm test -- --changed           the tests that the changes since main affect
   npm test -- --only STAGE,...    some stages: ${STAGES.join(", ")}
   npm test -- --suite NAME,...    the other tests of these suites, or of all with --suite all
+  npm test -- --labs [--in-docker | --in-browser [--chromium | --firefox]] [LAB...]
+                                  the solutions of all labs, or of these
 
 Suites:
 ${Object.entries(SUITES)
   .map(([name, covers]) => `  ${name.padEnd(12)}${covers}`)
   .join("\n")}`;
-const started = Date.now();
-const say = (text) => console.log(`\n=== ${text}`);
-function stop(why) {
-  console.error(why);
-  process.exit(2);
+
+const log: Log = (line) => console.log(`\n=== ${line}`);
+
+/** What one invocation runs. */
+interface Plan {
+  checks: string[];
+  /** The test files of each stage, in the order in which the stages should start. With --suite, each suite is a stage. */
+  tests: Map<string, string[]>;
 }
 
-const { values: options, positionals: paths } = parseCommandLine();
-if (options.help) {
-  console.log(USAGE);
-  process.exit(0);
-}
-const only = listOf("stage", options.only, STAGES);
-const suites = listOf("suite", options.suite === "all" ? Object.keys(SUITES).join() : options.suite, Object.keys(SUITES));
-const isPart = paths.length > 0 || options.changed === true;
-if (suites && (only || isPart)) stop("--suite can't be combined with --only, --changed or paths");
-
-npmInstall(say);
-/** The test files of each stage. With --suite, each suite is a stage. */
-const files = Object.fromEntries(
-  suites
-    ? suites.map((suite) => [suite, filesOfSuite(suite).filter((file) => file !== smokeTestOf(suite))])
-    : Object.entries(TESTS).map(([stage, patterns]) => [stage, find(patterns)]),
-);
-if (isPart) choose();
-const wanted = suites ? ["build", ...suites] : STAGES.filter(isWanted);
-
-function isWanted(stage) {
-  if (only) return only.includes(stage);
-  if (!isPart) return true;
-  // Clusters run the bundles, which must be as new as the sources.
-  return files[stage === "build" ? "e2e" : stage]?.length > 0;
-}
-
-function parseCommandLine() {
-  const options = { only: { type: "string" }, suite: { type: "string" }, changed: { type: "boolean" }, help: { type: "boolean" } };
+function parseCommandLine(args: string[]) {
   try {
-    return parseArgs({ options, allowPositionals: true });
+    return parseArgs({
+      args,
+      options: { only: { type: "string" }, suite: { type: "string" }, changed: { type: "boolean" } },
+      allowPositionals: true,
+    });
   } catch (error) {
-    return stop(`${error.message}\n\n${USAGE}`);
+    return exitWithUsage(`${messageOf(error)}\n\n${USAGE}`);
   }
 }
 
 /** Splits a comma-separated list, and exits if it has an unknown name. */
-function listOf(kind, text, known) {
-  const names = text?.split(",");
-  const unknown = names?.filter((name) => !known.includes(name)) ?? [];
-  if (unknown.length > 0) stop(`unknown ${kind}: ${unknown.join(", ")}; the ${kind}s are ${known.join(", ")}`);
+function parseList(kind: string, text: string, known: string[]): string[] {
+  const names = text.split(",");
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0) exitWithUsage(`unknown ${kind}: ${unknown.join(", ")}; the ${kind}s are ${known.join(", ")}`);
   return names;
 }
 
-function filesOfSuite(suite) {
-  const found = find([patternOf(suite)]).sort();
-  if (found.every((file) => file === smokeTestOf(suite))) stop(`the suite ${suite} has no test files`);
-  return found;
+/** Returns the test files of a suite, without its smoke test. */
+function filesOfSuite(suite: string): string[] {
+  const files = glob(`${directoryOf(suite)}/**/*.test.ts`).filter((file) => file !== smokeTestOf(suite));
+  return files.length > 0 ? files : exitWithUsage(`the suite ${suite} has no test files`);
 }
 
-/** Keeps only the tests that the command line asks for. */
-function choose() {
-  const below = (path) => (file) => file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
-  // A path inside a suite selects from all of its tests, not only its smoke test.
-  const inSuites = Object.keys(SUITES).filter((suite) => paths.some(below(directoryOf(suite))));
-  files.e2e = [...new Set([...files.e2e, ...inSuites.flatMap(filesOfSuite)])];
-  for (const path of paths) if (!Object.values(files).flat().some(below(path))) stop(`there are no tests at ${path}`);
-  for (const [stage, list] of Object.entries(files)) files[stage] = list.filter((file) => paths.some((path) => below(path)(file)));
-  if (options.changed) files.unit = [...new Set([...files.unit, ...changedTests(find(TESTS.unit))])];
-  const { quick, left } = quickOnly(files.unit, paths);
-  files.unit = quick;
-  for (const folder of left) say(`left out, because they take longer: npm test -- ${folder}`);
-  if (Object.values(files).flat().length === 0) say("no tests are concerned");
-}
-
-const failed = [];
-/** Prints how a stage has ended. */
-function end(stage, passed, took_ms) {
-  if (!passed) failed.push(stage);
-  console.log(`--- ${stage}: ${passed ? "ok" : "FAILED"} in ${(took_ms / 1000).toFixed(1)} s`);
-}
-
-/** Starts a check, which runs beside everything that follows. Returns a function that waits for its end, and tells whether it has passed. */
-function begin(stage) {
-  const [program, ...args] = CHECKS[stage];
-  const at = Date.now();
-  const child = spawn(program, args, { cwd: ROOT, stdio: ["ignore", "pipe", "pipe"] });
-  const output = [];
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => output.push(data));
-  const ended = once(child, "close").then(([code]) => ({ passed: code === 0, took_ms: Date.now() - at }));
-  return async () => {
-    const { passed, took_ms } = await ended;
-    say(stage);
-    process.stdout.write(Buffer.concat(output));
-    end(stage, passed, took_ms);
-    return passed;
+function planRun(args: string[]): Plan {
+  const { values, positionals: paths } = parseCommandLine(args);
+  const isPartial = paths.length > 0 || values.changed === true;
+  if (values.suite !== undefined) {
+    const suites = values.suite === "all" ? Object.keys(SUITES) : parseList("suite", values.suite, Object.keys(SUITES));
+    if (values.only !== undefined || isPartial) exitWithUsage("--suite can't be combined with --only, --changed or paths");
+    return { checks: ["build"], tests: new Map(suites.map((suite) => [suite, filesOfSuite(suite)])) };
+  }
+  const only = values.only === undefined ? undefined : parseList("stage", values.only, STAGES);
+  const all = { e2e: glob(TESTS.e2e), unit: glob(TESTS.unit), architecture: glob(TESTS.architecture) };
+  const selected = isPartial ? selectTests(all, paths, values.changed === true) : all;
+  // Clusters run the bundles, which must be as new as the sources.
+  const isNeeded = (check: string) => !isPartial || (check === "build" && selected.e2e.length > 0);
+  return {
+    checks: Object.keys(CHECKS).filter((check) => only?.includes(check) ?? isNeeded(check)),
+    tests: new Map(Object.entries(selected).filter(([stage, files]) => only?.includes(stage) ?? files.length > 0)),
   };
 }
-const checks = wanted.filter((stage) => stage in CHECKS).map((stage) => [stage, begin(stage)]);
 
-const stopDocker = await prepareHost(
-  wanted.flatMap((stage) => files[stage] ?? []),
-  say,
-);
+type TestFiles = Record<keyof typeof TESTS, string[]>;
 
-function find(patterns) {
-  const script = `console.log(${JSON.stringify(patterns)}.flatMap((pattern) => require("fs").globSync(pattern)).join("\\n"))`;
-  return spawnSync(NODE, ["-e", script], { cwd: ROOT, encoding: "utf8" }).stdout.split("\n").filter(Boolean);
+/** Returns the tests below these paths and, with `changed`, those that the changes affect. */
+function selectTests(all: TestFiles, paths: string[], changed: boolean): TestFiles {
+  const isBelow = (file: string, path: string) => file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
+  const matching = (files: string[]) => files.filter((file) => paths.some((path) => isBelow(file, path)));
+  // A path inside a suite selects from all of its tests, not only its smoke test.
+  const suites = Object.keys(SUITES).filter((suite) => paths.some((path) => isBelow(path, directoryOf(suite))));
+  const e2e = [...all.e2e, ...suites.flatMap(filesOfSuite)];
+  const candidates = [...e2e, ...all.unit, ...all.architecture];
+  for (const path of paths) if (!candidates.some((file) => isBelow(file, path))) exitWithUsage(`there are no tests at ${path}`);
+
+  const unit = new Set([...matching(all.unit), ...(changed ? changedTests(all.unit) : [])]);
+  const { quick, skipped } = withoutSlowTests([...unit], paths);
+  for (const path of skipped) log(`skipped because they are slow: npm test -- ${path}`);
+  const selected = { e2e: matching(e2e), unit: quick, architecture: matching(all.architecture) };
+  if (Object.values(selected).flat().length === 0) log("no tests are affected");
+  return selected;
 }
 
-/** Returns for how long the processors of this machine have been busy, in seconds. */
-function busy_s() {
-  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
+const failedStages: string[] = [];
+
+function reportStage(stage: string, passed: boolean, duration_ms: number): void {
+  if (!passed) failedStages.push(stage);
+  console.log(`--- ${stage}: ${passed ? "ok" : "FAILED"} in ${(duration_ms / 1000).toFixed(1)} s`);
 }
 
-let isBuilt = false;
-for (const [stage, finish] of checks) {
-  const passed = await finish();
-  if (stage === "build") isBuilt = passed;
+/** Starts a check in the background. Returns a function that waits for it and reports its result. */
+function startCheck(stage: string): () => Promise<void> {
+  const start_ms = Date.now();
+  const child = spawn(process.execPath, CHECKS[stage] ?? [], { cwd: ROOT, stdio: ["ignore", "pipe", "pipe"] });
+  const output: Buffer[] = [];
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => output.push(data));
+  const duration = once(child, "close").then(() => Date.now() - start_ms);
+  return async () => {
+    const duration_ms = await duration;
+    log(stage);
+    process.stdout.write(Buffer.concat(output));
+    reportStage(stage, child.exitCode === 0, duration_ms);
+  };
 }
 
-const results = [];
-const stages = wanted.filter((stage) => stage in files);
-if (stages.length > 0) {
-  // The tests of all stages run side by side: those with clusters mostly wait, and the others use the processors meanwhile.
-  say(stages.join(", "));
+/** Returns the CPU time that the whole host has used since it booted. */
+const hostCpuTime_s = () => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
+
+/** Runs the tests of all stages in parallel: cluster tests mostly wait, and the others use the CPUs meanwhile. */
+async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[]> {
+  log([...tests.keys()].join(", "));
   const env = {
     ...process.env,
-    // Node keeps what it has compiled of each source file here, so that the next test process need not compile it again.
+    // Test processes share V8's compiled code for each source file.
     NODE_COMPILE_CACHE: join(ROOT, "node_modules", ".cache", "tests"),
-    // Tests start the components that were built, which takes a fraction of the time.
+    // Tests start the bundled components, which is several times as fast as loading their sources.
     ...(isBuilt && { FLOTILLA_TEST_BUILT: "1" }),
   };
-  const [at, before_s] = [Date.now(), busy_s()];
-  const jobs = (suites ?? stages.toReversed()).flatMap((stage) => jobsOf(stage, files[stage]));
-  const ends_ms = {};
-  await runJobs(jobs, env, ({ stage }, some) => {
-    results.push(...some.map((result) => ({ ...result, stage })));
-    ends_ms[stage] = Date.now();
-  });
-  for (const stage of stages) {
-    const passed = !results.some((result) => result.stage === stage && result.outcome === "failed");
-    end(stage, passed, (ends_ms[stage] ?? at) - at);
+  const start_ms = Date.now();
+  const cpuAtStart_s = hostCpuTime_s();
+  const jobs = [...tests].flatMap(([stage, files]) => jobsOf(stage, files));
+  const finished: { stage: string; results: Result[]; elapsed_ms: number }[] = [];
+  await runJobs(jobs, env, ({ stage }, results) => finished.push({ stage, results, elapsed_ms: Date.now() - start_ms }));
+  for (const stage of tests.keys()) {
+    const ofStage = finished.filter((job) => job.stage === stage);
+    const passed = ofStage.every(({ results }) => results.every(({ outcome }) => outcome !== "failed"));
+    reportStage(stage, passed, ofStage.at(-1)?.elapsed_ms ?? 0);
   }
-  const possible_s = ((Date.now() - at) / 1000) * availableParallelism();
-  const used_s = busy_s() - before_s;
-  console.log(`During the tests, the processors were busy for ${used_s.toFixed(0)} of ${possible_s.toFixed(0)} s:`);
-  console.log(processorTime(results, used_s));
+  const results = finished.flatMap((job) => job.results);
+  const available_s = ((Date.now() - start_ms) / 1000) * availableParallelism();
+  const used_s = hostCpuTime_s() - cpuAtStart_s;
+  console.log(`During the tests, the CPUs were busy for ${used_s.toFixed(0)} of ${available_s.toFixed(0)} s:`);
+  console.log(cpuBreakdown(results, used_s));
+  return results;
 }
-await stopDocker?.();
-console.log(`\n${failed.length ? `failed: ${failed.join(", ")}` : "all stages passed"} in ${((Date.now() - started) / 1000).toFixed(0)} s`);
-console.log(summary(results));
-process.exit(failed.length ? 1 : 0);
+
+/** Returns the exit code. */
+async function main(args: string[]): Promise<number> {
+  if (args.includes("--help")) {
+    console.log(USAGE);
+    return 0;
+  }
+  if (args[0] === "--labs") return testLabs(args.slice(1), log);
+
+  const start_ms = Date.now();
+  const { checks, tests } = planRun(args);
+  const pendingChecks = checks.map(startCheck);
+  const stopDocker = await prepareHost([...tests.values()].flat(), log);
+  for (const finish of pendingChecks) await finish();
+  const results = tests.size > 0 ? await runTests(tests, checks.includes("build") && !failedStages.includes("build")) : [];
+  await stopDocker?.();
+  const verdict = failedStages.length > 0 ? `failed: ${failedStages.join(", ")}` : "all stages passed";
+  console.log(`\n${verdict} in ${((Date.now() - start_ms) / 1000).toFixed(0)} s`);
+  console.log(summary(results));
+  return failedStages.length > 0 ? 1 : 0;
+}
+
+flushAndExit(await main(process.argv.slice(2)));

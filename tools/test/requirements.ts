@@ -1,15 +1,19 @@
-// What tests need on the host. Only the needs of the selected tests are installed, so most workspaces can be tested without root.
-import { installPackages, onPath } from "../cluster/cli/bin/system-packages.mjs";
-import { ensureDocker, installCommands, NODE, openTun, run, systemPackages } from "./prepare.mjs";
+// What tests require on the host. Only the requirements of the selected tests are installed, so most workspaces can be tested without root.
+import { installPackages, onPath } from "../../cluster/cli/bin/system-packages.mjs";
+import { type Log, run } from "../lib/command.ts";
+import { allowTunAccess, type Commands, ensureDocker, installClusterTools, installCommands, type Stop } from "../lib/host.ts";
 
 const CLUSTER_TESTS = /^tests\/(e2e|packaging)\//;
 
-/**
- * Each need has the patterns of the test files that have it, and may have:
- * - `packages`: commands, each with the Debian package that provides it
- * - `optional`: the same for commands without which the tests are slower or skipped
- */
-const NEEDS = {
+interface Requirement {
+  /** The test files that have this requirement. */
+  files: RegExp[];
+  packages: Commands;
+  /** Commands without which the tests are slower or skipped. */
+  optional?: Commands;
+}
+
+const REQUIREMENTS: Record<string, Requirement> = {
   network: {
     files: [
       CLUSTER_TESTS,
@@ -43,30 +47,30 @@ const NEEDS = {
   },
 };
 
-/** Returns the names of what these test files need. */
-export function needsOf(files) {
-  return Object.keys(NEEDS).filter((name) => NEEDS[name].files.some((pattern) => files.some((file) => pattern.test(file))));
+/** Returns the requirements of these test files, by name. */
+export function requirementsOf(files: string[]): Map<string, Requirement> {
+  const isRequired = ({ files: patterns }: Requirement) => patterns.some((pattern) => files.some((file) => pattern.test(file)));
+  return new Map(Object.entries(REQUIREMENTS).filter(([, requirement]) => isRequired(requirement)));
 }
 
 /**
- * Installs and starts what these test files need.
+ * Installs and starts what these test files require.
  * @returns a function that stops what was started, if anything was
  */
-export async function prepareHost(files, say) {
-  const names = needsOf(files);
-  if (names.length === 0) return undefined;
-  const needs = names.map((name) => NEEDS[name]);
-  const commands = Object.assign({}, ...needs.map(({ packages }) => packages));
-  if (names.includes("network")) systemPackages(say, commands);
-  else installCommands(say, commands);
+export async function prepareHost(files: string[], log: Log): Promise<Stop | undefined> {
+  const required = requirementsOf(files);
+  if (required.size === 0) return undefined;
+  const commands = Object.fromEntries([...required.values()].flatMap(({ packages }) => Object.entries(packages)));
+  if (required.has("network")) installClusterTools(log, commands);
+  else installCommands(log, commands);
   // One at a time, because apt-get installs nothing if the distribution lacks one of them.
-  for (const [command, name] of needs.flatMap(({ optional = {} }) => Object.entries(optional))) {
-    installPackages(say, { [name]: () => onPath(command) });
+  for (const [command, name] of [...required.values()].flatMap(({ optional = {} }) => Object.entries(optional))) {
+    installPackages(log, { [name]: () => onPath(command) });
   }
-  if (names.includes("kubectl")) {
-    say("installing kubectl and Helm, unless they are cached");
-    run(NODE, ["packages/testing/src/clients.ts"]);
+  if (required.has("kubectl")) {
+    log("installing kubectl and Helm, unless they are cached");
+    run(process.execPath, ["packages/testing/src/clients.ts"]);
   }
-  if (names.includes("network")) openTun(say);
-  return names.includes("docker") ? ensureDocker(say) : undefined;
+  if (required.has("network")) allowTunAccess(log);
+  return required.has("docker") ? ensureDocker(log) : undefined;
 }

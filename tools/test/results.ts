@@ -1,139 +1,168 @@
-// Results of tests. `report` writes each of them as one line of JSON while the tests run. tools/test.mjs reads these lines in the end,
-// and prints the text of `summary`.
+// Test results. In each test process, `jsonReporter` writes them as lines of JSON. The parent reads them with `readResults`.
 import { existsSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
+import type { TestEvent } from "node:test/reporters";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** So many of the test files that use the processors most are named, because they decide how long the whole run takes. */
-const NAMED = 15;
-/** Programs that tests kill in the end need a moment until their processor time is known. */
-const ENDING_MS = 100;
-/** The kinds of tests whose processor time is added up. A file belongs to the first that fits. */
-const KINDS = [
+/** One line of a results file. Each kind of event sets only some of the fields. */
+export interface Result {
+  /** The test file. For the outcome of a test, the file that defines it. */
+  file?: string;
+  /** The name of a top-level test that has started. */
+  started?: string;
+  /** The name of a top-level test that has finished. */
+  finished?: string;
+  outcome?: "passed" | "failed" | "skipped";
+  /** The name of the test, or why it was skipped. */
+  reason?: string;
+  error?: string;
+  /** The wall time of the whole file. */
+  duration_ms?: number;
+  /** The CPU time of the file's tests, including their child processes. */
+  cpu_s?: number;
+  /** The CPU time that the process used before its first test. */
+  loadCpu_s?: number;
+  /** The path of a cluster's logs, which are kept if a test has failed. */
+  logs?: string;
+  complete?: true;
+}
+
+/** The summary lists this many of the test files that use the most CPU, because they determine how long the run takes. */
+const TOP_FILES = 15;
+/** The CPU time of a child process is only known once it has been reaped, shortly after a test kills it. */
+const REAP_DELAY_MS = 100;
+/** CPU time is summed by category. A file belongs to the first that matches, or else to "other tests". */
+const CATEGORIES: [string, RegExp][] = [
   ["simulations", /(^|\/)simulation\//],
-  ["integration tests, with the servers that they start", /\/integration\//],
-  ["tests of clusters, with kubectl and other commands", /^tests\/(e2e|packaging)\//],
-  ["other tests", /^/],
+  ["integration tests, including their servers", /\/integration\//],
+  ["cluster tests, including kubectl and other commands", /^tests\/(e2e|packaging)\//],
 ];
 
-/** If a group has failed for one of these reasons, its tests alone don't explain it. */
-const OWN_FAILURES = ["hookFailed", "testCodeFailure", "testTimeoutFailure"];
+/** If a suite fails for one of these reasons, the failure is its own rather than that of one of its tests. */
+const SUITE_FAILURES: unknown[] = ["hookFailed", "testCodeFailure", "testTimeoutFailure"];
 
-/** The last line of a process that has run all of its tests. */
+/** The last line from a process that has run all of its tests. */
 export const COMPLETE = `{"complete":true}\n`;
 
-/**
- * Returns how much processor time a process has used, with all programs that it has started and that have ended.
- * @param pid by default this process; one that has ended has used nothing
- */
-export function usedTime_s(pid = "self") {
+/** Returns the CPU time of a process and its reaped children, or 0 if the process has exited or there is no /proc. */
+export function cpuTime_s(pid: number | "self" = "self"): number {
   try {
-    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1).split(" ");
-    return fields.slice(11, 15).reduce((sum, hundredths) => sum + Number(hundredths), 0) / 100; // see proc_pid_stat(5)
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    const fields = stat.slice(stat.lastIndexOf(") ") + 2).split(" ");
+    return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / 100; // see proc_pid_stat(5)
   } catch {
     return 0;
   }
 }
 
-/** How much processor time this process had used when each test file began. Files run one after another. */
-const beginnings_s = new Map();
-/** Notes that the tests of a file begin, see test-files.mjs. */
-export const begins = (file) => void beginnings_s.set(file, usedTime_s());
+/** The CPU time of this process at the start of each test file. Files run sequentially. */
+const cpuAtStart_s = new Map<string, number>();
 
-/** Turns the events of Node's test runner into lines of JSON. Each test file is a group (nesting 0), whose name is the path of the file. */
-export default async function* report(source) {
-  let file;
-  for await (const { type, data } of source) {
-    if (type === "test:dequeue" && data.nesting === 0) file = data.name;
-    else if (type === "test:dequeue" && data.nesting === 1) yield lineOf({ file, began: data.name });
-    else if (type === "test:pass" || type === "test:fail") yield lineOf({ file, ...ended(type, data) });
-  }
-  await sleep(ENDING_MS);
-  let end_s = usedTime_s();
-  for (const [each, began_s] of [...beginnings_s].toReversed()) {
-    yield lineOf({ file: each, used_s: end_s - began_s });
-    end_s = began_s;
-  }
-  yield lineOf({ file, load_s: end_s }); // before the first test, the process has loaded all sources
+/** Records that the tests of a file are starting. */
+export function recordStart(file: string): void {
+  cpuAtStart_s.set(file, cpuTime_s());
 }
 
-const lineOf = (result) => `${JSON.stringify(result)}\n`;
+const toLine = (result: Result) => `${JSON.stringify(result)}\n`;
 
-function ended(type, { file: place, name, nesting, skip, details }) {
-  const top = nesting === 0 ? { took_ms: details.duration_ms } : nesting === 1 && { ended: name };
-  // A group only counts if it was skipped as a whole, because its tests are not reported then, or if it could not be loaded or prepared.
-  const counts = details.type !== "suite" || skip !== undefined || OWN_FAILURES.includes(details.error?.failureType);
-  if (!counts) return top || {};
-  const outcome = skip !== undefined ? "skipped" : type === "test:pass" ? "passed" : "failed";
-  const reason = typeof skip === "string" ? skip : name;
+/** Converts the events of Node's test runner to lines of JSON. Each test file is a suite at nesting level 0, named by its path. */
+export async function* jsonReporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
+  let file: string | undefined;
+  for await (const event of events) {
+    if (event.type === "test:dequeue" && event.data.nesting === 0) file = event.data.name;
+    else if (event.type === "test:dequeue" && event.data.nesting === 1) yield toLine({ file, started: event.data.name });
+    else if (event.type === "test:pass" || event.type === "test:fail") yield toLine({ file, ...resultOf(event) });
+  }
+  await sleep(REAP_DELAY_MS);
+  let end_s = cpuTime_s();
+  for (const [each, start_s] of [...cpuAtStart_s].toReversed()) {
+    yield toLine({ file: each, cpu_s: end_s - start_s });
+    end_s = start_s;
+  }
+  yield toLine({ file, loadCpu_s: end_s });
+}
+
+function resultOf(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>): Result {
+  const { file, name, nesting, skip, details } = event.data;
+  const failure = event.type === "test:fail" ? event.data.details.error : undefined;
+  const result: Result = {};
+  if (nesting === 0) result.duration_ms = details.duration_ms;
+  if (nesting === 1) result.finished = name;
+  // A suite only counts if it was skipped as a whole, because its tests aren't reported then, or if loading it or a hook failed.
+  const isOwnFailure = failure !== undefined && "failureType" in failure && SUITE_FAILURES.includes(failure.failureType);
+  if (details.type === "suite" && skip === undefined && !isOwnFailure) return result;
+
+  result.outcome = skip !== undefined ? "skipped" : event.type === "test:pass" ? "passed" : "failed";
+  result.reason = typeof skip === "string" ? skip : name;
+  // A test may be defined in a different file than the one that was run.
+  if (nesting > 0) result.file = file;
   // The runner wraps what the test has thrown.
-  const error = outcome === "failed" ? (details.error?.cause ?? details.error) : undefined;
-  // A test may be defined in another file than the one that was run.
-  return { outcome, reason, ...(nesting > 0 && { file: place }), ...top, error: error && String(error.message ?? error) };
+  const thrown = failure?.cause ?? failure;
+  if (result.outcome === "failed" && thrown) result.error = String(thrown.message ?? thrown);
+  return result;
 }
 
 /**
- * Returns the results that a process has written to a file. If it ended too early, or failed without a failed test, that counts as one.
- * @param files the test files of this process
- * @param passed whether it ended with exit code 0
+ * Reads the results of a test process. If it exited early, or failed without a failed test, that counts as a failed test.
+ * @param files the test files of the process
+ * @param exitedCleanly whether its exit code was 0
  */
-export function readResults(path, files, passed) {
+export function readResults(path: string, files: string[], exitedCleanly: boolean): Result[] {
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n").filter(Boolean) : [];
-  const results = lines.map((line) => JSON.parse(line));
+  const results = lines.map((line): Result => JSON.parse(line));
   const isComplete = results.at(-1)?.complete === true;
-  if (isComplete && (passed || results.some(({ outcome }) => outcome === "failed"))) return results;
-  const { began, ended, file = files[0] } = results.findLast((result) => result.began ?? result.ended) ?? {};
-  const when = began ? `during "${began}"` : `after "${ended ?? "its start"}"`;
-  const reason = isComplete ? "an error outside of all tests" : `the process ended ${when}, before all tests had run`;
+  if (isComplete && (exitedCleanly || results.some(({ outcome }) => outcome === "failed"))) return results;
+  const { started, finished, file = files[0] } = results.findLast((result) => result.started ?? result.finished) ?? {};
+  const when = started ? `during "${started}"` : `after "${finished ?? "its start"}"`;
+  const reason = isComplete ? "an error outside of any test" : `the process exited ${when}, before all tests had run`;
   return [...results, { outcome: "failed", reason, file, error: `it ran ${files.join(" ")}` }];
 }
 
-/**
- * Returns the files that use the processors most, the errors of the failed tests and where their clusters' logs are, how many tests were
- * skipped for each reason, and how many passed, failed and were skipped in total.
- */
-export function summary(results) {
-  const count = (outcome) => results.filter((result) => result.outcome === outcome).length;
-  const reasons = new Map();
-  for (const { outcome, reason } of results) if (outcome === "skipped") reasons.set(reason, (reasons.get(reason) ?? 0) + 1);
-  const skipped = [...reasons].map(([reason, times]) => `skipped ${times}: ${reason}`);
-  const total = `${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped`;
-  const kept = results.flatMap(({ logs }) => (logs ? [`the logs of a cluster whose tests have failed are in ${logs}`] : []));
-  return [...busiest(results), ...failures(results), ...kept, ...skipped, total].join("\n");
+/** Lists the files that use the most CPU, the failures and their cluster logs, the skipped tests by reason, and the totals. */
+export function summary(results: Result[]): string {
+  const withOutcome = (outcome: Result["outcome"]) => results.filter((result) => result.outcome === outcome);
+  const failed = withOutcome("failed");
+  const skipped = withOutcome("skipped");
+  return [
+    ...mostExpensiveFiles(results),
+    ...failed.flatMap(({ reason, file, error }) =>
+      file ? [`failed: ${reason}\n  in ${relative(process.cwd(), file)}: ${error?.replaceAll("\n", "\n  ")}`] : [],
+    ),
+    ...results.flatMap(({ logs }) => (logs ? [`the cluster logs of a failed test are in ${logs}`] : [])),
+    ...[...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, { length }]) => `skipped ${length}: ${reason}`),
+    `${withOutcome("passed").length} passed, ${failed.length} failed, ${skipped.length} skipped`,
+  ].join("\n");
 }
 
 /**
- * Says what the processors were busy with, by kind.
- * @param busy_s for how long they were busy in total
+ * Breaks down CPU time by category, one per line.
+ * @param total_s the CPU time of the whole host during the run
  */
-export function processorTime(results, busy_s) {
-  const sums = new Map([["loading sources", 0], ...KINDS.map(([kind]) => [kind, 0])]);
-  const add = (kind, used_s) => sums.set(kind, sums.get(kind) + used_s);
-  for (const { file = "", load_s = 0, used_s = 0 } of results) {
-    add("loading sources", load_s);
-    add(KINDS.find(([, fits]) => fits.test(relative(process.cwd(), file)))[0], used_s);
+export function cpuBreakdown(results: Result[], total_s: number): string {
+  const categories = ["loading modules", ...CATEGORIES.map(([name]) => name), "other tests"];
+  const sums = new Map(categories.map((name) => [name, 0]));
+  const add = (category: string, cpu_s: number) => sums.set(category, (sums.get(category) ?? 0) + cpu_s);
+  for (const { file = "", loadCpu_s = 0, cpu_s = 0 } of results) {
+    add("loading modules", loadCpu_s);
+    add(CATEGORIES.find(([, pattern]) => pattern.test(relative(process.cwd(), file)))?.[0] ?? "other tests", cpu_s);
   }
-  const known_s = [...sums.values()].reduce((sum, used_s) => sum + used_s, 0);
-  sums.set("clusters, containers and all other programs", Math.max(0, busy_s - known_s));
-  return [...sums].map(([kind, used_s]) => `${used_s.toFixed(0).padStart(6)} s ${kind}`).join("\n");
+  const attributed_s = [...sums.values()].reduce((sum, cpu_s) => sum + cpu_s, 0);
+  sums.set("clusters, containers and all other processes", Math.max(0, total_s - attributed_s));
+  return [...sums].map(([category, cpu_s]) => `${cpu_s.toFixed(0).padStart(6)} s ${category}`).join("\n");
 }
 
-function busiest(results) {
-  const files = new Map();
-  for (const { file, took_ms = 0, used_s = 0 } of results) {
-    const sum = files.get(file) ?? { took_ms: 0, used_s: 0 };
-    files.set(file, { took_ms: sum.took_ms + took_ms, used_s: sum.used_s + used_s });
+function mostExpensiveFiles(results: Result[]): string[] {
+  const files = new Map<string, { duration_ms: number; cpu_s: number }>();
+  for (const { file = "", duration_ms = 0, cpu_s = 0 } of results) {
+    const sum = files.get(file) ?? { duration_ms: 0, cpu_s: 0 };
+    files.set(file, { duration_ms: sum.duration_ms + duration_ms, cpu_s: sum.cpu_s + cpu_s });
   }
-  const sorted = [...files].filter(([, { took_ms }]) => took_ms > 0).sort(([, a], [, b]) => b.used_s - a.used_s);
-  return sorted
-    .slice(0, NAMED)
+  return [...files]
+    .filter(([, { duration_ms }]) => duration_ms > 0)
+    .sort(([, a], [, b]) => b.cpu_s - a.cpu_s)
+    .slice(0, TOP_FILES)
     .map(
-      ([file, { took_ms, used_s }]) =>
-        `${used_s.toFixed(0)} s of processor time for ${relative(process.cwd(), file)}, which took ${(took_ms / 1000).toFixed(0)} s`,
+      ([file, { duration_ms, cpu_s }]) =>
+        `${cpu_s.toFixed(0)} s of CPU time for ${relative(process.cwd(), file)}, which took ${(duration_ms / 1000).toFixed(0)} s`,
     );
 }
-
-const failures = (results) =>
-  results
-    .filter(({ outcome, file }) => outcome === "failed" && file)
-    .map(({ reason, file, error }) => `failed: ${reason}\n  in ${relative(process.cwd(), file)}: ${error?.replaceAll("\n", "\n  ")}`);

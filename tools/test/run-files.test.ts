@@ -1,42 +1,41 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { ROOT, run } from "./run.ts";
+import { run } from "../../tests/support/run.ts";
+import { cpuBreakdown, readResults } from "./results.ts";
 
-const { processorTime, readResults } = createRequire(import.meta.url)("../../tools/results.mjs");
-const folder = mkdtempSync(join(tmpdir(), "flotilla-runner-"));
-after(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "flotilla-runner-"));
+after(() => rmSync(directory, { recursive: true }));
 
 /** How long a test file may take, in seconds. */
-let limit_s = 60;
+let timeout_s = 60;
 
-/** Runs test files as `npm test` does. Returns the outcome of each test, and what is said about those that failed. */
+/** Runs test files as `npm test` does. Returns the outcome of each test, with the error of those that failed. */
 async function outcomes(...sources: string[]): Promise<string[]> {
-  const results = join(folder, "results.jsonl");
+  const results = join(directory, "results.jsonl");
   rmSync(results, { force: true });
   const files = sources.map((source, index) => {
-    const file = join(folder, `some${index || ""}.test.mjs`);
+    const file = join(directory, `some${index || ""}.test.mjs`);
     writeFileSync(file, `import { beforeEach, describe, test } from "node:test";\n${source}`);
     return file;
   });
   const { code } = await run(process.execPath, [
-    join(ROOT, "tools/run-tests.mjs"),
+    join(import.meta.dirname, "run-files.ts"),
     "--results",
     results,
-    "--limit",
-    String(limit_s),
+    "--timeout",
+    String(timeout_s),
     "--",
     ...files,
   ]);
-  const found = readResults(results, files, code === 0) as { outcome?: string; reason: string; error?: string }[];
-  const ended = found.filter(({ outcome }) => outcome !== undefined);
-  return ended.map(({ outcome, reason, error = "" }) => `${outcome}: ${reason}${error && ` (${error.replace(folder, "")})`}`);
+  const found = readResults(results, files, code === 0);
+  const finished = found.filter(({ outcome }) => outcome !== undefined);
+  return finished.map(({ outcome, reason, error = "" }) => `${outcome}: ${reason}${error && ` (${error.replace(directory, "")})`}`);
 }
 
-test("an error after a test has waited belongs to this test, although promises aren't followed", async () => {
+test("unhandled rejections and uncaught exceptions fail the test that caused them", async () => {
   const waits = `new Promise((resolve) => setTimeout(resolve, 200))`;
   const source = `
     test("good", () => {});
@@ -51,7 +50,15 @@ test("an error after a test has waited belongs to this test, although promises a
   ]);
 });
 
-test("if a group can't be prepared, its error is told", async () => {
+test("an error that a test causes after it has finished still fails the run", async () => {
+  const source = `
+    const { promise, resolve } = Promise.withResolvers();
+    test("leaks", () => void promise.then(() => setTimeout(() => { throw new Error("late"); })));
+    test("next", async () => { resolve(); await new Promise((done) => setTimeout(done, 200)); });`;
+  assert.ok((await outcomes(source)).some((outcome) => outcome.startsWith("failed: ")));
+});
+
+test("the error of a suite's failed hook is reported", async () => {
   const source = `
     import { before } from "node:test";
     describe("group", () => { before(() => { throw new Error("no cluster"); }); test("never runs", () => {}); });`;
@@ -65,35 +72,35 @@ test("files share a process, but not their hooks, and one that can't be loaded c
     `${hook}test("one call", () => { if (calls !== 1) throw new Error(calls); });`,
     `${hook}test("one, too", () => { if (calls !== 1) throw new Error(calls); });`,
   );
-  assert.match(lost!, /^failed: .*some.test.mjs \(Cannot find module .*nowhere.mjs/);
+  assert.match(lost ?? "", /^failed: .*some.test.mjs \(Cannot find module .*nowhere.mjs/);
   assert.deepEqual(others, ["passed: one call", "passed: one, too"]);
 });
 
-test("a test that hangs ends with its file, and the next file runs", async () => {
+test("a test that hangs times out with its file, and the next file runs", async () => {
   const hangs = `test("hangs", ({ signal }) => new Promise(() => {
     const timer = setInterval(() => {}, 1000);
     signal.addEventListener("abort", () => clearInterval(timer));
   }));`;
-  limit_s = 5;
+  timeout_s = 5;
   const [hung, file, ...others] = await outcomes(hangs, 'test("good", () => {});');
-  limit_s = 60;
-  assert.match(hung!, /^failed: hangs/);
-  assert.match(file!, /^failed: .*some.test.mjs .*timed out after 5000ms/);
+  timeout_s = 60;
+  assert.match(hung ?? "", /^failed: hangs/);
+  assert.match(file ?? "", /^failed: .*some.test.mjs .*timed out after 5000ms/);
   assert.deepEqual(others, ["passed: good"]);
 });
 
-test("a test that ends its process counts as failed, and its file is named", async () => {
+test("a test that exits its process counts as failed, and its file is named", async () => {
   const wait = "await new Promise((resolve) => setTimeout(resolve, 100));";
   assert.deepEqual(await outcomes(`test("good", () => {});\ntest("exits", async () => { ${wait} process.exit(0); });`), [
     "passed: good",
-    'failed: the process ended during "exits", before all tests had run (it ran /some.test.mjs)',
+    'failed: the process exited during "exits", before all tests had run (it ran /some.test.mjs)',
   ]);
 });
 
-test("processor time is added up by kind, and what no test process has used belongs to clusters", () => {
-  const used = (file: string, load_s: number, used_s: number) => [
-    { file: join(process.cwd(), file), load_s },
-    { file: join(process.cwd(), file), used_s },
+test("CPU time is summed by category, and the remainder is attributed to clusters", () => {
+  const used = (file: string, loadCpu_s: number, cpu_s: number) => [
+    { file: join(process.cwd(), file), loadCpu_s },
+    { file: join(process.cwd(), file), cpu_s },
   ];
   const results = [
     ...used("services/etcd/src/simulation/bugs.test.ts", 1, 20),
@@ -101,7 +108,7 @@ test("processor time is added up by kind, and what no test process has used belo
     ...used("tests/e2e/cluster/transcripts.test.ts", 2, 80),
     ...used("packages/api/src/quantity.test.ts", 1, 3),
   ];
-  const lines = processorTime(results, 200).split("\n") as string[];
+  const lines = cpuBreakdown(results, 200).split("\n");
   const sums = lines.map((line) => Number.parseInt(line, 10));
   assert.deepEqual(sums, [5, 20, 7, 80, 3, 85]);
 });

@@ -1,64 +1,33 @@
-// Runs test files in this process: node tools/run-tests.mjs --results FILE --limit SECONDS -- FILES...
-// It prints the results, and writes them to a file for tools/test.mjs, see results.mjs.
+// Runs test files in this process: node tools/test/run-files.ts --results FILE --timeout SECONDS -- FILES...
+// It prints the results, and writes them to a file for the parent process (see results.ts).
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "node:test";
+import { spec as SpecReporter } from "node:test/reporters";
 import { parseArgs } from "node:util";
-import report, { COMPLETE } from "./results.mjs";
+import { exitWithUsage } from "../lib/command.ts";
+import { COMPLETE, jsonReporter } from "./results.ts";
 
-/** A process may take so long to end after its last test, or to load the next one. */
-const SLOW_MS = 60_000;
+/** How long a process may take to exit after its last test, or to load the next one. */
+const GRACE_PERIOD_MS = 60_000;
 
-const { values } = parseArgs({
-  options: { results: { type: "string" }, limit: { type: "string" } },
-  allowPositionals: true,
-});
+const { values } = parseArgs({ options: { results: { type: "string" }, timeout: { type: "string" } }, allowPositionals: true });
+if (!values.results || !values.timeout) exitWithUsage("--results and --timeout are required");
 
-// Node's test runner follows every promise, to know to which test an unexpected error belongs. Tests that simulate clusters make millions
-// of promises, and following them takes more than a tenth of their time. Here the runner follows everything but promises, and an error that
-// leads to no test belongs to the test that began last. This must be changed before the runner is loaded.
-const hooks = process.getBuiltinModule("async_hooks");
-const { createHook, executionAsyncId } = hooks;
-const tests = new Set();
-let running;
-hooks.createHook = ({ init, destroy }) => {
-  const findTest = () => {
-    if (getTestContext()) return;
-    const id = executionAsyncId();
-    init(id, "PROMISE", running, {});
-    queueMicrotask(() => destroy(id)); // when the runner has handled the error
-  };
-  process.on("uncaughtException", findTest);
-  process.on("unhandledRejection", findTest);
-  return createHook({
-    init(id, type, trigger, resource) {
-      if (type === "Test") tests.add(id);
-      init(id, type, trigger, resource);
-    },
-    before(id) {
-      if (tests.has(id)) running = id;
-    },
-    destroy,
-    trackPromises: false,
-  });
-};
-const { getTestContext, run } = await import("node:test");
-const { spec: Spec } = await import("node:test/reporters");
-
-const limit_ms = Number(values.limit) * 1000;
-const files = [join(import.meta.dirname, "test-files.mjs")]; // loads the files that the command line names
-const events = run({ files, isolation: "none", timeout: limit_ms });
-// A socket or timer that a test leaves open would keep this process for ever.
-const stuck = setTimeout(() => {
-  console.error(`✖ tests have left something open: ${process.getActiveResourcesInfo().join(", ")}`);
+const timeout_ms = Number(values.timeout) * 1000;
+const events = run({ files: [join(import.meta.dirname, "load-files.ts")], isolation: "none", timeout: timeout_ms });
+// A leaked socket or timer would keep this process alive forever.
+const watchdog = setTimeout(() => {
+  console.error(`✖ tests leaked resources: ${process.getActiveResourcesInfo().join(", ")}`);
   process.exit(1);
-}, limit_ms + SLOW_MS).unref();
+}, timeout_ms + GRACE_PERIOD_MS).unref();
 events.on("test:summary", ({ success }) => {
   if (!success) process.exitCode = 1;
 });
-events.compose(new Spec()).pipe(process.stdout);
-// Each line is written at once, so that it is there if a test ends the process.
-for await (const line of events.compose(report)) {
+events.compose(new SpecReporter()).pipe(process.stdout);
+// Each line is written synchronously, so that it survives a test that exits the process.
+for await (const line of events.compose(jsonReporter)) {
   appendFileSync(values.results, line);
-  stuck.refresh();
+  watchdog.refresh();
 }
 appendFileSync(values.results, COMPLETE);

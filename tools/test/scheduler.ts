@@ -1,139 +1,135 @@
-// Runs test files in processes, side by side, so that no processor is ever idle while tests are left.
-import { spawn } from "node:child_process";
+// Runs test processes in parallel, so that no CPU is idle while tests are left.
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, cpus, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { NODE, ROOT } from "./prepare.mjs";
-import { readResults, usedTime_s } from "./results.mjs";
+import { ROOT } from "../lib/repository.ts";
+import { cpuTime_s, type Result, readResults } from "./results.ts";
 
-/** So many processes run at most for each processor, because each needs memory. */
-export const PER_PROCESSOR = 4;
-/** So many of them have a cluster at most. Two clusters at once slow each other down so much that tests see time-outs. */
-const CLUSTERS = 1;
-const LOOK_MS = 400;
-/** While less than this is left of a processor, no further process starts. */
-const IDLE_MIN = 0.5;
-/** A program that a test has left behind may keep the output open. It is waited for only this long. */
-const LAST_OUTPUT_MS = 5_000;
+/** Test files that run in one process. */
+export interface Job {
+  stage: string;
+  files: string[];
+  /** The timeout of each file. */
+  timeout_s: number;
+  /** A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU time that nothing else wants. */
+  kind: "cluster" | "simulation" | "default";
+}
 
-/**
- * Starts a program that only gets the processor time that nobody else wants. Linux weighs sessions against each other, and processes
- * inside of their session (see autogroups in sched(7)). So the program needs a session of its own.
- */
-const LAST = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"];
-
-/**
- * The niceness of tests without a cluster. Tests with a cluster run one after another, so they decide when everything has ended, and a
- * cluster uses the processors as long as its tests last. So their commands go first.
- */
-const BEHIND_CLUSTERS = 5;
+/** Limits memory usage. */
+export const MAX_PROCESSES_PER_CPU = 4;
+/** Two clusters at once slow each other down so much that tests time out. */
+const MAX_CLUSTERS = 1;
+const POLL_INTERVAL_MS = 400;
+/** No additional process starts while less than this fraction of a CPU is idle. */
+const MIN_IDLE_CPUS = 0.5;
+/** A process that a test has leaked may keep the output pipe open. */
+const OUTPUT_TIMEOUT_MS = 5_000;
 
 /**
- * Tests create much that is soon forgotten, above all simulations. With a young generation of this size, V8 copies less of it, which saves
- * simulations a seventh of their processor time.
+ * Shell arguments that run a command at the lowest priority. Linux first weighs sessions against each other, and then the processes in
+ * each session (see autogroups in sched(7)), so the command needs its own session.
  */
-const YOUNG_MB = 32;
+const LOWEST_PRIORITY = ["-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"];
 
-/** Starts the tests of a job. Returns the process, and a promise of the results. */
-function start({ files, limit_s, hasCluster = false, computes = false }, env, isOnly) {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-results-"));
-  const path = join(folder, "results.jsonl");
-  const options = ["--results", path, "--limit", String(limit_s)];
-  const command = [NODE, `--max-semi-space-size=${YOUNG_MB}`, "tools/run-tests.mjs", ...options, "--", ...files];
-  if (computes) command.unshift(...LAST);
-  const logs = join(folder, "clusters.log"); // see tests/support/logs.ts
-  const child = spawn(command[0], command.slice(1), {
+/** Cluster tests run sequentially, so they are the critical path, and a cluster uses CPU for as long as they last. Other tests yield. */
+const DEFAULT_NICENESS = 5;
+
+/** Tests allocate many short-lived objects. With a larger young generation, V8 copies fewer, which saves simulations 14% of their CPU time. */
+const SEMI_SPACE_MB = 32;
+
+/** @param streamOutput whether to print output immediately. Otherwise it is buffered, so that parallel processes don't interleave */
+function start(job: Job, env: NodeJS.ProcessEnv, streamOutput: boolean): { child: ChildProcess; results: Promise<Result[]> } {
+  const { files, timeout_s, kind } = job;
+  const directory = mkdtempSync(join(tmpdir(), "flotilla-results-"));
+  const resultsFile = join(directory, "results.jsonl");
+  const logs = join(directory, "clusters.log"); // see tests/support/logs.ts
+  const flags = ["--results", resultsFile, "--timeout", String(timeout_s)];
+  const args = [`--max-semi-space-size=${SEMI_SPACE_MB}`, "tools/test/run-files.ts", ...flags, "--", ...files];
+  const isSimulation = kind === "simulation";
+  const child = spawn(isSimulation ? "sh" : process.execPath, isSimulation ? [...LOWEST_PRIORITY, process.execPath, ...args] : args, {
     cwd: ROOT,
     env: { ...env, FLOTILLA_TEST_LOGS: logs },
     stdio: ["ignore", "pipe", "pipe"],
-    detached: computes,
+    detached: isSimulation,
   });
-  if (!hasCluster && !computes && child.pid) setPriority(child.pid, BEHIND_CLUSTERS);
-  const output = [];
-  // The output of several processes would be mixed, so it is printed when they end.
-  const print = isOnly ? (data) => process.stdout.write(data) : (data) => output.push(data);
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", print);
+  if (kind === "default" && child.pid) setPriority(child.pid, DEFAULT_NICENESS);
+  const output: Buffer[] = [];
+  const onData = (data: Buffer) => (streamOutput ? process.stdout.write(data) : output.push(data));
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", onData);
   const finish = async () => {
     const closed = once(child, "close");
-    const [, signal] = await once(child, "exit");
-    await Promise.race([closed, sleep(LAST_OUTPUT_MS)]);
+    await once(child, "exit");
+    await Promise.race([closed, sleep(OUTPUT_TIMEOUT_MS)]);
     process.stdout.write(Buffer.concat(output));
-    if (signal) console.log(`✖ ${signal} has ended the process with ${files.join(", ")}`);
-    const results = readResults(path, files, child.exitCode === 0);
+    if (child.signalCode) console.log(`✖ ${child.signalCode} terminated the process that ran ${files.join(", ")}`);
+    const results = readResults(resultsFile, files, child.exitCode === 0);
     if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed")) return [...results, { logs }];
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     return results;
   };
-  return { child, done: finish() };
+  return { child, results: finish() };
 }
 
-/**
- * Says how many processors have had nothing to do since the last call, or only simulations.
- * @param computing the processes of simulations
- */
-function idleMeter(computing) {
-  const read = () => ({
+/** Returns a function that measures how many CPUs were idle, or ran only simulations, since its last call. */
+function idleMeter(simulationPids: () => number[]): () => number {
+  const sample = () => ({
     idle_ms: cpus().reduce((sum, { times }) => sum + times.idle, 0),
-    computed_ms: computing().reduce((sum, pid) => sum + usedTime_s(pid) * 1000, 0),
-    at: performance.now(),
+    simulations_ms: simulationPids().reduce((sum, pid) => sum + cpuTime_s(pid) * 1000, 0),
+    time_ms: performance.now(),
   });
-  let last = read();
+  let previous = sample();
   return () => {
-    const now = read();
-    // What a process had used is missing once it has ended.
-    const free_ms = now.idle_ms - last.idle_ms + Math.max(0, now.computed_ms - last.computed_ms);
-    const share = free_ms / (now.at - last.at);
-    last = now;
-    return share;
+    const current = sample();
+    // The sum drops when a simulation exits.
+    const available_ms = current.idle_ms - previous.idle_ms + Math.max(0, current.simulations_ms - previous.simulations_ms);
+    const idleCpus = available_ms / (current.time_ms - previous.time_ms);
+    previous = current;
+    return idleCpus;
   };
 }
 
 /**
- * Runs the tests of all jobs. Some tests compute and others wait for programs and time-outs, so further processes start while processors
- * are idle.
- * @param jobs in the order in which they should start. Each has
- * - `files`: the test files, which run in one process
- * - `limit_s`: how long a test may take
- * - `hasCluster`: whether it starts a cluster
- * - `computes`: whether it only needs the processor time that nobody else wants, however late that is
- * @param ended called with each job and its results
+ * Runs all jobs. Some tests are CPU-bound and others mostly wait, so additional processes start while CPUs are idle.
+ * @param jobs in the order in which they should start
  */
-export async function runJobs(jobs, env, ended) {
-  const waiting = [...jobs];
-  const running = new Map();
-  const count = (is) => [...running.keys()].filter(is).length;
-  const usual = availableParallelism();
-  const idle = idleMeter(() => [...running].flatMap(([{ computes }, { child }]) => (computes ? [child.pid] : [])));
-  const stop = (signal) => {
+export async function runJobs(jobs: Job[], env: NodeJS.ProcessEnv, onFinished: (job: Job, results: Result[]) => void): Promise<void> {
+  const pending = [...jobs];
+  const running = new Map<Job, { child: ChildProcess; finished: Promise<void> }>();
+  const count = (kind: Job["kind"]) => [...running.keys()].filter((job) => job.kind === kind).length;
+  const cpuCount = availableParallelism();
+  const idleCpus = idleMeter(() => [...running].flatMap(([{ kind }, { child }]) => (kind === "simulation" ? (child.pid ?? []) : [])));
+  const forwardSignal = (signal: NodeJS.Signals) => {
     for (const { child } of running.values()) child.kill(signal);
     process.kill(process.pid, signal);
   };
-  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, stop);
+  const signals = ["SIGINT", "SIGTERM"] as const;
+  for (const signal of signals) process.once(signal, forwardSignal);
 
   let isIdle = false;
-  const mayStart = ({ computes, hasCluster }) => {
-    if (computes) return count((job) => job.computes) < usual;
-    if (hasCluster && count((job) => job.hasCluster) >= CLUSTERS) return false;
-    const others = count((job) => !job.computes);
-    return others < usual || (isIdle && others < usual * PER_PROCESSOR);
+  const canStart = ({ kind }: Job) => {
+    if (kind === "simulation") return count("simulation") < cpuCount;
+    if (kind === "cluster" && count("cluster") >= MAX_CLUSTERS) return false;
+    const foreground = running.size - count("simulation");
+    return foreground < cpuCount || (isIdle && foreground < cpuCount * MAX_PROCESSES_PER_CPU);
   };
-  while (waiting.length > 0 || running.size > 0) {
-    const next = waiting.find(mayStart);
-    if (next) {
-      waiting.splice(waiting.indexOf(next), 1);
-      isIdle &&= next.computes === true;
-      const { child, done } = start(next, env, jobs.length === 1);
-      const hasEnded = done.then((results) => {
-        running.delete(next);
-        ended(next, results);
+  while (pending.length > 0 || running.size > 0) {
+    const job = pending.find(canStart);
+    if (job) {
+      pending.splice(pending.indexOf(job), 1);
+      if (job.kind !== "simulation") isIdle = false;
+      const { child, results } = start(job, env, jobs.length === 1);
+      const finished = results.then((jobResults) => {
+        running.delete(job);
+        onFinished(job, jobResults);
       });
-      running.set(next, { child, hasEnded });
+      running.set(job, { child, finished });
     } else {
-      const hasWaited = await Promise.race([sleep(LOOK_MS, true), ...[...running.values()].map(({ hasEnded }) => hasEnded)]);
-      if (hasWaited) isIdle = idle() > IDLE_MIN;
+      const intervalElapsed = await Promise.race([sleep(POLL_INTERVAL_MS, true), ...[...running.values()].map(({ finished }) => finished)]);
+      if (intervalElapsed) isIdle = idleCpus() > MIN_IDLE_CPUS;
     }
   }
-  for (const signal of ["SIGINT", "SIGTERM"]) process.off(signal, stop);
+  for (const signal of signals) process.off(signal, forwardSignal);
 }

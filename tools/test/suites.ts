@@ -1,6 +1,9 @@
 // The suites that take too long for `npm test`, which only runs the smoke test of each. `npm test -- --suite NAME` runs the rest.
 
-/** Each suite is a directory of tests/e2e or tests/packaging. Its `smoke.test.ts` is part of `npm test`. Suites of what tests/e2e/cluster exercises have none. */
+/**
+ * Each suite is a directory in tests/e2e or tests/packaging. Its `smoke.test.ts` is part of `npm test`. Suites for features that
+ * tests/e2e/cluster already exercises have no smoke test.
+ */
 export const SUITES = {
   browsers: "the playground in Chromium and Firefox, with all of its labs",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
@@ -19,6 +22,5 @@ export const SUITES = {
 
 const PACKAGING = ["helm", "image", "packages"];
 
-export const directoryOf = (suite) => `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
-export const smokeTestOf = (suite) => `${directoryOf(suite)}/smoke.test.ts`;
-export const patternOf = (suite) => `${directoryOf(suite)}/**/*.test.ts`;
+export const directoryOf = (suite: string): string => `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
+export const smokeTestOf = (suite: string): string => `${directoryOf(suite)}/smoke.test.ts`;

@@ -1,4 +1,5 @@
-// The programs of this machine that a cluster's network and containers need. This file runs before anything is installed, so it must
+// @ts-check
+// The host's tools that cluster networking and containers require. This file runs before anything is installed, so it must
 // not import any packages.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -6,9 +7,12 @@ import { join } from "node:path";
 
 export const isRoot = process.getuid?.() === 0;
 
-/** Also looks where Debian keeps the administrator's programs, which are not on the PATH of every user. */
+/**
+ * Also searches the sbin directories, which Debian doesn't put on every user's PATH.
+ * @param {string} program
+ */
 export const onPath = (program) =>
-  `${process.env.PATH ?? ""}:/usr/sbin:/sbin`.split(":").some((folder) => folder !== "" && existsSync(join(folder, program)));
+  `${process.env.PATH ?? ""}:/usr/sbin:/sbin`.split(":").some((directory) => directory !== "" && existsSync(join(directory, program)));
 
 /** Debian packages, each with a check whether it is installed. */
 const PACKAGES = {
@@ -25,22 +29,27 @@ export const isInstallDisabled = (args = process.argv) =>
 
 /**
  * Installs what is missing. Without root or apt-get it can't, and with --no-install it doesn't.
- * @param say prints a line for the user
- * @param more further packages, each with its check
+ * @param {(line: string) => void} log prints a line for the user
+ * @param {Record<string, () => boolean>} more additional packages, each with its check
  * @returns the command that installs the missing packages by hand, if they are still missing
  */
-export function installSystemPackages(say, more = {}) {
-  return installPackages(say, { ...PACKAGES, ...more });
+export function installSystemPackages(log, more = {}) {
+  return installPackages(log, { ...PACKAGES, ...more });
 }
 
-/** Like `installSystemPackages`, but for these packages alone. */
-export function installPackages(say, packages) {
-  const missing = Object.entries(packages).flatMap(([name, isHere]) => (isHere() ? [] : [name]));
+/**
+ * Like `installSystemPackages`, but only for these packages.
+ * @param {(line: string) => void} log
+ * @param {Record<string, () => boolean>} packages
+ */
+export function installPackages(log, packages) {
+  const missing = Object.entries(packages).flatMap(([name, isInstalled]) => (isInstalled() ? [] : [name]));
   if (missing.length === 0) return undefined;
   const command = `apt-get install -y --no-install-recommends ${missing.join(" ")}`;
   if (!isRoot || !onPath("apt-get")) return `sudo ${command}`;
   if (isInstallDisabled()) return command;
-  say(`Installing ${missing.join(", ")} on this host with apt-get (--no-install or FLOTILLA_NO_INSTALL=1 prevents this)`);
+  log(`Installing ${missing.join(", ")} on this host with apt-get (--no-install or FLOTILLA_NO_INSTALL=1 prevents this)`);
+  /** @type {import("node:child_process").SpawnSyncOptions} */
   const quiet = { stdio: ["ignore", "ignore", "inherit"], env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
   spawnSync("apt-get", ["update", "-qq"], quiet);
   const { status } = spawnSync("apt-get", ["install", "-y", "-qq", "--no-install-recommends", ...missing], quiet);

@@ -6,7 +6,7 @@ export const FLOTILLA_VERSION = "0.1.0";
 /** The version that `kubectl version` and a node's kubeletVersion show. */
 export const GIT_VERSION = `${KUBERNETES_VERSION}+flotilla.${FLOTILLA_VERSION}`;
 
-/** tools/build.mjs replaces this constant. It is undefined if the program runs from its sources. */
+/** tools/build/components.ts replaces this constant. It is undefined if the program runs from its sources. */
 declare const BUILT_FROM: { commit: string; clean: boolean; date: string } | undefined;
 
 /** The commit from which this program was built, as 40 hexadecimal digits. They are all zero if it is unknown. */

@@ -16,20 +16,20 @@ export function programOf(component: string): string {
   return isBuilt && existsSync(built) ? built : join(ROOT, `services/${component}/src/main.ts`);
 }
 
-const run = (script: string, ...args: string[]) =>
-  execFileSync(process.execPath, [join(ROOT, "tools", script), ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+const build = (...args: string[]) =>
+  execFileSync(process.execPath, [join(ROOT, "tools/build/main.ts"), ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 
 /** Builds the site, whose cluster runs in the browser, into a folder. */
-export const buildSite = (folder: string): string => run("build-site.mjs", "--for-tests", folder);
+export const buildSite = (folder: string): string => build("playground", "--fast", folder);
 
 /** Bundles a program for browsers, into one file. */
-export const buildForBrowser = (program: string, file: string): string => run("build-site.mjs", "--program", program, file);
+export const buildForBrowser = (program: string, file: string): string => build("playground", "--entry", program, file);
 
 /** Returns the functions of Node that the cluster in the browser names, although they don't exist there. */
-export const leftOfNode = (): string[] => run("build-site.mjs", "--left-of-node").trim().split("\n");
+export const leftOfNode = (): string[] => build("playground", "--list-missing-apis").trim().split("\n");
 
 /** Returns the folder with the built live page. */
 export function builtPage(): string {
-  if (!isBuilt) run("build.mjs", "dashboard");
+  if (!isBuilt) build("dashboard");
   return join(ROOT, "dist/dashboard");
 }

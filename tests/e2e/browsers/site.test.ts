@@ -81,7 +81,7 @@ for (const browser of ["chromium", "firefox"] as const)
     test("with a seed, a scenario ends in the same states as with `npm run sim`", async () => {
       const scenario =
         "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
-      const simulated = execFileSync(process.execPath, [join(ROOT, "tools/sim.mjs"), "--scenario", scenario, "--seconds", "21"], {
+      const simulated = execFileSync(process.execPath, [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"], {
         encoding: "utf8",
       });
       await tab.prepare(KEEP_WORKERS);

@@ -1,5 +1,6 @@
 // learn/playground/src/site.test.ts tests the playground in Chromium.
-import { mkdtempSync, rmSync } from "node:fs";
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -13,6 +14,7 @@ test("the playground's cluster starts in Firefox", { skip: noFirefox }, async (t
   const directory = mkdtempSync(join(tmpdir(), "flotilla-browsers-smoke-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   buildSite(directory);
+  assert.match(readFileSync(join(directory, "THIRD_PARTY_NOTICES.txt"), "utf8"), /^preact .*^yaml /ms);
   const site = await serveFolder(directory, "/below/");
   t.after(() => site.close());
   const tab = await openTab("firefox");

@@ -1,6 +1,6 @@
 // The npm package must work where nothing else of this repository is.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -15,10 +15,14 @@ test("the npm package brings up a cluster from an empty folder, with its page, l
     await cluster.destroy();
     rmSync(folder, { recursive: true, force: true });
   });
-  const file = (await ok(process.execPath, [join(ROOT, "tools/package.mjs"), "--to", folder, "flotilla"], { cwd: folder })).trim();
+  const file = (
+    await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "flotilla"], { cwd: folder })
+  ).trim();
   await ok("npm", ["install", "--silent", join(folder, file)], { cwd: folder });
   const packages = readdirSync(join(folder, "node_modules")).filter((name) => !name.startsWith("."));
   assert.deepEqual(packages, ["flotilla", `node-linux-${process.arch}`]);
+  const notices = readFileSync(join(folder, "node_modules/flotilla/dist/THIRD_PARTY_NOTICES.txt"), "utf8");
+  assert.match(notices, /^preact .*^yaml /ms);
   cluster.program = join(folder, "node_modules/.bin/flotilla");
   const inFolder = { cwd: folder };
 

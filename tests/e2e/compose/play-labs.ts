@@ -1,4 +1,4 @@
-// Usage: npm run labs -- --in-docker [LAB …]. Plays the solutions of all labs, or of those named, in a cluster in one container.
+// Usage: npm test -- --labs --in-docker [LAB …]. Plays the solutions of all labs, or of those named, in a cluster in one container.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { FlotillaContainer } from "@flotilla/testcontainers";

@@ -2,16 +2,15 @@
 // within reach, and the folder has nothing but a release's docker-compose.yml.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import * as clients from "@flotilla/testing/clients.ts";
+import { releaseComposeFile } from "../../../tools/release/compose-file.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { Engine, whyNot } from "./engine.ts";
 
-const { releasedCompose } = createRequire(import.meta.url)("../../../tools/release/compose-file.mjs");
 /** The name of an image that only this engine has. */
 const IMAGE = "flotilla/machine:9.9.9";
 const PORTS = ["6443", "7069", "7080"];
@@ -29,7 +28,7 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
 
   before(async () => {
     mkdirSync(cwd);
-    writeFileSync(join(cwd, "docker-compose.yml"), releasedCompose(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), IMAGE));
+    writeFileSync(join(cwd, "docker-compose.yml"), releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), IMAGE));
     await engine.start(PORTS);
     // Whoever builds the image may need the Internet.
     const build = { DOCKER_HOST: engine.host, KUBECTL: clients.kubectl() };

@@ -53,6 +53,12 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: whyNot() }, (
     t.diagnostic(`it has ${Math.round(size / 1e6)} MB`);
   });
 
+  test("it has the pinned Node.js version and the license notices", async () => {
+    const inImage = (command: string, ...args: string[]) => ok("docker", ["run", "--rm", `--entrypoint=${command}`, IMAGE, ...args]);
+    assert.equal((await inImage("node", "--version")).trim(), process.version);
+    assert.match(await inImage("cat", "LICENSE", "THIRD_PARTY_NOTICES.txt"), /Apache License.*Node\.js is licensed.*^preact /ms);
+  });
+
   test("it runs a cluster, in which labs find the programs that they need", async () => {
     process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true"; // the container that would clean up comes from Docker Hub
     const cluster = await new FlotillaContainer(IMAGE).start();

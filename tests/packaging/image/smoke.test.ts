@@ -20,7 +20,7 @@ function copyBuildContext(target: string): void {
   }
 }
 
-test("the Dockerfile's build stage produces a CLI and a dashboard", async (t) => {
+test("the Dockerfile's build stage produces a CLI, a dashboard and their license notices", async (t) => {
   const context = mkdtempSync(join(tmpdir(), "flotilla-image-smoke-"));
   t.after(() => rmSync(context, { recursive: true, force: true }));
   copyBuildContext(context);
@@ -34,4 +34,9 @@ test("the Dockerfile's build stage produces a CLI and a dashboard", async (t) =>
   for (const command of commands) await ok("sh", ["-c", command], { cwd: context, env });
   assert.match(await ok(process.execPath, ["dist/cli.mjs", "--help"], { cwd: context }), /Usage: /);
   assert.ok(existsSync(join(context, "dist/dashboard/index.html")));
+
+  const notices = readFileSync(join(context, "dist/THIRD_PARTY_NOTICES.txt"), "utf8");
+  assert.match(notices, /^yaml [\d.]+\nLicense: ISC\n=+\n\nCopyright/m, "a library of the components");
+  assert.match(notices, /^preact [\d.]+\nLicense: MIT$/m, "a library of the dashboard");
+  assert.match(notices, /^Node\.js is licensed for use as follows/m);
 });

@@ -24,7 +24,9 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
     );
   const script = (name: string): string => join(ROOT, "deploy/github-action", name);
 
-  const packed = await ok(process.execPath, [join(ROOT, "tools/package.mjs"), "--to", folder, "flotilla"], { timeout_ms: 300_000 });
+  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "flotilla"], {
+    timeout_ms: 300_000,
+  });
   const inputs = { INPUT_VERSION: join(ROOT, packed.trim()), INPUT_NAME: "action", INPUT_WORKERS: "1", INPUT_RUNTIME: "process" };
   await ok(process.execPath, [script("main.mjs")], { env: { ...env, ...inputs }, timeout_ms: 400_000 });
   try {

@@ -30,7 +30,9 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: whyNot() }, 
   });
   await debianImage(IMAGES.debian, folder);
   await nodeImage(IMAGES.node, IMAGES.debian, folder);
-  const packed = await ok(process.execPath, [join(ROOT, "tools/package.mjs"), "--to", folder, "flotilla"], { timeout_ms: 300_000 });
+  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "flotilla"], {
+    timeout_ms: 300_000,
+  });
   const file = basename(packed.trim());
   const scripts = { test: "kubectl create configmap colours --from-literal=apple=green" };
   writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true, scripts }));

@@ -21,7 +21,9 @@ let api: BenchApiServer;
 const fileOf = (name: string): string => `${name}-example.ts`;
 
 before(async () => {
-  const packed = await ok(process.execPath, [join(ROOT, "tools/package.mjs"), "--to", folder, "@flotilla"], { timeout_ms: 300_000 });
+  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "@flotilla"], {
+    timeout_ms: 300_000,
+  });
   const files = packed
     .trim()
     .split("\n")

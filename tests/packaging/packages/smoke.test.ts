@@ -12,7 +12,7 @@ test("the libraries compile, and the example of @flotilla/raft runs from its pac
   const inProject = { cwd: project };
   const packed = await ok(
     process.execPath,
-    [join(ROOT, "tools/package.mjs"), "--to", project, "@flotilla/base", "@flotilla/raft"],
+    [join(ROOT, "tools/build/main.ts"), "packages", "--to", project, "@flotilla/base", "@flotilla/raft"],
     inProject,
   );
   writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));

@@ -39,7 +39,7 @@ describe("the examples of the Testcontainers module start a cluster, use it and 
     cpSync(join(ROOT, "examples/in-your-tests/jest"), project, { recursive: true });
     const script = join(project, "cluster-up.mjs");
     writeFileSync(script, withImage(readFileSync(script, "utf8")));
-    const packed = await ok(process.execPath, [join(ROOT, "tools/package.mjs"), "--to", folder, "@flotilla/testcontainers"]);
+    const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "@flotilla/testcontainers"]);
     const env = {
       PATH: [dirname(process.execPath), dirname(kubectl()), process.env["PATH"]].join(delimiter),
       TESTCONTAINERS_RYUK_DISABLED,

@@ -13,7 +13,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 
 /** @param args the number of workers, the number of pods on each, and for how many seconds frames are measured */
 export default async function bench([workers = "1000", pods = "10", seconds = "15"]: string[] = []): Promise<Record<string, unknown>> {
-  execFileSync(process.execPath, [join(ROOT, "tools/build.mjs"), "dashboard"], { stdio: ["ignore", "ignore", "inherit"] });
+  execFileSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "dashboard"], { stdio: ["ignore", "ignore", "inherit"] });
   const server = await serveFake(join(ROOT, "dist/dashboard"), { controlPlanes: 3, workers: Number(workers), podsPerWorker: Number(pods) });
   const browser = await launchBrowser();
   try {

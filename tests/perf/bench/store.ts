@@ -28,7 +28,7 @@ interface Figures extends LoadFigures {
 
 export default async function store(args: string[] = []): Promise<Record<string, unknown>> {
   const quick = args.includes("--quick");
-  spawnSync(process.execPath, [join(ROOT, "tools/build.mjs"), "etcd"], { stdio: ["ignore", "ignore", "inherit"] });
+  spawnSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "etcd"], { stdio: ["ignore", "ignore", "inherit"] });
   const kinds: Kind[] = hasRealEtcd() ? ["bundle", "etcd"] : ["bundle"];
   const perf: Partial<Record<Kind, Figures["checkPerf"]>> = { bundle: {}, etcd: {} };
   // The two kinds alternate with each load, so that other work on the machine affects both equally.

@@ -13,13 +13,13 @@ import { record } from "./record.ts";
 import { objectsOf, Servers } from "./servers.ts";
 import { transcribe } from "./transcript.ts";
 
-const USAGE = `usage: npm run referee -- [flags] [FOLDER …]         compare the answers to seeded requests
-       npm run referee -- --sweep [FOLDER …]        try every field of every built-in kind with each of its test values
-       npm run referee -- --transcribe FILE [flags] [FOLDER …]
+const USAGE = `usage: npm run compare -- api [flags] [FOLDER …]         compare the answers to seeded requests
+       npm run compare -- api --sweep [FOLDER …]        try every field of every built-in kind with each of its test values
+       npm run compare -- api --transcribe FILE [flags] [FOLDER …]
                                                     only keep upstream's answers in this file
-       npm run referee -- --replay FILE [FOLDER …]  compare ours with them, without upstream's program
-       npm run referee -- --record FILE …           record upstream's answers to the cases in these files
-       npm run referee -- --plants                  prove that the referee finds faults
+       npm run compare -- api --replay FILE [FOLDER …]  compare ours with them, without upstream's program
+       npm run compare -- api --record FILE …           record upstream's answers to the cases in these files
+       npm run compare -- api --plants                  prove that the referee finds faults
 
 KUBE_APISERVER names upstream's kube-apiserver, unless it is on the PATH. etcd is needed, too.
 The folders have YAML and JSON files with Kubernetes objects. By default, these are the repository's own examples.

@@ -69,8 +69,8 @@ async function clear(stage: Stage): Promise<void> {
   await stage.until("the namespace is gone", gone).catch((error: Error) => console.error(error.message));
 }
 
-const USAGE = `usage: npm run compare -- [WORD …]               controllers and scheduler: all scenarios, or those with one of these words
-       npm run compare -- --kubelets [WORD …]    kubelets with containerd: all pods, or those with one of these words
+const USAGE = `usage: npm run compare -- controllers [WORD …]  controllers and scheduler: all scenarios, or those with one of these words
+       npm run compare -- kubelets [WORD …]     kubelets with containerd: all pods, or those with one of these words
 
 KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET name upstream's programs, unless they are on the PATH.`;
 

@@ -84,7 +84,9 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
 
 async function up(context: Context, options: any, clusterFile: ConfigFile | undefined): Promise<void> {
   if (options.driver === "compose") {
-    throw new UsageError("--driver compose: Docker Compose itself starts those nodes, with: npm run image && docker-compose up -d");
+    throw new UsageError(
+      "--driver compose: Docker Compose itself starts those nodes, with: npm run build -- image && docker-compose up -d",
+    );
   }
   if (options.federation && process.getuid?.() !== 0) {
     throw new UsageError("--federation needs root: without it, clusters on the same host can't reach each other");

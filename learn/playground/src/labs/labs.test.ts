@@ -5,7 +5,7 @@ import { before, test } from "node:test";
 import { LabCluster } from "../testing/lab-cluster.ts";
 import { labFiles } from "../testing/lab-files.ts";
 
-/** These need little processor time. `npm run labs -- --in-browser` plays all. */
+/** These need little processor time. `npm test -- --labs --in-browser` plays all. */
 const PLAYED = ["01", "02", "03", "06", "09", "10", "12", "13", "20", "30", "31"];
 
 let cluster: LabCluster;

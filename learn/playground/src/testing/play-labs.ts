@@ -1,4 +1,4 @@
-// Usage: npm run labs -- --in-browser [--chromium | --firefox] [LAB …]. Plays the solutions of labs in the cluster of a browser's tab: in a
+// Usage: npm test -- --labs --in-browser [--chromium | --firefox] [LAB …]. Plays the solutions of labs in the cluster of a browser's tab: in a
 // real browser, or in this process, where the same cluster needs less processor time.
 import { join } from "node:path";
 import { LabCluster } from "./lab-cluster.ts";

@@ -14,7 +14,7 @@ const CASES = readFileSync(new URL("differential/recorded.jsonl", import.meta.ur
   .split("\n")
   .map((line) => JSON.parse(line) as RecordedCase);
 
-/** Upstream's kube-apiserver gave the recorded answers. `npm run referee -- --record` asks it again. */
+/** Upstream's kube-apiserver gave the recorded answers. `npm run compare -- api --record` asks it again. */
 describe("answers of upstream's kube-apiserver to the same requests", () => {
   const harness = new Harness();
   let client: Client;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { simulateStore } from "./simulate.ts";
+import { simulateStore } from "./in-worker.ts";
 
 /** How many seeds one test runs. It is low, because tests have a time limit and machines may be busy. */
 const TOGETHER = 5;

@@ -12,7 +12,7 @@ const env = { ...SHORT_GO_COMMAND, PATH: `${dirname(kubectl())}:${process.env["P
 /** Plays solutions of labs, as their authors do. */
 const play = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });
 
-/** Plays the solutions of labs: every step must be open before its solution, and done after it. `npm run labs` plays all labs. */
+/** Plays the solutions of labs: every step must be open before its solution, and done after it. `npm test -- --labs` plays all labs. */
 export function labSolutions(cluster: TestCluster, labs: string[]): void {
   for (const lab of labs) {
     test(`lab ${lab}: its solution works, and nothing is done before it`, async () => {
