@@ -1,4 +1,4 @@
-# A GitHub Action that starts a cluster for the next steps of a job, and removes it at the end. docs/in-your-tests.md explains it.
+# A GitHub Action that starts a cluster for the next steps of a job, and removes it at the end. docs/guides/in-your-tests.md explains it.
 name: Flotilla cluster
 description: Starts a whole multi-node Kubernetes cluster, of which tests can break any part
 branding: { icon: anchor, color: blue }

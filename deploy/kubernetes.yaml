@@ -1,5 +1,5 @@
 # A cluster of Flotilla in a namespace of your Kubernetes, without Helm: kubectl apply -f deploy/kubernetes.yaml
-# docs/kubernetes.md explains it. The part after the namespace is written by `helm template`, and a test compares them.
+# docs/guides/helm.md explains it. The part after the namespace is written by `helm template`, and a test compares them.
 apiVersion: v1
 kind: Namespace
 metadata: { name: flotilla, labels: { pod-security.kubernetes.io/enforce: privileged } }

@@ -2,7 +2,7 @@
 # The first process of a container with Flotilla's image.
 #
 #   up [OPTIONS]   a whole cluster in this container; the options are those of `flotilla up`
-#   machine …      one machine of a cluster whose machines are pods of an existing Kubernetes (docs/kubernetes.md)
+#   machine …      one machine of a cluster whose machines are pods of an existing Kubernetes (docs/guides/helm.md)
 #   switch NAME    the power switch of a machine of that cluster (docker-compose.yml explains it)
 #   COMMAND        any other program of the image
 set -u

@@ -5,7 +5,7 @@ import { Marked } from "marked";
 
 const INDEX = "docs/README.md";
 
-/** "docs/live-page.md" becomes docs/live-page.html, and all others are below docs/, too: docs/packages/raft/README.html. */
+/** "docs/guides/dashboard.md" becomes docs/live-page.html, and all others are below docs/, too: docs/packages/raft/README.html. */
 const pageOf = (path) => (path === INDEX ? "docs/index.html" : join("docs", path.replace(/^docs\//, "").replace(/\.md$/, ".html")));
 
 /**
@@ -93,7 +93,7 @@ const page = ({ title, html, up, style, icon }) =>
 <link rel="stylesheet" href="${up}/assets/${style}">
 </head>
 <body>
-<nav><a href="${up}/">Flotilla: a cluster in your browser</a> <a href="${up}/docs/index.html">Documentation</a> <a href="${up}/docs/conformance.html">Conformance</a></nav>
+<nav><a href="${up}/">Flotilla: a cluster in your browser</a> <a href="${up}/docs/index.html">Documentation</a> <a href="${up}/docs/results/conformance.html">Conformance</a></nav>
 <main>
 ${html}
 </main>

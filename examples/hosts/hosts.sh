@@ -124,7 +124,7 @@ up() {
     connect .router "lan$number" "$name" "$subnet"
   fi
   inside "$name" nft -f - <<END
-# Only the ports that docs/join.md names are open to other hosts.
+# Only the ports that docs/guides/multi-host.md names are open to other hosts.
 table inet firewall {
   chain input {
     type filter hook input priority 0; policy accept;

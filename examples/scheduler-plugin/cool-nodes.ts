@@ -1,5 +1,5 @@
 // A plug-in for Flotilla's scheduler: keeps pods away from nodes that are hot.
-// docs/scheduler.md says how to run it.
+// docs/guides/scheduler.md says how to run it.
 import type { Plugin } from "@flotilla/scheduler";
 
 const LABEL = "example.com/celsius";

@@ -41,7 +41,7 @@ export function stageCli(staging: string): string {
   const target = join(staging, "flotilla");
   for (const path of CONTENTS) cpSync(join(ROOT, path), join(target, path), { recursive: true, filter: isPublished });
   // npm shows this on the package's page.
-  writeFileSync(join(target, "README.md"), withoutRelativeLinks(readText("docs/npm-package.md")));
+  writeFileSync(join(target, "README.md"), withoutRelativeLinks(readText("docs/guides/npm-package.md")));
   writeFileSync(join(target, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
   return target;
 }

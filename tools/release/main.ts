@@ -1,5 +1,5 @@
 // `npm run release` creates a release: it runs all checks, sets the version, builds the packages and images with their checksums, and tags
-// the commit. It publishes nothing, but prints the commands that do. See docs/releasing.md.
+// the commit. It publishes nothing, but prints the commands that do. See docs/guides/releasing.md.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -116,6 +116,8 @@ function createRelease(version: string, architectures: string[]): void {
     ...files.filter((file) => file.endsWith(".tgz")).map((file) => `npm publish releases/${version}/${file}`),
     ...(images.length > 0 ? publishCommands(image, images).map((dockerArgs) => `docker ${dockerArgs.join(" ")}`) : []),
   ];
-  console.log(`\nreleases/${version} has ${files.length} files and their checksums. These commands publish them (docs/releasing.md):\n`);
+  console.log(
+    `\nreleases/${version} has ${files.length} files and their checksums. These commands publish them (docs/guides/releasing.md):\n`,
+  );
   console.log(commands.join("\n"));
 }

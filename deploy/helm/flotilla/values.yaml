@@ -2,11 +2,11 @@
 controlPlanes: 3
 workers: 3
 # true: each node runs in its own pod with its own volume. The cluster can then outgrow one node of the host cluster, and killing a pod
-# simulates a power failure. Fewer faults are supported in this mode: see docs/kubernetes.md.
+# simulates a power failure. Fewer faults are supported in this mode: see docs/guides/helm.md.
 podPerMachine: false
 # "fast" replaces the pods of a dead node after half a minute instead of five.
 failover: default
-# Additional fields of Flotilla's cluster file (docs/cluster-file.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
+# Additional fields of Flotilla's cluster file (docs/guides/configuration.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
 clusterFile: {}
 
 image:
@@ -63,7 +63,7 @@ ingress:
 pageTokenSecret: ""
 
 # Experimental.
-# Instead of a cluster, installs the controller that creates one for each student of a Classroom (docs/kubernetes.md). The values above then
+# Instead of a cluster, installs the controller that creates one for each student of a Classroom (docs/guides/helm.md). The values above then
 # apply to the clusters of all students, and those of `ingress` to the Ingress for their dashboards.
 classroom:
   enabled: false
@@ -72,7 +72,7 @@ classroom:
   resources:
     requests: { cpu: 50m, memory: 128Mi }
 
-# All privileges of the pod. docs/kubernetes.md explains why each is needed.
+# All privileges of the pod. docs/guides/helm.md explains why each is needed.
 securityContext:
   capabilities:
     drop: [ALL]

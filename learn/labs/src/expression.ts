@@ -95,7 +95,7 @@ const MIXED: Library = Object.entries({
   ["int, double -> double", "double, int -> double"].map((signature) => fn(name, signature, ([a, b]) => calculate(Number(a), Number(b)))),
 );
 
-/** Functions that make expressions about objects short. docs/labs.md lists them for authors. */
+/** Functions that make expressions about objects short. docs/guides/labs.md lists them for authors. */
 const HELPERS: Library = [
   method("is", "dyn, string -> bool", ([object, type]) => isTrue(toJson(object) as KubeObject, type)),
   method("alive", "dyn -> dyn", ([list]) => fromJson(objectsIn(list).filter(isAlive))),

@@ -1,4 +1,4 @@
-// A lab as its file lab.yaml describes it. docs/labs.md explains the fields to authors.
+// A lab as its file lab.yaml describes it. docs/guides/labs.md explains the fields to authors.
 import type { Expression } from "./expression.ts";
 
 export type Language = "en" | "es";

@@ -247,7 +247,7 @@ test("nothing on the site's pages keeps anybody with a keyboard or a screen read
   await page.getByRole("button", { name: "Create link" }).click();
   await page.getByRole("textbox", { name: "Share" }).waitFor();
   assert.deepEqual(await barriersIn(page), []);
-  for (const path of ["example.html", "docs/index.html", "docs/site.html"]) {
+  for (const path of ["example.html", "docs/index.html", "docs/guides/playground.html"]) {
     await page.goto(site.address + path);
     assert.deepEqual(await barriersIn(page), [], path);
   }

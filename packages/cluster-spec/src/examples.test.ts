@@ -14,7 +14,7 @@ for (const file of globSync(join(ROOT, "examples/clusters/**/*.yaml"))) {
 }
 
 test("every field is explained", () => {
-  const page = readFileSync(join(ROOT, "docs/cluster-file.md"), "utf8");
+  const page = readFileSync(join(ROOT, "docs/guides/configuration.md"), "utf8");
   const { nodes, networking, flags, ...others } = CLUSTER_SCHEMA["properties"];
   const fields = [others, nodes.items.properties, networking.properties, flags.properties].flatMap((properties) => Object.keys(properties));
   assert.deepEqual(

@@ -19,7 +19,7 @@ export const VERSION_TAG = "v0.1.0";
  * Old-generation heap limits, in MiB: small enough that many processes fit, with room above what was seen in use.
  *
  * The API server's limit is higher, because V8 then lets its heap grow further between two collections of garbage. Under load, that
- * saves about a fifth of its processor time (see docs/api-performance.md).
+ * saves about a fifth of its processor time (see docs/results/api-performance.md).
  */
 const HEAP_MB: Record<string, number> = {
   cloud: 128,

@@ -35,7 +35,7 @@ const node = object(
   ["role"],
 );
 
-/** The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1). docs/cluster-file.md explains every field. */
+/** The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1). docs/guides/configuration.md explains every field. */
 export const CLUSTER_SCHEMA: JsonSchema = object(
   {
     kind: choice("Cluster"),

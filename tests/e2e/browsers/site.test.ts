@@ -103,7 +103,7 @@ for (const browser of ["chromium", "firefox"] as const)
       await tab.open(site.address);
       await tab.evaluate("navigator.serviceWorker.ready.then(() => {})");
       site.close();
-      await tab.open(`${site.address}docs/site.html`);
+      await tab.open(`${site.address}docs/guides/playground.html`);
       await shows(tab, "main", /Scenarios/);
       await tab.open(site.address);
       await shows(tab, ".headline", /3\/3 members healthy/);

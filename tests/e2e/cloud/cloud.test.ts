@@ -1,4 +1,4 @@
-// Tests a cluster in the pretended cloud as docs/cloud.md describes it. `npm test -- --suite cloud` runs it. It needs root.
+// Tests a cluster in the pretended cloud as docs/guides/cloud.md describes it. `npm test -- --suite cloud` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// Follows docs/docker.md as somebody with Docker Desktop does: `npm test -- --suite engine`. Only Docker's socket and the published ports are
+// Follows docs/guides/docker.md as somebody with Docker Desktop does: `npm test -- --suite engine`. Only Docker's socket and the published ports are
 // within reach, and the folder has nothing but a release's docker-compose.yml.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";

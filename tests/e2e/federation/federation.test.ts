@@ -1,4 +1,4 @@
-// Tests a federation of two small clusters as docs/federation.md describes it. `npm test -- --suite federation` runs it. It needs root.
+// Tests a federation of two small clusters as docs/guides/federation.md describes it. `npm test -- --suite federation` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// Tests several control planes on hosts of their own, as docs/join.md describes them. `npm test -- --suite hosts` runs it. It needs root.
+// Tests several control planes on hosts of their own, as docs/guides/multi-host.md describes them. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";

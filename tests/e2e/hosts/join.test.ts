@@ -1,4 +1,4 @@
-// Tests a cluster over several hosts as docs/join.md describes it. `npm test -- --suite hosts` runs it. It needs root.
+// Tests a cluster over several hosts as docs/guides/multi-host.md describes it. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";

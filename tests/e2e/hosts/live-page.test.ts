@@ -1,4 +1,4 @@
-// Shows a cluster over several hosts on its live page, and breaks it there, as docs/join.md describes. `npm test -- --suite hosts` runs it. It
+// Shows a cluster over several hosts on its live page, and breaks it there, as docs/guides/multi-host.md describes. `npm test -- --suite hosts` runs it. It
 // needs root.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";

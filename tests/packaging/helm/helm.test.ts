@@ -1,4 +1,4 @@
-// Follows docs/kubernetes.md: `npm test -- --suite helm` installs the chart in a cluster of Flotilla, and in the real Kubernetes if
+// Follows docs/guides/helm.md: `npm test -- --suite helm` installs the chart in a cluster of Flotilla, and in the real Kubernetes if
 // KUBERNETES_BIN names the folder with its programs.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";

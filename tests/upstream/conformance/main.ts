@@ -1,4 +1,4 @@
-// Runs upstream's end-to-end suite on a Flotilla cluster. docs/conformance.md explains the usage.
+// Runs upstream's end-to-end suite on a Flotilla cluster. docs/results/conformance.md explains the usage.
 import { readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";

@@ -14,8 +14,9 @@ for (const file of readdirSync(EXAMPLES, { recursive: true, encoding: "utf8" }).
 }
 
 test("the example in the documentation is valid", () => {
-  const [, text = ""] = /```yaml\n(apiVersion: flotilla[^`]*)```/.exec(readFileSync(join(EXAMPLES, "../../docs/chaos.md"), "utf8")) ?? [];
-  assert.equal(readExperiment(text, "docs/chaos.md").metadata.name, "shop-failover");
+  const [, text = ""] =
+    /```yaml\n(apiVersion: flotilla[^`]*)```/.exec(readFileSync(join(EXAMPLES, "../../docs/guides/chaos.md"), "utf8")) ?? [];
+  assert.equal(readExperiment(text, "docs/guides/chaos.md").metadata.name, "shop-failover");
 });
 
 const experiment = (templates: object[], spec: object = {}) =>

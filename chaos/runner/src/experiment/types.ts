@@ -1,6 +1,6 @@
 import type { Workflow } from "../flow/types.ts";
 
-/** What an experiment file says (kind Experiment of flotilla.dev/v1alpha1), with defaults filled in. docs/chaos.md explains it. */
+/** What an experiment file says (kind Experiment of flotilla.dev/v1alpha1), with defaults filled in. docs/guides/chaos.md explains it. */
 export interface Experiment {
   metadata: { name: string };
   spec: {

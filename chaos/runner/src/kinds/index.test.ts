@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { FAULT_KINDS } from "./index.ts";
 
 test("the page for users explains every kind of fault", () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../../docs/chaos.md"), "utf8");
+  const page = readFileSync(join(import.meta.dirname, "../../../../docs/guides/chaos.md"), "utf8");
   const explained = [...page.matchAll(/^\| `(\w+Chaos)` \|/gm)].map(([, name]) => name);
   assert.deepEqual(explained.toSorted(), FAULT_KINDS.map(({ name }) => name).toSorted());
 });

@@ -66,7 +66,7 @@ function prepare(object: KubeObject, classroom: Classroom, labels: Record<string
   return made;
 }
 
-/** Sets the numbers of machines in the cluster file (docs/cluster-file.md), if the object contains it. */
+/** Sets the numbers of machines in the cluster file (docs/guides/configuration.md), if the object contains it. */
 function withMachines(object: KubeObject, { spec }: Classroom): KubeObject {
   const { data } = object as ConfigMap;
   const file = object.kind === "ConfigMap" && data?.["cluster.yaml"];

@@ -12,9 +12,9 @@ export function SiteLinks() {
           {guide.title}
         </button>
       )}
-      <a href="docs/labs.html">{site.labs}</a>
+      <a href="docs/guides/labs.html">{site.labs}</a>
       <a href="docs/index.html">{site.docs}</a>
-      <a href="docs/conformance.html">{site.conformance}</a>
+      <a href="docs/results/conformance.html">{site.conformance}</a>
       <a href="example.html">{site.embed}</a>
     </nav>
   );
