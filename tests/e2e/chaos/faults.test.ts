@@ -82,7 +82,6 @@ describe("faults of Chaos Mesh", { skip: process.getuid?.() !== 0 && "not root" 
 
     const inDefault = /forbidden.*User "student" cannot create resource "\w+chaos" in the namespace "default"/;
     const tls = { secretNamespace: "team", secretName: "key", certName: "c", keyName: "k" };
-    const node = { templateName: "a", workflowName: "w", type: "PodChaos", startTime: "now", podChaos: foreign };
     const refused: [kind: string, spec: object, why: RegExp][] = [
       ["PodChaos", foreign, inDefault],
       ["NetworkChaos", { action: "partition", mode: "all", selector: {}, target: pods("near") }, inDefault],
@@ -92,7 +91,6 @@ describe("faults of Chaos Mesh", { skip: process.getuid?.() !== 0 && "not root" 
         inDefault,
       ],
       ["Workflow", workflow({ templateType: "Schedule", schedule: schedule(foreign) }), inDefault],
-      ["WorkflowNode", node, inDefault],
       ["Workflow", workflow({ templateType: "Task", task: { container: { name: "c", image: IMAGE } } }), /cannot create resource "pods"/],
       ["HTTPChaos", { mode: "all", selector: {}, target: "Request", port: 80, abort: true, tls }, /cannot get resource "secrets"/],
       ["PhysicalMachineChaos", { action: "power-off", mode: "all", address: ["worker1"] }, /at the cluster scope/],
@@ -103,6 +101,42 @@ describe("faults of Chaos Mesh", { skip: process.getuid?.() !== 0 && "not root" 
     const paused = { annotations: { "experiment.chaos-mesh.org/pause": "true" } };
     assert.equal(await write(["apply"], "Schedule", schedule(own), paused), "admitted");
     assert.match(await write(["apply"], "Schedule", schedule(foreign), paused), inDefault);
+  });
+
+  test("a user can't make the controller repeat the faults of somebody else's Workflow", async () => {
+    const metadata = { name: "w", namespace: "shared" };
+    const rules = [{ apiGroups: ["chaos-mesh.org"], resources: ["*"], verbs: ["*"] }];
+    await cluster.quick("create", "namespace", "shared");
+    await cluster.apply(JSON.stringify({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", metadata, rules }));
+    await cluster.kubectl("create", "rolebinding", "w", "-n", "shared", "--role=w", "--user=student");
+    const templates = [
+      { name: "all", templateType: "Serial", children: ["kill"] },
+      { name: "kill", templateType: "PodChaos", deadline: "1s", podChaos: { action: "pod-kill", ...pods("nobody") } },
+    ];
+    await cluster.apply(JSON.stringify({ apiVersion: API_VERSION, kind: "Workflow", metadata, spec: { entry: "all", templates } }));
+    await cluster.quick("wait", "--for=condition=Accomplished", "workflow/w", "-n", "shared", "--timeout=5m");
+    const root = `workflownode/${(await cluster.json("get", "workflow/w", "-n", "shared")).status.entryNode}`;
+    const asStudent = async (args: string[], stdin = "") => {
+      const { code, stderr } = await cluster.tryKubectl([...args, "-n", "shared", "--as=student"], { stdin });
+      return code === 0 ? "admitted" : stderr;
+    };
+    const patch = (object: string, body: object) => ["patch", object, "--type=merge", "-p", JSON.stringify(body)];
+    await eventually("the role applies", async () => (await asStudent(["get", root])) === "admitted");
+
+    const refused = /writing WorkflowNodes needs cluster-wide permissions/;
+    const reset = { status: { conditions: null } };
+    const missingOwner = { apiVersion: "v1", kind: "ConfigMap", name: "gone", uid: "gone" };
+    const spec = { templateName: "all", workflowName: "w", type: "Serial", startTime: "now", children: ["kill"] };
+    const node = JSON.stringify({ apiVersion: API_VERSION, kind: "WorkflowNode", metadata, spec });
+    assert.match(await asStudent([...patch(root, reset), "--subresource=status"]), refused);
+    assert.match(await asStudent(patch(root, { spec: { children: ["kill", "kill"] } })), refused);
+    assert.match(await asStudent(patch(root, { metadata: { ownerReferences: [missingOwner] } })), refused);
+    assert.match(await asStudent(["delete", root]), refused);
+    assert.match(await asStudent(["create", "-f", "-"], node), refused);
+    assert.match(await asStudent([...patch("workflow/w", reset), "--subresource=status"]), /"podchaos" in the namespace "default"/);
+
+    assert.equal(await asStudent(["delete", "workflow/w"]), "admitted");
+    await cluster.quick("wait", "--for=delete", root, "-n", "shared", "--timeout=5m");
   });
 
   test("pod-failure keeps containers stopped until the last such fault ends", async () => {

@@ -10,7 +10,7 @@ import type { ApiClient } from "@flotilla/client";
 import { Manager } from "@flotilla/controller";
 import type { Component } from "@flotilla/process";
 import { FAULT_KINDS } from "../kinds/index.ts";
-import { AUTHORIZATION_BINDING, AUTHORIZATION_POLICY } from "./authorization.ts";
+import { bindingOf, POLICIES } from "./authorization.ts";
 import { FaultController } from "./controller.ts";
 import { DEFINITIONS } from "./definitions.ts";
 import type { ObjectPorts } from "./ports.ts";
@@ -64,10 +64,12 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
  */
 async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): Promise<void> {
   const options = { fieldManager: "flotilla-chaos", force: true };
-  // The policy comes first, so that no object is ever admitted without it.
-  const { name } = AUTHORIZATION_POLICY.metadata;
-  await api.patch(ValidatingAdmissionPolicies, name!, { type: "apply", body: AUTHORIZATION_POLICY }, options);
-  await api.patch(ValidatingAdmissionPolicyBindings, name!, { type: "apply", body: AUTHORIZATION_BINDING }, options);
+  // The policies come first, so that no object is ever admitted without them.
+  for (const policy of POLICIES) {
+    const name = policy.metadata.name!;
+    await api.patch(ValidatingAdmissionPolicies, name, { type: "apply", body: policy }, options);
+    await api.patch(ValidatingAdmissionPolicyBindings, name, { type: "apply", body: bindingOf(name) }, options);
+  }
   // `flotilla chaos install` takes the last definition, that of WorkflowNode, as the sign that all others exist.
   for (const definition of DEFINITIONS.filter((each) => !applied.has(each))) {
     await api.patch(CustomResourceDefinitions, definition.metadata.name!, { type: "apply", body: definition }, options);

@@ -15,6 +15,7 @@ import { GROUP } from "./types.ts";
  *   a Task                            create pods in the object's namespace
  *
  * Faults and Tasks inside a Schedule, Workflow or WorkflowNode count as if the author had created them directly.
+ * Writing the status of such an object needs the same permissions.
  */
 const NAME = "authorization.chaos-mesh.org";
 
@@ -47,7 +48,8 @@ function permissionsOf(kind: FaultKind<unknown>): string {
 
 const getSecret = permission("get", "", "secrets", "spec.tls.secretNamespace", "spec.tls.secretName");
 const withSecrets = FAULT_KINDS.filter(({ schema }) => propertiesOf(schema)["tls"]);
-const clusterWide = (resource: string) => `authorizer.group('${GROUP}').resource(${resource}).check('create').allowed()`;
+const clusterWide = (resource: string, verb = "create") =>
+  `authorizer.group('${GROUP}').resource(${resource}).check('${verb}').allowed()`;
 
 const VARIABLES: Record<string, string> = {
   steps:
@@ -81,6 +83,7 @@ function validationOf(index: number) {
 
 /** Annotations pause and resume a fault, the status lists its targets, and labels tie a WorkflowNode to its Workflow. */
 const CHANGES = ["spec", "status", "metadata.?annotations", "metadata.?labels"].map((path) => `object.?${path} != oldObject.?${path}`);
+const CHANGES_BEHAVIOR = `request.operation == 'CREATE' || request.operation == 'UPDATE' && (${CHANGES.join(" || ")})`;
 
 export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
   apiVersion: "admissionregistration.k8s.io/v1",
@@ -88,9 +91,11 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
   metadata: { name: NAME },
   spec: {
     failurePolicy: "Fail",
-    matchConstraints: { resourceRules: [{ apiGroups: [GROUP], apiVersions: ["*"], operations: ["CREATE", "UPDATE"], resources: ["*"] }] },
+    matchConstraints: {
+      resourceRules: [{ apiGroups: [GROUP], apiVersions: ["*"], operations: ["CREATE", "UPDATE"], resources: ["*/*"] }],
+    },
     // The garbage collector must be able to remove finalizers and owner references.
-    matchConditions: [{ name: "changes-behavior", expression: `request.operation == 'CREATE' || ${CHANGES.join(" || ")}` }],
+    matchConditions: [{ name: "changes-behavior", expression: CHANGES_BEHAVIOR }],
     variables: Object.entries(VARIABLES).map(([name, expression]) => ({ name, expression })),
     validations: [
       {
@@ -103,9 +108,43 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
   },
 };
 
-export const AUTHORIZATION_BINDING: ValidatingAdmissionPolicyBinding = {
+/**
+ * WorkflowNodes record how far a Workflow has come. Whoever creates, changes or deletes one can make the controller run any template of
+ * that Workflow again, and the node doesn't show what those templates do. So namespaced permissions aren't enough. The garbage collector
+ * and the namespace controller may delete everything cluster-wide, which lets them delete nodes and change their owner references.
+ */
+const WORKFLOW_NODE_POLICY: ValidatingAdmissionPolicy = {
+  apiVersion: "admissionregistration.k8s.io/v1",
+  kind: "ValidatingAdmissionPolicy",
+  metadata: { name: `workflownodes.${NAME}` },
+  spec: {
+    failurePolicy: "Fail",
+    matchConstraints: {
+      resourceRules: [
+        {
+          apiGroups: [GROUP],
+          apiVersions: ["*"],
+          operations: ["CREATE", "UPDATE", "DELETE"],
+          resources: ["workflownodes", "workflownodes/status"],
+        },
+      ],
+    },
+    validations: [
+      {
+        expression: `(${CHANGES_BEHAVIOR}) ? ${clusterWide("'*'")} : ${clusterWide("'*'", "delete")}`,
+        reason: "Forbidden",
+        message: `writing WorkflowNodes needs cluster-wide permissions for all of ${GROUP}; abort or delete the Workflow instead`,
+      },
+    ],
+  },
+};
+
+export const POLICIES: readonly ValidatingAdmissionPolicy[] = [AUTHORIZATION_POLICY, WORKFLOW_NODE_POLICY];
+
+/** The binding that enforces the policy with this name. */
+export const bindingOf = (name: string): ValidatingAdmissionPolicyBinding => ({
   apiVersion: "admissionregistration.k8s.io/v1",
   kind: "ValidatingAdmissionPolicyBinding",
-  metadata: { name: NAME },
-  spec: { policyName: NAME, validationActions: ["Deny"] },
-};
+  metadata: { name },
+  spec: { policyName: name, validationActions: ["Deny"] },
+});
