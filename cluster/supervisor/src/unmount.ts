@@ -2,6 +2,7 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
 import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { run } from "@flotilla/process/command.ts";
+import { mountsThatPropagate } from "@flotilla/process/mount-points.ts";
 
 /** The volumes for which kubelets mount a tmpfs, and whose files they write again if it is gone. */
 const SECRETS = /\/volumes\/kubernetes\.io~(secret|downward-api|projected)\/[^/]+$/;
@@ -39,5 +40,6 @@ function mountsBelow(folder: string): string[] {
 }
 
 async function unmount(points: readonly string[], log: Logger): Promise<void> {
+  for (const point of mountsThatPropagate(points)) await run(["mount", "--make-rslave", point]);
   for (const point of points.toReversed()) await run(["umount", "-l", point]).catch((error) => log.warn("could not unmount", { error }));
 }

@@ -28,10 +28,37 @@ export function assertNoMountsIn(path: string): void {
 const withRealParent = (path: string): string | undefined =>
   unlessErrorCode(["ENOENT", "ENOTDIR"], () => join(realpathSync.native(dirname(path)), basename(path)));
 
-function mountPoints(): string[] {
-  const lines = readFileSync("/proc/self/mounts", "utf8").split("\n").filter(Boolean);
-  // The kernel escapes spaces, tabs, newlines and backslashes as octal numbers, such as "\040".
-  return lines.map((line) =>
-    line.split(" ")[1]!.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
-  );
+/**
+ * Returns those of `points` that must become slave mounts (`mount --make-rslave`) before all of `points` are unmounted. A bind mount of
+ * a shared mount gets copies of what is later mounted in its source, and unmounting such a copy unmounts the original, too
+ * (mount_namespaces(7)).
+ */
+export function mountsThatPropagate(points: readonly string[]): string[] {
+  if (points.length === 0) return [];
+  const own = new Set(points);
+  const table = mountTable();
+  const parents = new Set(table.map(({ parent }) => parent));
+  const groupsOutside = new Set(table.flatMap(({ point, peerGroup }) => (own.has(point) ? [] : (peerGroup ?? []))));
+  const propagates = ({ id, peerGroup }: Mount) => parents.has(id) && peerGroup !== undefined && groupsOutside.has(peerGroup);
+  return table.filter((mount) => own.has(mount.point) && propagates(mount)).map(({ point }) => point);
+}
+
+interface Mount {
+  id: string;
+  parent: string;
+  point: string;
+  /** Such as "shared:5". Mounts and unmounts propagate between the mounts of a group. */
+  peerGroup: string | undefined;
+}
+
+const mountPoints = (): string[] => mountTable().map(({ point }) => point);
+
+function mountTable(): Mount[] {
+  const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n").filter(Boolean);
+  return lines.map((line) => {
+    const [id = "", parent = "", , , escaped = "", ...rest] = line.slice(0, line.indexOf(" - ")).split(" ");
+    // The kernel escapes spaces, tabs, newlines and backslashes as octal numbers, such as "\040".
+    const point = escaped.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+    return { id, parent, point, peerGroup: rest.find((field) => field.startsWith("shared:")) };
+  });
 }

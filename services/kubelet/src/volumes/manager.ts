@@ -3,7 +3,7 @@ import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
-import { mountsIn } from "@flotilla/process/mount-points.ts";
+import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-points.ts";
 import type { ImageSpec } from "@flotilla/rpc/cri";
 import type { VolumeExpansion } from "../csi/expansion.ts";
 import { useOf } from "../csi/requests.ts";
@@ -245,9 +245,11 @@ export class VolumeManager {
     this.mounted.delete(uid);
     for (const key of this.owned) if (key.startsWith(`${uid}/`)) this.owned.delete(key);
     await this.ports.csi?.unmount(uid);
+    const mounts = mountsIn(directory);
+    for (const path of mountsThatPropagate(mounts)) await this.ports.exec("mount", ["--make-rslave", path]);
     // A failure only matters if the mount is still there. It may have gone with the one above it.
     const failures: string[] = [];
-    for (const path of mountsIn(directory).reverse()) {
+    for (const path of mounts.toReversed()) {
       await this.ports.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));
     }
     // If a network volume were still mounted, its files would be deleted together with the folder.

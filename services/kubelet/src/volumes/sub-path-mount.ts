@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { type FileHandle, mkdir, rmdir, stat, unlink, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
-import { countMountsAt } from "@flotilla/process/mount-points.ts";
+import { countMountsAt, mountsIn, mountsThatPropagate } from "@flotilla/process/mount-points.ts";
 import { systemExec } from "../exec.ts";
 
 /** Mounts an open file or folder at a path. @throws Error with the output of mount(8) if it fails */
@@ -16,6 +16,7 @@ export async function mountSubPath(bind: BindMount, from: FileHandle, to: string
   const source = await from.stat();
   const present = await stat(to).catch(ignoreErrorCodes("ENOENT", "ESTALE"));
   if (present && present.dev === source.dev && present.ino === source.ino) return;
+  if (present) for (const path of mountsThatPropagate(mountsIn(to))) await systemExec("mount", ["--make-rslave", path]);
   // The mount of an earlier container is stale if its source has been replaced, for instance by an update of a ConfigMap. The kernel
   // refuses to mount on top of a deleted file.
   for (let stale = countMountsAt(to); stale > 0; stale--) await systemExec("umount", ["-l", to]);
