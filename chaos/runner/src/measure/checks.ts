@@ -36,8 +36,16 @@ export function failingNow(all: readonly Series[]): Finding[] {
  *   faults end      last failure      + HOLD_MS
  *   ----|----------------|----------------|-------------
  *    [--ok--]  [--fails--]   [--ok--]  [--ok--]  [--ok--]   only the last attempt decides
+ *
+ * @param pending_ms when the oldest request without a result began. One client of a load may hang while the others succeed
  */
-export function afterFaults(all: readonly Series[], ended_ms: number, deadline_ms: number, now_ms: number): Finding[] | undefined {
+export function afterFaults(
+  all: readonly Series[],
+  ended_ms: number,
+  deadline_ms: number,
+  now_ms: number,
+  pending_ms: number,
+): Finding[] | undefined {
   const counted = all.filter((series) => countsIn(series, "after"));
   const late = counted.flatMap((series) => {
     const last = series.samples.findLast(isFailure);
@@ -48,7 +56,7 @@ export function afterFaults(all: readonly Series[], ended_ms: number, deadline_m
   const quietSince_ms = Math.max(ended_ms, ...counted.map(({ samples }) => samples.findLast(isFailure)?.end_ms ?? ended_ms));
   const proofFrom_ms = quietSince_ms + HOLD_MS;
   const isProven = counted.every(({ samples }) => (samples.at(-1)?.start_ms ?? Number.NEGATIVE_INFINITY) >= proofFrom_ms);
-  return isProven && now_ms >= proofFrom_ms ? [] : undefined;
+  return isProven && Math.min(now_ms, pending_ms) >= proofFrom_ms ? [] : undefined;
 }
 
 /** Reports the continuous probes that have failed since the first fault. */

@@ -144,6 +144,18 @@ const PLANTS: Record<string, Plant> = {
     },
     reason: /first write: 4\.\d s/,
   },
+  "failedRequests: one client's request hangs until after the others have recovered": {
+    spec: { load: [{ ...customers, clients: 2, timeout: "30s" }] },
+    expect: { failedRequests: 0 },
+    plant(cluster, isBroken) {
+      let hangs = 0;
+      cluster.onFault = () => {
+        hangs = isBroken ? 1 : 0;
+      };
+      cluster.serve = () => ({ status: 200, delay_ms: hangs-- > 0 ? 60_000 : 1 });
+    },
+    reason: /failed requests: 1,/,
+  },
   "no limit: acknowledged writes are dropped": {
     spec: { load: [writes] },
     plant: (cluster, isBroken) =>

@@ -33,6 +33,8 @@ export class ProbeRunner {
   private readonly recovering = new AbortController();
   private readonly loops: Promise<void>[] = [];
   private readonly clients: LoadClient[] = [];
+  /** When each client of a load began the request that it is waiting for. */
+  private readonly waitingSince_ms = new Map<LoadClient, number>();
   private readonly histories: { judge(): Promise<HistoryResult> }[] = [];
 
   constructor(ports: ObserverPorts) {
@@ -60,8 +62,20 @@ export class ProbeRunner {
         histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.ports.clock }));
       this.clients.push(...clients);
       const options = { period_ms: (1000 * clients.length) / load.perSecond, timeout_ms: parseDuration(load.timeout)! };
-      for (const { attempt } of clients) this.loop(attempt, record, options);
+      for (const client of clients) {
+        const onStart = (start_ms: number) => void this.waitingSince_ms.set(client, start_ms);
+        const onEnd = (sample: Sample) => {
+          this.waitingSince_ms.delete(client);
+          record(sample);
+        };
+        this.loop(client.attempt, onEnd, { ...options, onStart });
+      }
     }
+  }
+
+  /** When the oldest request of a load began that has no result yet; Infinity if there is none. */
+  oldestPending_ms(): number {
+    return Math.min(...this.waitingSince_ms.values());
   }
 
   /** Call it when the last fault has ended. Each probe then makes an attempt at once, and at least one every `HOLD_MS`. */

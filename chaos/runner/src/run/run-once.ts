@@ -93,7 +93,8 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
     const limit_ms = parseDuration(spec.expect.recovery)!;
     // Both share one limit.
     await Promise.race([aftermath.settled(), sleep(clock, limit_ms, signal, over.signal)]);
-    const unrecovered = await poll(() => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic()), clock, signal);
+    const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
+    const unrecovered = await poll(decide, clock, signal);
     stuck = aftermath.stuck();
     const problems = unrecovered.map(({ reason }) => reason);
     if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);

@@ -155,3 +155,10 @@ test("a schedule starts its fault until its deadline", async () => {
   assert.deepEqual((await play([schedule("Forbid", "*/10 * * * * *")])).calls, ["10 s inject", "13 s heal", "20 s inject", "21 s heal"]);
   assert.deepEqual((await play([schedule("Forbid", "@every 2s")])).calls.slice(0, 4), ["2 s inject", "5 s heal", "6 s inject", "9 s heal"]);
 });
+
+test("a scheduled fault without a duration lasts until the schedule's deadline, as in Chaos Mesh", async () => {
+  const physicalmachineChaos = { action: "pause", mode: "one", address: ["worker1"] };
+  const schedule = { schedule: "@every 2s", type: "PhysicalMachineChaos", concurrencyPolicy: "Forbid", physicalmachineChaos } as const;
+  const { calls } = await play([{ name: "often", templateType: "Schedule", deadline: "9s", schedule }]);
+  assert.deepEqual(calls, ["2 s inject", "9 s heal"]);
+});

@@ -127,7 +127,7 @@ class WorkflowRun {
         await runStatusCheck(template, ports);
         return [];
       case "Schedule":
-        this.addProofs(template, await runSchedule(template.schedule!, ports));
+        this.addProofs(template, await runSchedule(template.schedule!, template.deadline, ports));
         return [];
       default:
         this.addProofs(template, await runFault(template, ports));

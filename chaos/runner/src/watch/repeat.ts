@@ -10,6 +10,8 @@ export interface RepeatOptions {
   speedUp?: { signal: AbortSignal; period_ms: number };
   /** Whether a running attempt is canceled at the end. Otherwise it is awaited, as a write must be. */
   cancelAtEnd?: boolean;
+  /** Called when an attempt begins. */
+  onStart?: (start_ms: number) => void;
 }
 
 /**
@@ -19,7 +21,7 @@ export interface RepeatOptions {
 export async function repeat(
   clock: Clock,
   attempt: Attempt,
-  { period_ms, timeout_ms, speedUp, cancelAtEnd }: RepeatOptions,
+  { period_ms, timeout_ms, speedUp, cancelAtEnd, onStart }: RepeatOptions,
   record: (sample: Sample) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -27,6 +29,7 @@ export async function repeat(
   while (!signal.aborted) {
     const pace = speedUp?.signal.aborted ? { period_ms: speedUp.period_ms, wake: signal } : normalPace;
     const start_ms = clock.monotonic();
+    onStart?.(start_ms);
     const result = await tryOnce(clock, attempt, timeout_ms, cancelAtEnd ? signal : undefined);
     const end_ms = clock.monotonic();
     if (signal.aborted) return; // it may have failed only because the run is over

@@ -7,10 +7,13 @@ import { runFault } from "./fault.ts";
 import type { StepPorts } from "./ports.ts";
 
 /** Starts a fault again and again, as the schedule says, until the step has to end. Resolves to the proofs of all of them. */
-export async function runSchedule(spec: ScheduleSpec, ports: StepPorts): Promise<RunResult["proofs"]> {
+export async function runSchedule(spec: ScheduleSpec, deadline: string | undefined, ports: StepPorts): Promise<RunResult["proofs"]> {
   const { clock, signal, say } = ports;
-  const { field } = FAULT_KINDS.find(({ name }) => name === spec.type)!;
-  const { duration, ...fault } = spec[field] as { duration?: string };
+  const kind = FAULT_KINDS.find(({ name }) => name === spec.type)!;
+  const { field } = kind;
+  const { duration: ownDuration, ...fault } = spec[field] as { duration?: string };
+  // As in Chaos Mesh, a fault without a duration lasts as long as its schedule, whose end also ends the fault.
+  const duration = ownDuration ?? (kind.isInstant(fault) ? undefined : deadline);
   const template = { name: spec.type, templateType: spec.type, [field]: fault, ...(duration ? { deadline: duration } : {}) };
   const proofs: RunResult["proofs"] = [];
   const running = new Set<Promise<void>>();
