@@ -7,7 +7,11 @@ spec:
     group: [weather, traffic, prices, tides]
   observe: [namespaces, apiservices]
   setUp: |
-    kubectl create namespace lab-old-project
+    kubectl create -f - <<EOF
+    apiVersion: v1
+    kind: Namespace
+    metadata: {name: lab-old-project, labels: {lab.example/created-by: namespace-stays}}
+    EOF
     kubectl create configmap notes -n lab-old-project
     kubectl apply -f - <<EOF
     apiVersion: apiregistration.k8s.io/v1
@@ -23,7 +27,7 @@ spec:
     EOF
   cleanUp: |
     kubectl delete apiservice v1.$group.lab.example --ignore-not-found
-    kubectl delete namespace lab-old-project --ignore-not-found --wait=false
+    kubectl delete namespace -l lab.example/created-by=namespace-stays --ignore-not-found --wait=false
   steps:
     - name: delete
       predict:
