@@ -75,8 +75,8 @@ export function settingsOf(options: CommonOptions, around: Surroundings): Settin
   };
 }
 
-/** These separate or escape something in mount options, lists of flags, PATH, socket URLs or a container's arguments. */
-const UNSUPPORTED_CHARACTER = /[\p{Cc},:"\\$%#?]/u;
+/** PATH, KUBECONFIG and Docker's binds can't escape ":", and containerd doesn't escape ",", ":" or "\" in its overlay mount options. */
+const UNSUPPORTED_CHARACTER = /[\p{Cc},:\\]/u;
 
 /** Checks that a cluster can run in this directory. Deleting one works with any path. @throws UsageError */
 export function checkStatePath({ stateDir }: Settings): void {

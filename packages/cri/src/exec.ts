@@ -9,6 +9,7 @@ export interface Output {
 
 export interface RunOptions {
   input?: string;
+  cwd?: string;
   env?: Record<string, string>;
   output_bytes_max?: number;
   timeout_ms?: number;
@@ -35,6 +36,7 @@ export function run(argv: string[], options: RunOptions = {}): Promise<Output> {
   const limit = options.output_bytes_max ?? OUTPUT_BYTES_MAX;
   return new Promise((resolve, reject) => {
     const child = spawn(argv[0]!, argv.slice(1), {
+      cwd: options.cwd,
       env: options.env ?? TOOL_ENV,
       stdio: [options.input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
       timeout: options.timeout_ms,

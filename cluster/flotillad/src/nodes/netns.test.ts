@@ -15,7 +15,7 @@ const [CP1, WORKER1]: MachineSpec[] = [
 ];
 
 test("a machine whose network was only half made gets a whole one, and the others keep theirs", { skip }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-netns-"));
+  const folder = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
   const driver = new NetnsDriver(folder, true, { log: silentLogger });
   const addresses = (machine: MachineSpec) => run([...driver.enter(machine), "ip", "-4", "-brief", "address"]);
   try {

@@ -211,8 +211,9 @@ export class NetnsDriver implements Driver {
       `: > ${net}`,
       `: > ${uts}`,
       `unshare --net=${net} --uts=${uts} hostname ${machine.name}`,
-      `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - <<'END'`,
-      `link add ${veth} type veth peer name eth0 netns "${this.file(machine.name, "net")}"`, // ip has no escapes in a batch, only quotes
+      // ip has no escapes in a batch, so it gets the namespace as an open file.
+      `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - 3< ${net} <<'END'`,
+      `link add ${veth} type veth peer name eth0 netns /proc/self/fd/3`,
       `link set ${veth} master machines up`,
       "END",
       `nsenter --net=${net} sh -eu <<'OUT'`,

@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import type { CSIDriver, DaemonSet, Deployment, StorageClass } from "@flotilla/api";
-import { urlHost } from "@flotilla/base";
+import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { apiServiceAddress } from "../spec.ts";
 import { sameFolders } from "./host-path-mounts.ts";
 import { networkDaemon } from "./network-daemonset.ts";
@@ -19,8 +19,8 @@ export const cloudDisk = ({ machines, image }: AddonFacts): DaemonSet =>
       image: image("cloud-disk"),
       args: [
         "--node-name=$(NODE_NAME)",
-        `--machine-root=${machines}/$(NODE_NAME)`,
-        `--kubelet-dir=${machines}/$(NODE_NAME)/var/lib/kubelet`,
+        `--machine-root=${escapeContainerArg(machines)}/$(NODE_NAME)`,
+        `--kubelet-dir=${escapeContainerArg(machines)}/$(NODE_NAME)/var/lib/kubelet`,
       ],
       resources: { requests: { cpu: "10m" } },
     },
@@ -72,7 +72,7 @@ export function autoscaler({ machines, installFolders, image, spec }: AddonFacts
               image: image(AUTOSCALER),
               args: [
                 "--cloud-provider=externalgrpc",
-                `--cloud-config=${join(credentials, "cloud-config.yaml")}`,
+                `--cloud-config=${escapeContainerArg(join(credentials, "cloud-config.yaml"))}`,
                 `--kubernetes=https://${urlHost(apiServiceAddress(spec))}`,
                 ...(spec.failover === "fast" ? quick : []),
               ],

@@ -1,5 +1,5 @@
 import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
-import { urlHost } from "@flotilla/base";
+import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { withFlags } from "../flags.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
 import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress } from "../spec.ts";
@@ -34,7 +34,7 @@ export const runtimeClass = (handler: string) => ({
 export function kubeProxy(facts: AddonFacts): DaemonSet {
   const access = facts.spec.onHosts
     ? accountAccess("kube-proxy", facts.installFolders)
-    : { kubeconfig: `${facts.machines}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`, pod: componentRuntime(facts.spec), container: {} };
+    : { kubeconfig: `${escapeContainerArg(facts.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`, pod: componentRuntime(facts.spec), container: {} };
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
     image: facts.image("kube-proxy"),
@@ -99,7 +99,7 @@ export function dnsDeployment(facts: AddonFacts): Deployment {
               args: [
                 onHosts
                   ? `--server=https://${urlHost(apiServiceAddress(facts.spec))}`
-                  : `--kubeconfig=${facts.machines}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
+                  : `--kubeconfig=${escapeContainerArg(facts.machines)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
                 `--domain=${DNS_DOMAIN}`,
                 ...(isIPv6Only(facts.spec.network) ? ["--bind-address=::"] : []),
                 ...(facts.upstreamDns ? [`--upstream=${facts.upstreamDns}`] : []),

@@ -97,3 +97,8 @@ test("a manifest is a pod that needs no API server to run", () => {
     assert.equal(manifest.spec.volumes, undefined);
   }
 });
+
+test("the kubelet doesn't take a $ in the state directory for a variable", () => {
+  const [etcd] = controlPlanePods(SPEC, machinesOf(SPEC)[0]!, clusterLayout("/$$(x)").machine("cp1"));
+  assert.ok(etcd && staticPodManifest(etcd, "image:1").includes("--data-dir=/$$$$(x)/machines/"));
+});

@@ -1,3 +1,4 @@
+import { escapeContainerArg } from "@flotilla/base";
 import { stringify } from "yaml";
 
 export interface StaticPod {
@@ -40,7 +41,7 @@ export function staticPodManifest(pod: StaticPod, image: string, folders: readon
             name: pod.component,
             image,
             imagePullPolicy: "IfNotPresent",
-            args: pod.args,
+            args: pod.args.map(escapeContainerArg),
             resources: { requests: pod.requests },
             ...(volumes.length > 0 ? { volumeMounts } : {}),
             ...(pod.probes.startup ? { startupProbe: pod.probes.startup } : {}),

@@ -7,7 +7,7 @@ import { creditDue, type Receiver } from "../http2/payloads.ts";
 import { DEFAULT_FRAME_BYTES_MAX, DEFAULT_WINDOW_BYTES, SETTING, type Setting, WINDOW_BYTES_MAX } from "../http2/settings.ts";
 import { writePieces } from "../http2/write-pieces.ts";
 import { GREETING, INCOMING_LIMITS } from "./greeting.ts";
-import { isSecure, type TlsOptions, watchSocket } from "./socket.ts";
+import { isSecure, type TlsOptions, urlOf, watchSocket } from "./socket.ts";
 import { ClientStream, type Connection, type ConnectionEvents, type Dial, type OpenStream, type StreamHandler, Unsent } from "./stream.ts";
 
 const STREAM_ID_MAX = 0x7fffffff;
@@ -62,7 +62,7 @@ export class Http2Connection implements Connection {
   private closed = false;
 
   constructor(target: string, tls: TlsOptions | undefined, events: ConnectionEvents) {
-    const url = new URL(target);
+    const url = urlOf(target);
     this.events = events;
     this.scheme = isSecure(url, tls) ? "https" : "http";
     this.authority = url.host || "localhost";

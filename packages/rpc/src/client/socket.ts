@@ -25,6 +25,12 @@ export type TlsOptions = Pick<
 export const isSecure = ({ protocol }: URL, tls: TlsOptions | undefined): boolean =>
   protocol === "https:" || (protocol === "unix:" && tls !== undefined);
 
+/** Parses a target. The path of a unix socket is taken literally, as servers take it, so it may contain "%", "#" and "?". */
+export function urlOf(target: string): URL {
+  const path = /^unix:(?:\/\/)?(\/.*)$/s.exec(target)?.[1];
+  return new URL(path === undefined ? target : `unix://${path.split("/").map(encodeURIComponent).join("/")}`);
+}
+
 const CONTEXTS_MAX = 8;
 const contexts = new Map<string, SecureContext>();
 

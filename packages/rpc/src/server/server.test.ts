@@ -107,8 +107,8 @@ test("a server that stops finishes running calls and accepts no new ones", async
   client.close();
 });
 
-test("a unix socket may be deeper in the file system than the kernel accepts", async () => {
-  const deep = join(folder, "a-long-name-for-a-folder/".repeat(6));
+test("a unix socket may be deeper in the file system than the kernel accepts, and its path is no URL", async () => {
+  const deep = join(folder, "%41 #?", "a-long-name-for-a-folder/".repeat(6));
   mkdirSync(deep, { recursive: true });
   const other = `unix://${join(deep, "test.sock")}`;
   const second = await startServer({ address: other, services: [bind(KVService, { range })] });

@@ -20,11 +20,11 @@ export function overlayCheck(rootDir: string, snapshotter: string): () => Promis
 }
 
 async function tryMount(dir: string): Promise<boolean> {
-  const [lower, upper, work, root] = ["lower", "upper", "work", "root"].map((name) => join(dir, name));
-  for (const folder of [lower, upper, work, root]) mkdirSync(folder!, { recursive: true });
-  const options = `lowerdir=${lower},upperdir=${upper},workdir=${work}`;
+  for (const name of ["lower", "upper", "work", "root"]) mkdirSync(join(dir, name), { recursive: true });
+  // Relative paths need no escaping.
+  const mount = [tool("mount"), "-t", "overlay", "overlay", "-o", "lowerdir=lower,upperdir=upper,workdir=work", "root"];
   // The mount disappears together with the namespace in which it is made.
-  const { code } = await run([tool("unshare"), "--mount", tool("mount"), "-t", "overlay", "overlay", "-o", options, root!]);
+  const { code } = await run([tool("unshare"), "--mount", ...mount], { cwd: dir });
   rmSync(dir, { recursive: true, force: true });
   return code === 0;
 }

@@ -180,3 +180,12 @@ test("the directory of a volume that only claims to be ours is not deleted", () 
   } as const;
   assert.deepEqual(planRemoval(volume, undefined, []), { kind: "failed", why: "etc was not created by flotilla.dev/local-path" });
 });
+
+test("the kubelet's expansion of variables doesn't change the directory that is deleted", async () => {
+  const w = await world({ nodePath: "/a$$b", helperImage: "i:1" });
+  const { metadata } = await w.claim("data");
+  await w.api.delete(PersistentVolumeClaims, "data", { namespace: "n" });
+  await w.run();
+  assert.equal(w.api.all(Pods)[0]?.spec?.containers[0]?.command?.at(-1), `/a$$$$b/pvc-${metadata.uid}`);
+  w.stop.abort();
+});

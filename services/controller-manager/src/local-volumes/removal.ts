@@ -1,4 +1,5 @@
 import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY } from "@flotilla/api";
+import { escapeContainerArg } from "@flotilla/base";
 import { FINALIZER, HELPER_IMAGE, PROVISIONER } from "./provision.ts";
 
 export const HELPER_NAMESPACE = "kube-system";
@@ -66,7 +67,7 @@ function helperPod(volume: PersistentVolume, nodeName: string, path: string): Po
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 0,
       tolerations: [{ operator: "Exists" }],
-      containers: [{ name: "helper-pod", image: volume.metadata.annotations?.[HELPER_IMAGE] ?? "", command: ["rm", "-rf", "--", path] }],
+      containers: [{ name: "helper-pod", image: volume.metadata.annotations?.[HELPER_IMAGE] ?? "", command: ["rm", "-rf", "--", escapeContainerArg(path)] }],
     },
   };
 }
