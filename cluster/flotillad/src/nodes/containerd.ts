@@ -73,7 +73,7 @@ const LOOPBACK = `#!/bin/sh
 cat > /dev/null
 [ "$CNI_COMMAND" = ADD ] || exit 0
 nsenter --net="$CNI_NETNS" ip link set lo up || exit 1
-echo '{"cniVersion":"0.3.1","interfaces":[{"name":"lo","sandbox":"'"$CNI_NETNS"'"}]}'
+printf '{"cniVersion":"0.3.1","interfaces":[{"name":"lo","sandbox":"%s"}]}\\n' "$(printf %s "$CNI_NETNS" | sed 's/"/\\\\"/g')"
 `;
 
 function config(paths: ReturnType<typeof containerdPaths>, runc: string): string {
@@ -130,7 +130,7 @@ export function removeContainerdTraces(folder: MachineLayout): void {
   }
   for (const name of listed(CNI_RESULTS)) {
     const file = join(CNI_RESULTS, name);
-    if (read(file).includes(`"${folder.run}/`)) rmSync(file, { force: true });
+    if (read(file).includes(JSON.stringify(`${folder.run}/`).slice(0, -1))) rmSync(file, { force: true });
   }
   for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
     // It may not be there, or somebody else may have files in it.
