@@ -1,4 +1,4 @@
-/** Quotes a word for sh. Batch files of `ip` understand the same quotes. */
+/** Quotes a word for sh. */
 export const shellQuote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
 /** Escapes text for a container's `command` or `args`, in which the kubelet expands `$(NAME)` and turns `$$` into `$`. */

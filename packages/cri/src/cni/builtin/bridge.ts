@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { familyOf, type IpFamily } from "@flotilla/base";
-import { run } from "../../exec.ts";
+import { type RunOptions, run } from "../../exec.ts";
 import { tool } from "../../tools.ts";
 import type { Attachment, CniResult, PluginConf, PluginRunner } from "../types.ts";
 import { type Lease, release, reserve } from "./host-local.ts";
@@ -47,19 +47,20 @@ async function connect(conf: PluginConf, attachment: Attachment, leases: readonl
   const bridge = String(conf["bridge"] ?? "cni0");
   // `ip` takes a namespace as the number of a process in it, or as the path of a file on which it is mounted.
   const namespace = /^\/proc\/(\d+)\/ns\/net$/.exec(attachment.netns)?.[1] ?? attachment.netns;
-  const pair = [
-    `link add ${vethOf(attachment)} type veth peer name ${attachment.ifName} netns ${namespace}`,
-    `link set ${vethOf(attachment)} master ${bridge} up`,
-    ...(conf["hairpinMode"] ? [`link set ${vethOf(attachment)} type bridge_slave hairpin on`] : []),
-  ];
+  const veth = vethOf(attachment);
+  const addPair = async () => {
+    // A batch has no escapes, and the path may contain spaces or quotes.
+    await runIp([tool("ip"), "link", "add", veth, "type", "veth", "peer", "name", attachment.ifName, "netns", namespace]);
+    await ip([`link set ${veth} master ${bridge} up`, ...(conf["hairpinMode"] ? [`link set ${veth} type bridge_slave hairpin on`] : [])]);
+  };
   if (!ready.has(bridge)) await setUpBridge(conf, bridge, leases);
   try {
-    await ip(pair);
+    await addPair();
   } catch {
     // The bridge was removed since this process set it up, so it is set up again.
     await ip([`link del ${vethOf(attachment)}`]).catch(() => {}); // if it stays, the second attempt fails
     await setUpBridge(conf, bridge, leases);
-    await ip(pair);
+    await addPair();
   }
   await ip(
     [
@@ -143,6 +144,10 @@ async function ip(commands: string[], { netns, ipv6 }: { netns?: string; ipv6?: 
   const batch = [tool("ip"), "-batch", "-"];
   const command = ipv6 ? ["sh", "-c", `echo 0 > /proc/sys/net/ipv6/conf/all/disable_ipv6; exec "$@"`, "sh", ...batch] : batch;
   const argv = [...(netns ? [tool("nsenter"), `--net=${netns}`, "--"] : []), ...command];
-  const output = await run(argv, { input: `${commands.join("\n")}\n` });
+  await runIp(argv, { input: `${commands.join("\n")}\n` });
+}
+
+async function runIp(argv: string[], options?: RunOptions): Promise<void> {
+  const output = await run(argv, options);
   if (output.code !== 0) throw new Error(output.stderr.toString().trim().replaceAll("\n", "; ") || `ip ended with ${output.code}`);
 }
