@@ -37,7 +37,7 @@ export { newestSlices, poolKey } from "./kinds/resource/pools.ts";
 export * from "./kinds/types.ts";
 export { parseRequirements } from "./label-selector-parser.ts";
 export * from "./lifecycle.ts";
-export { MESSAGES_MAX } from "./limits.ts";
+export { MESSAGES_MAX, tooLarge } from "./limits.ts";
 export * from "./meta/conditions.ts";
 export * from "./meta/owners.ts";
 export { validateMeta } from "./meta/validate.ts";

@@ -97,7 +97,7 @@ function programOf(
       const slots = new Array<Value | undefined>(slotCount);
       for (const [name, variable] of variables)
         if (bindings[name] !== undefined) slots[variable.slot] = fromJson(bindings[name], variable.type);
-      const evaluation = new Evaluation(slots, budget ? Math.min(cost_max, budget.left) : cost_max);
+      const evaluation = new Evaluation(slots, budget ? Math.min(cost_max, budget.left) : cost_max, budget);
       try {
         return run(evaluation);
       } catch (error) {

@@ -1,4 +1,5 @@
 /** The state of one evaluation: its variables and its budget. */
+import { RegexBudget } from "@flotilla/api/custom/regex.ts";
 import { CostError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
@@ -11,6 +12,9 @@ export const CALL_COST_MAX = 1_000_000;
  */
 export interface Budget {
   left: number;
+  /** What the evaluations have used so far of the work that costs leave out. `Evaluation` maintains these. */
+  work_chars?: number;
+  regex?: RegexBudget;
 }
 
 /**
@@ -18,6 +22,8 @@ export interface Budget {
  * the characters that such calls may read or build in one evaluation. The cost limit allows other calls 10,000,000.
  */
 const WORK_CHARS_MAX = 20_000_000;
+/** The same for all evaluations that share a budget. */
+const SHARED_WORK_CHARS_MAX = 50_000_000;
 
 export class Evaluation {
   /** The values of all variables: the given bindings, and the variables of comprehensions and cel.bind. */
@@ -25,10 +31,17 @@ export class Evaluation {
   private cost = 0;
   private work_chars = 0;
   private readonly max: number;
+  private readonly shared: Omit<Budget, "left">;
 
-  constructor(slots: (Value | undefined)[], cost_max: number) {
+  constructor(slots: (Value | undefined)[], cost_max: number, shared: Omit<Budget, "left"> = {}) {
+    this.shared = shared;
     this.slots = slots;
     this.max = cost_max;
+  }
+
+  get regexBudget(): RegexBudget {
+    this.shared.regex ??= new RegexBudget();
+    return this.shared.regex;
   }
 
   get spent(): number {
@@ -50,7 +63,8 @@ export class Evaluation {
    */
   work(chars: number): void {
     this.work_chars += chars;
-    if (this.work_chars > WORK_CHARS_MAX) throw new CostError();
+    this.shared.work_chars = (this.shared.work_chars ?? 0) + chars;
+    if (this.work_chars > WORK_CHARS_MAX || this.shared.work_chars > SHARED_WORK_CHARS_MAX) throw new CostError();
   }
 
   /** Counts the visit of list items or map entries as work. */

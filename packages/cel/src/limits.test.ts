@@ -32,3 +32,17 @@ test("compiling is limited: errors, types and regular expressions", () => {
   assert.throws(() => run("'a'.matches(text)", "a{1000}".repeat(1_000)), /expression too large/);
   assert.equal(run("'ab'.matches(text)", "^[({]{0,1000}(a{1,10}b){1,100}$"), true);
 });
+
+test("the work of regular expressions is limited, whether it is compiling or matching", () => {
+  assert.throws(() => run("lists.range(300).all(i, !''.matches(string(i) + '.{1000}'))"), CostError);
+  assert.throws(() => run("'a'.matches(text)", `(?i)${"[B-\\x{1e900}]".repeat(4)}`), /expression too large/);
+  assert.equal(run("'ЯБ'.matches(text)", "(?i)^[а-яё]+$"), true);
+  assert.equal(run("text.matches('^[a-z]*$')", LONG), true);
+});
+
+test("evaluations that share a budget also share the limit on their work", () => {
+  const program = compile("text.size() > 0", { variables: { text: STRING } });
+  const budget = { left: 1e6, work_chars: 49_500_000 };
+  assert.equal(program.evaluate({ text: LONG }, { budget }), true);
+  assert.throws(() => program.evaluate({ text: LONG }, { budget }), CostError);
+});

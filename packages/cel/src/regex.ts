@@ -1,33 +1,33 @@
 /** Regular expressions in the syntax of RE2, which run in linear time. */
-import { RE2JS } from "@bufbuild/re2";
-import { checkProgramSize } from "@flotilla/api/custom/regex.ts";
+import { compilePattern, RegexBudgetError, testPattern, withRegexBudget } from "@flotilla/api/custom/regex.ts";
 import { findFrom } from "@flotilla/api/custom/regex-search.ts";
-import { EvaluationError } from "./errors.ts";
+import { CostError, EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 
-const CACHE_MAX = 256;
 const PATTERN_CHARS_MAX = 10_000;
-const cache = new Map<string, RE2JS>();
 
-/** @throws EvaluationError with the message of Go's regexp */
-export function compileRegex(pattern: string): RE2JS {
-  let compiled = cache.get(pattern);
-  if (compiled) return compiled;
+/** @throws EvaluationError with the message of Go's regexp; RegexBudgetError */
+export function compileRegex(pattern: string): ReturnType<typeof compilePattern> {
   if (pattern.length > PATTERN_CHARS_MAX) throw new EvaluationError("error parsing regexp: expression too large");
   try {
-    checkProgramSize(pattern);
-    compiled = RE2JS.compile(pattern);
+    return compilePattern(pattern);
   } catch (error) {
-    throw new EvaluationError((error as Error).message);
+    throw error instanceof RegexBudgetError ? error : new EvaluationError((error as Error).message);
   }
-  if (cache.size >= CACHE_MAX) cache.delete(cache.keys().next().value!);
-  cache.set(pattern, compiled);
-  return compiled;
+}
+
+/** Upstream's costs only depend on the length of a pattern, so its real work is limited separately. @throws CostError */
+function limited<T>(evaluation: Evaluation, run: () => T): T {
+  try {
+    return withRegexBudget(evaluation.regexBudget, run);
+  } catch (error) {
+    throw error instanceof RegexBudgetError ? new CostError() : error;
+  }
 }
 
 export function matches(text: string, pattern: string, evaluation: Evaluation): boolean {
   chargeRegex(text, pattern, evaluation);
-  return compileRegex(pattern).test(text);
+  return limited(evaluation, () => testPattern(compileRegex(pattern), text));
 }
 
 /** Charges for matching, as in upstream: a tenth of the text's length times a quarter of the pattern's length. */
@@ -37,6 +37,10 @@ function chargeRegex(text: string, pattern: string, evaluation: Evaluation): voi
 
 /** Returns the matches from left to right, without overlaps. There are at most `max`. */
 export function findAll(text: string, pattern: string, max: number, evaluation: Evaluation): string[] {
+  return limited(evaluation, () => search(text, pattern, max, evaluation));
+}
+
+function search(text: string, pattern: string, max: number, evaluation: Evaluation): string[] {
   const compiled = compileRegex(pattern);
   const runes = Array.from(text, (char) => char.codePointAt(0)!);
   const found: string[] = [];

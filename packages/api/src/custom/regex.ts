@@ -1,5 +1,51 @@
-/** Runs regular expressions with RE2. It takes linear time, so no text can make a pattern slow. */
+/**
+ * Runs regular expressions with RE2. Matching takes linear time in the text, but each character may visit the whole program, and a
+ * short pattern may have a large one. So the work of a request is counted against a `RegexBudget`.
+ */
 import { RE2JS } from "@bufbuild/re2";
+
+/** A step is the visit of one instruction while matching, and takes about 50 ns. */
+const STEPS_MAX = 10_000_000;
+const STEPS_PER_COMPILED_INSTRUCTION = 50;
+const STEPS_PER_DFA_STATE = 50;
+
+export class RegexBudgetError extends Error {
+  override name = "RegexBudgetError";
+
+  constructor() {
+    super("compiling and matching the regular expressions takes too much work");
+  }
+}
+
+/** The work that compiling and matching may still do, and the patterns whose compilation has been counted. */
+export class RegexBudget {
+  readonly patterns = new Set<string>();
+  private steps = 0;
+
+  get isExceeded(): boolean {
+    return this.steps > STEPS_MAX;
+  }
+
+  /** @throws RegexBudgetError */
+  charge(steps: number): void {
+    this.steps += steps;
+    if (this.steps > STEPS_MAX) throw new RegexBudgetError();
+  }
+}
+
+/** Patterns are used deep inside of validation and of the CEL compiler, so the budget isn't passed down to them. */
+let activeBudget: RegexBudget | undefined;
+
+/** Counts the regular expressions of a synchronous function against `budget`. In a nested call, only the outer budget counts. */
+export function withRegexBudget<T>(budget: RegexBudget, run: () => T): T {
+  if (activeBudget) return run();
+  activeBudget = budget;
+  try {
+    return run();
+  } finally {
+    activeBudget = undefined;
+  }
+}
 
 const CACHE_MAX = 1_000;
 /** An instruction takes about 600 bytes, so the size of the cached programs is limited, too. */
@@ -7,29 +53,69 @@ const CACHED_INSTRUCTIONS_MAX = 150_000;
 const cache = new Map<string, RE2JS>();
 let cachedInstructions = 0;
 
+function makeRoom(instructions: number): void {
+  if (cache.size >= CACHE_MAX || cachedInstructions + instructions > CACHED_INSTRUCTIONS_MAX) {
+    cache.clear();
+    cachedInstructions = 0;
+  }
+  cachedInstructions += instructions;
+}
+
 /**
- * Compiles a pattern.
- * @throws Error with the message of Go's regexp
+ * Compiles a pattern. A budget pays for its first use even if it is cached, so that repeating a rejected request doesn't get it accepted.
+ * @throws RegexBudgetError, or Error with the message of Go's regexp
  */
 export function compilePattern(pattern: string): RE2JS {
-  let compiled = cache.get(pattern);
-  if (!compiled) {
-    const size = checkProgramSize(pattern);
-    compiled = RE2JS.compile(pattern);
-    if (cache.size >= CACHE_MAX || cachedInstructions + size > CACHED_INSTRUCTIONS_MAX) {
-      cache.clear();
-      cachedInstructions = 0;
-    }
-    cachedInstructions += size;
-    cache.set(pattern, compiled);
-  }
+  const cached = cache.get(pattern);
+  if (cached && (!activeBudget || activeBudget.patterns.has(pattern))) return cached;
+  activeBudget?.charge(pattern.length * 5);
+  const size = checkProgramSize(pattern);
+  activeBudget?.charge(size * STEPS_PER_COMPILED_INSTRUCTION);
+  activeBudget?.patterns.add(pattern);
+  if (cached) return cached;
+  const compiled = RE2JS.compile(pattern);
+  // RE2JS has no limit for matching, but all its engines fetch each instruction through this method.
+  const { prog } = compiled.re2();
+  const getInst = prog.getInst.bind(prog);
+  prog.getInst = (pc) => {
+    activeBudget?.charge(1);
+    return getInst(pc);
+  };
+  makeRoom(size);
+  cache.set(pattern, compiled);
   return compiled;
+}
+
+/** Returns whether a compiled pattern matches anywhere in the text. @throws RegexBudgetError */
+export function testPattern(compiled: RE2JS, text: string): boolean {
+  const { dfa, prog } = compiled.re2();
+  const before = dfa.stateCount;
+  try {
+    return compiled.test(text);
+  } finally {
+    // The pattern keeps the states of its DFA. Each has a table of 1 KB, and up to four bytes per instruction.
+    const added = Math.max(0, dfa.stateCount - before);
+    if (added > 0) makeRoom(added * (2 + prog.numInst() / 150));
+    activeBudget?.charge(added * STEPS_PER_DFA_STATE);
+  }
 }
 
 /** Counted repetitions are unrolled, so the seven characters `a{1000}` are a thousand instructions. */
 const INSTRUCTIONS_MAX = 30_000;
 /** An escape, a character class, a counted repetition, or any other character. */
 const PATTERN_PARTS = /\\.|\[\^?\]?(?:\\.|[^\]\\])*\]?|\{(\d{1,4})(?:,(\d{0,4}))?\}|./gs;
+/** The upper end of a range of non-ASCII characters. */
+const RANGE_ENDS = /-(?:\\x\{([0-9a-fA-F]+)\}|(\P{ASCII}))/gu;
+const LAST_CASED_CHARACTER = 0x1e943;
+
+/** What parsing costs beyond the program, in instructions: Unicode classes are copied, and `(?i)` folds each character of a range. */
+function parsingCost(pattern: string): number {
+  let cost = 20 * (pattern.match(/\\p/gi)?.length ?? 0);
+  if (!/\(\?[a-zA-Z]*i/.test(pattern)) return cost;
+  for (const [, hex, char = ""] of pattern.matchAll(RANGE_ENDS))
+    cost += Math.min(hex ? Number.parseInt(hex, 16) : (char.codePointAt(0) ?? 0), LAST_CASED_CHARACTER) >> 4;
+  return cost;
+}
 
 /**
  * Estimates the size of a pattern's program without compiling it.
@@ -39,7 +125,7 @@ export function checkProgramSize(pattern: string): number {
   const tooLarge = () => new Error("error parsing regexp: expression too large");
   if (pattern.length > INSTRUCTIONS_MAX) throw tooLarge();
   const groupStarts: number[] = [];
-  let size = 0;
+  let size = parsingCost(pattern);
   let lastPart = 0;
   for (const [part, min, max] of pattern.matchAll(PATTERN_PARTS)) {
     if (part === "(") groupStarts.push(size);
@@ -56,9 +142,9 @@ export function checkProgramSize(pattern: string): number {
 /** Returns whether the pattern matches anywhere in the text, as JSON Schema defines it. */
 export function matchesPattern(pattern: string, text: string): boolean {
   try {
-    return compilePattern(pattern).test(text);
+    return testPattern(compilePattern(pattern), text);
   } catch {
-    // Validation of the schema reports patterns that don't compile. Here they match nothing.
+    // Validation of the schema reports patterns that don't compile. Here they match nothing. The owner of a budget checks it.
     return false;
   }
 }

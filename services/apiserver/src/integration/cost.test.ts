@@ -2,14 +2,21 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runSearch } from "./cost/run.ts";
 
-/** Four times what the most expensive input needs on an overloaded machine. Milder superlinear costs show only in the longer search. */
-const CPU_MS_MAX = 8_000;
+/** It does a fixed amount of work and is measured in the same process, so it shows how fast this machine is at the moment. */
+const REFERENCE = "CEL: errors in a loop";
+/** The most expensive input costs less than twice the reference. Milder superlinear costs show only in the longer search. */
+const TIMES_REFERENCE_MAX = 15;
 
 test("no known attack and no random input costs much more than its size", async () => {
   const findings = await runSearch({ firstSeed: 1, count: 30, sizes_bytes: [8 * 1024, 80 * 1024] });
   assert.ok(findings.filter(({ code }) => code === 200).length > 10, "inputs get as far as being stored");
+  const codeOf = (attack: string) => findings.find(({ name }) => name === attack)?.code;
+  assert.equal(codeOf("CEL: many regular expressions"), 413);
+  assert.equal(codeOf("CEL: regular expressions that are built in a loop"), 413);
+  const reference = findings.find(({ name }) => name === REFERENCE);
+  assert.ok(reference);
   assert.deepEqual(
-    findings.filter(({ cpu_ms, bug }) => cpu_ms > CPU_MS_MAX || bug !== undefined),
+    findings.filter(({ cpu_ms, bug }) => cpu_ms > TIMES_REFERENCE_MAX * reference.cpu_ms || bug !== undefined),
     [],
   );
 });

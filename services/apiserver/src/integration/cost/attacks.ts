@@ -154,6 +154,23 @@ const ATTACKS: Record<string, Build> = {
   "CEL: format a doubled list": () => rule(`'%s'.format([${doubled}]) != ''`),
   "CEL: doubled types": () => rule(`[1]${".map(x, {x: x})".repeat(28)} == 1`),
   "CEL: large regular expression": () => rule(`self.matches('${"a{1000}".repeat(1_400)}')`),
+  "CEL: many regular expressions": (size) => {
+    const rules = times(size / 40, (i) => ({ rule: `''.matches('${i}.{1000}')` }));
+    return crd({ "x-kubernetes-validations": rules });
+  },
+  "CEL: regular expressions that are built in a loop": () => rule("lists.range(5000).all(i, !self.matches(string(i) + '.{1000}'))"),
+  "CEL: case folding of large ranges": (size) => {
+    const rules = times(size / 800, (i) => ({ rule: `''.matches(r'(?i)${i}[B-\\x{1e900}]')` }));
+    return crd({ "x-kubernetes-validations": rules });
+  },
+  "CEL: work that is spread over many rules": (size) => {
+    const rules = times(size / 400, () => ({ rule: "lists.range(10).all(i, self.size() > 0)" }));
+    return crd({ properties: { a: { type: "string", default: pump("é", size / 4), "x-kubernetes-validations": rules } } });
+  },
+  "CRD: a text that keeps many states of a pattern alive": (size) => {
+    const text = times(size / 12, (i) => i.toString(2)).join("");
+    return crd({ properties: { a: { type: "string", pattern: "1[01]{1000}[xy]", default: text } } });
+  },
   "CRD: large pattern": (size) => crd({ properties: { a: { type: "string", pattern: pump("a{1000}", size) } } }),
   "CRD: many patterns": (size) => crd({ properties: mapOf(size / 50, (i) => ({ type: "string", pattern: `${i}.{1000}` })) }),
   "CRD: many properties": (size) => crd({ properties: mapOf(size / 26, () => ({ type: "string" })) }),

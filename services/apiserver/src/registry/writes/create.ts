@@ -32,7 +32,7 @@ import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { dedupOwners } from "./owners.ts";
 import { writeObject } from "./transaction.ts";
-import { validated } from "./validated.ts";
+import { validated, withLimitedRegexes } from "./validated.ts";
 
 /** How many generated names are tried when others already have them (upstream since 1.30). */
 const GENERATED_NAMES_MAX = 8;
@@ -125,7 +125,8 @@ async function createOnce(
   await kernel.admission.mutate(attributes, object, undefined);
   await pace();
   dedupOwners(object, call.warnings, true);
-  const draft = await validated(kernel, def, object, undefined, attributes, () => beforeCreate(def, object, context));
+  const validate = () => withLimitedRegexes(() => beforeCreate(def, object, context));
+  const draft = await validated(kernel, def, object, undefined, attributes, validate);
   await pace();
   await kernel.admission.validate(
     { ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" },

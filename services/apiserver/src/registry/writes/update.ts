@@ -35,7 +35,7 @@ import { checkVersion, createInstead, decodeOptionsOf } from "./create.ts";
 import { dedupOwners } from "./owners.ts";
 import { removeObject, writeObject } from "./transaction.ts";
 import { upsert } from "./upsert.ts";
-import { validated } from "./validated.ts";
+import { validated, withLimitedRegexes } from "./validated.ts";
 
 /** What the JSON of an object contains if one of its fields has no value. */
 const UNSET = [Buffer.from(":null"), Buffer.from(":[]")];
@@ -134,7 +134,7 @@ async function attemptUpdate(
   if (dryRun && old.metadata.managedFields && sameButTimes(withoutUnset(def, object), withoutUnset(def, entry.object)))
     object.metadata.managedFields = old.metadata.managedFields;
   dedupOwners(object, call.warnings, true);
-  const validate = () => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context);
+  const validate = () => withLimitedRegexes(() => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context));
   if (subresource !== "") call.warnings.push(...validate());
   const draft = subresource === "" ? await validated(kernel, def, object, old, attributes, validate) : undefined;
   await pace();

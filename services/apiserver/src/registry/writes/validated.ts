@@ -1,4 +1,5 @@
-import { isApiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import { isApiError, type KubeObject, type ResourceDefinition, tooLarge } from "@flotilla/api";
+import { RegexBudget, RegexBudgetError, withRegexBudget } from "@flotilla/api/custom/regex.ts";
 import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
 import type { Kernel } from "../kernel.ts";
@@ -40,4 +41,19 @@ export async function validated(
   }
   warnings.push(...found);
   return draft;
+}
+
+/**
+ * Runs a validation with a limit on its regular expressions: schema patterns and those of CEL, compiled and matched.
+ * @throws ApiError RequestEntityTooLarge if the limit is exceeded, whatever the validation has made of that
+ */
+export function withLimitedRegexes<T>(validate: () => T): T {
+  const budget = new RegexBudget();
+  try {
+    const result = withRegexBudget(budget, validate);
+    if (!budget.isExceeded) return result;
+  } catch (error) {
+    if (!budget.isExceeded) throw error;
+  }
+  throw tooLarge(new RegexBudgetError().message);
 }
