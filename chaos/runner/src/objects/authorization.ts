@@ -48,8 +48,7 @@ function permissionsOf(kind: FaultKind<unknown>): string {
 
 const getSecret = permission("get", "", "secrets", "spec.tls.secretNamespace", "spec.tls.secretName");
 const withSecrets = FAULT_KINDS.filter(({ schema }) => propertiesOf(schema)["tls"]);
-const clusterWide = (resource: string, verb = "create") =>
-  `authorizer.group('${GROUP}').resource(${resource}).check('${verb}').allowed()`;
+const clusterWide = (resource: string, verb = "create") => `authorizer.group('${GROUP}').resource(${resource}).check('${verb}').allowed()`;
 
 const VARIABLES: Record<string, string> = {
   steps:

@@ -34,7 +34,11 @@ export const runtimeClass = (handler: string) => ({
 export function kubeProxy(facts: AddonFacts): DaemonSet {
   const access = facts.spec.onHosts
     ? accountAccess("kube-proxy", facts.installFolders)
-    : { kubeconfig: `${escapeContainerArg(facts.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`, pod: componentRuntime(facts.spec), container: {} };
+    : {
+        kubeconfig: `${escapeContainerArg(facts.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
+        pod: componentRuntime(facts.spec),
+        container: {},
+      };
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
     image: facts.image("kube-proxy"),

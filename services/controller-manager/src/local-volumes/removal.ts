@@ -67,7 +67,13 @@ function helperPod(volume: PersistentVolume, nodeName: string, path: string): Po
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 0,
       tolerations: [{ operator: "Exists" }],
-      containers: [{ name: "helper-pod", image: volume.metadata.annotations?.[HELPER_IMAGE] ?? "", command: ["rm", "-rf", "--", escapeContainerArg(path)] }],
+      containers: [
+        {
+          name: "helper-pod",
+          image: volume.metadata.annotations?.[HELPER_IMAGE] ?? "",
+          command: ["rm", "-rf", "--", escapeContainerArg(path)],
+        },
+      ],
     },
   };
 }
