@@ -60,13 +60,14 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
   const often = Math.floor(b.length / 100) + 1;
   if (b.length >= LONG_LINES) for (const [line, all] of places) if (all.length > often) places.delete(line);
   const found: Match[] = [];
+  const candidates = a.map((line) => places.get(line));
   const stepsBefore = [0];
-  for (const line of a) stepsBefore.push(stepsBefore.at(-1)! + 1 + (places.get(line)?.length ?? 0));
+  for (const each of candidates) stepsBefore.push(stepsBefore.at(-1)! + 1 + (each?.length ?? 0));
   let steps = 0;
   const search = (aStart: number, aEnd: number, bStart: number, bEnd: number) => {
     steps += stepsBefore[aEnd]! - stepsBefore[aStart]!;
     if (steps > STEPS_MAX) return;
-    const match = longest(a, b, places, [aStart, aEnd], [bStart, bEnd]);
+    const match = longest(a, b, candidates, [aStart, aEnd], [bStart, bEnd]);
     if (match.size === 0) return;
     search(aStart, match.at, bStart, match.to);
     found.push(match);
@@ -76,22 +77,23 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
   return [...found, { at: a.length, to: b.length, size: 0 }];
 }
 
-/** Returns the longest match within both ranges, and the first of several. */
+/** Returns the longest match within both ranges, and the first of several. @param candidates where each line of `a` is in `b` */
 function longest(
   a: readonly string[],
   b: readonly string[],
-  places: ReadonlyMap<string, readonly number[]>,
+  candidates: readonly (readonly number[] | undefined)[],
   [aStart, aEnd]: Range["a"],
   [bStart, bEnd]: Range["b"],
 ): Match {
   let [at, to, size] = [aStart, bStart, 0];
   /** The length of the match that ends at each line of `b` and the last line of `a`. */
-  let lengths = new Map<number, number>();
+  let lengths: Map<number, number> | undefined;
   for (let line = aStart; line < aEnd; line++) {
-    const next = new Map<number, number>();
-    for (const place of places.get(a[line]!) ?? []) {
+    let next: typeof lengths;
+    for (const place of candidates[line] ?? []) {
       if (place < bStart || place >= bEnd) continue;
-      const length = (lengths.get(place - 1) ?? 0) + 1;
+      const length = (lengths?.get(place - 1) ?? 0) + 1;
+      next ??= new Map();
       next.set(place, length);
       if (length > size) [at, to, size] = [line - length + 1, place - length + 1, length];
     }
