@@ -81,6 +81,7 @@ export async function downloadCertificates({ terminal }: HostPorts, client: ApiC
     if (!isNotFound(error)) throw error;
     throw new Error(
       `error downloading the secret: Secret ${JSON.stringify(NAME)} was not found in the ${JSON.stringify(NAMESPACE)} Namespace. This Secret might have expired. Please, run 'flotilla init phase upload-certs --upload-certs' on a control plane to generate a new one`,
+      { cause: error },
     );
   });
   const key = Buffer.from(certificateKey, "hex");

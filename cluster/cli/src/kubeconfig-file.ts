@@ -191,7 +191,7 @@ async function takeLock(lock: string, clock: Clock): Promise<void> {
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-      if (clock.monotonic() > end_ms) throw new Error(`${lock} is held by another process; remove it if it is stale`);
+      if (clock.monotonic() > end_ms) throw new Error(`${lock} is held by another process; remove it if it is stale`, { cause: error });
       await sleep(clock, 20);
     }
   }

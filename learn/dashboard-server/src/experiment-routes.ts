@@ -116,7 +116,7 @@ function readExperiment(text: string): ExperimentText {
   try {
     found = parse(text) as ExperimentText | null;
   } catch (error) {
-    throw new UsageError((error as Error).message.split("\n")[0]!);
+    throw new UsageError((error as Error).message.split("\n")[0]!, { cause: error });
   }
   if (found?.kind !== "Experiment") throw new UsageError("this file is no experiment: it needs kind: Experiment");
   return found;

@@ -44,7 +44,7 @@ export class ConnectionError extends Error {
   readonly server: string;
 
   constructor(server: string, cause: Error) {
-    super(cause.message);
+    super(cause.message, { cause });
     this.server = server;
   }
 }

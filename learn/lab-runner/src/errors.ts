@@ -7,9 +7,9 @@ export class TutorError extends Error {
   private readonly tell: (words: Messages) => string;
 
   /** @param text in all languages, or only in English if it is for authors of labs */
-  constructor(text: string | ((words: Messages) => string)) {
+  constructor(text: string | ((words: Messages) => string), options?: ErrorOptions) {
     const tell = typeof text === "string" ? () => text : text;
-    super(tell(MESSAGES.en));
+    super(tell(MESSAGES.en), options);
     this.tell = tell;
   }
 

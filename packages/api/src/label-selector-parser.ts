@@ -76,7 +76,7 @@ class Parser {
       try {
         requirements.push(this.requirement());
       } catch (error) {
-        if (error instanceof SyntaxProblem) throw new SyntaxProblem(`unable to parse requirement: ${error.message}`);
+        if (error instanceof SyntaxProblem) throw new SyntaxProblem(`unable to parse requirement: ${error.message}`, { cause: error });
         throw error;
       }
       const next = this.take();

@@ -102,7 +102,7 @@ function programOf(
         return run(evaluation);
       } catch (error) {
         // The expression's own depth is limited, but deeply nested data can still exhaust the stack.
-        if (error instanceof RangeError) throw new CostError();
+        if (error instanceof RangeError) throw new CostError({ cause: error });
         throw error;
       } finally {
         if (budget) budget.left -= evaluation.spent;

@@ -25,10 +25,10 @@ export class EvaluationError extends Error {
   override name = "EvaluationError";
 
   /** It has no stack trace. An expression can cause and ignore 100,000 errors, and their traces would take most of the time. */
-  constructor(message: string) {
+  constructor(message: string, options?: ErrorOptions) {
     const limit: unknown = Reflect.get(Error, "stackTraceLimit");
     Reflect.set(Error, "stackTraceLimit", 0);
-    super(message);
+    super(message, options);
     Reflect.set(Error, "stackTraceLimit", limit);
   }
 }
@@ -37,8 +37,8 @@ export class EvaluationError extends Error {
 export class CostError extends Error {
   override name = "CostError";
 
-  constructor() {
-    super("operation cancelled: actual cost limit exceeded");
+  constructor(options?: ErrorOptions) {
+    super("operation cancelled: actual cost limit exceeded", options);
   }
 }
 

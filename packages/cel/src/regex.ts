@@ -12,7 +12,7 @@ export function compileRegex(pattern: string): ReturnType<typeof compilePattern>
   try {
     return compilePattern(pattern);
   } catch (error) {
-    throw error instanceof RegexBudgetError ? error : new EvaluationError((error as Error).message);
+    throw error instanceof RegexBudgetError ? error : new EvaluationError((error as Error).message, { cause: error });
   }
 }
 
@@ -21,7 +21,7 @@ function limited<T>(evaluation: Evaluation, run: () => T): T {
   try {
     return withRegexBudget(evaluation.regexBudget, run);
   } catch (error) {
-    throw error instanceof RegexBudgetError ? new CostError() : error;
+    throw error instanceof RegexBudgetError ? new CostError({ cause: error }) : error;
   }
 }
 

@@ -53,13 +53,13 @@ export function loadKubeconfig(path: string, readFile: ReadFile, contextName?: s
   try {
     text = readFile(path);
   } catch (error) {
-    throw new KubeconfigError(`kubeconfig ${path}: ${(error as Error).message}`);
+    throw new KubeconfigError(`kubeconfig ${path}: ${(error as Error).message}`, { cause: error });
   }
   const directory = path.includes("/") ? path.slice(0, path.lastIndexOf("/")) : ".";
   try {
     return parseKubeconfig(text, readFile, directory, contextName);
   } catch (error) {
-    throw new KubeconfigError(`kubeconfig ${path}: ${(error as Error).message}`);
+    throw new KubeconfigError(`kubeconfig ${path}: ${(error as Error).message}`, { cause: error });
   }
 }
 

@@ -45,7 +45,7 @@ async function loadFrom(store: ImageStore, folder: string, file: string, arch: s
   try {
     await unpackLayer(await openArchive(file), folder);
   } catch (error) {
-    throw new ImageError("invalid", `${file} is no archive of images: ${(error as Error).message}`);
+    throw new ImageError("invalid", `${file} is no archive of images: ${(error as Error).message}`, { cause: error });
   }
   const images: StoredImage[] = [];
   for (const packed of contentsOf(folder, arch, file, unnamed)) images.push(...(await add(store, folder, packed)));

@@ -51,7 +51,7 @@ export async function download(
       } catch (error) {
         if (state.offset > before) progressed();
         if (error instanceof ImageError || isDisk(error)) throw error;
-        throw new PassingError(`failed to copy ${digest}: ${(error as Error).message}`);
+        throw new PassingError(`failed to copy ${digest}: ${(error as Error).message}`, undefined, { cause: error });
       }
       if (state.offset < size) throw new PassingError(`failed to copy ${digest}: unexpected EOF`);
     });

@@ -5,8 +5,8 @@ export class ImageError extends Error {
   override name = "ImageError";
   readonly kind: ImageErrorKind;
 
-  constructor(kind: ImageErrorKind, message: string) {
-    super(message);
+  constructor(kind: ImageErrorKind, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.kind = kind;
   }
 }
@@ -16,8 +16,8 @@ export class PassingError extends ImageError {
   /** The time to wait that the registry has asked for (header Retry-After). */
   readonly retryAfter_ms: number | undefined;
 
-  constructor(message: string, retryAfter_ms?: number) {
-    super("unavailable", message);
+  constructor(message: string, retryAfter_ms?: number, options?: ErrorOptions) {
+    super("unavailable", message, options);
     this.retryAfter_ms = retryAfter_ms;
   }
 }

@@ -101,7 +101,7 @@ export async function textOf({ body, url }: HttpReply): Promise<string> {
       chunks.push(chunk as Buffer);
     }
   } catch (error) {
-    throw new PassingError(`failed to read ${url.origin}${url.pathname}: ${(error as Error).message}`);
+    throw new PassingError(`failed to read ${url.origin}${url.pathname}: ${(error as Error).message}`, undefined, { cause: error });
   }
   return Buffer.concat(chunks).toString("utf8");
 }

@@ -128,7 +128,7 @@ class Unpacker {
     try {
       return resolveInside(path, this.linkOf);
     } catch (error) {
-      throw new ImageError("invalid", (error as Error).message);
+      throw new ImageError("invalid", (error as Error).message, { cause: error });
     }
   }
 
@@ -141,7 +141,7 @@ class Unpacker {
       try {
         mkdirSync(this.at(real), { recursive: true });
       } catch (error) {
-        throw new ImageError("invalid", `"${path}" lies in something that is no folder (${(error as Error).message})`);
+        throw new ImageError("invalid", `"${path}" lies in something that is no folder (${(error as Error).message})`, { cause: error });
       }
       this.parent = { given, real };
     }

@@ -63,7 +63,7 @@ export async function pullImage(
     return await bring(store, ports, config, { image, repoDigest, ...found }, onProgress);
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
-    throw new ImageError(error.kind, `failed to pull and unpack image "${fullName(reference)}": ${error.message}`);
+    throw new ImageError(error.kind, `failed to pull and unpack image "${fullName(reference)}": ${error.message}`, { cause: error });
   } finally {
     release();
   }
@@ -101,7 +101,7 @@ async function resolve({ clock, dial }: PullPorts, endpoints: readonly Endpoint[
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
     const wrapped = `failed to resolve reference "${fullName(reference)}": ${error.message}`;
-    throw new ImageError(error.kind, wrapped);
+    throw new ImageError(error.kind, wrapped, { cause: error });
   }
 }
 
@@ -159,7 +159,7 @@ export async function unpackChecked(file: string, diffId: string, folder: string
     unpacked = await unpackLayer(stream, folder);
   } catch (error) {
     if (error instanceof ImageError) throw error;
-    throw new ImageError("invalid", `failed to extract layer ${diffId}: ${(error as Error).message}`);
+    throw new ImageError("invalid", `failed to extract layer ${diffId}: ${(error as Error).message}`, { cause: error });
   }
   const found = digest();
   if (found !== diffId) throw new ImageError("invalid", `failed to extract layer: wrong diff id ${found}, expected ${diffId}`);

@@ -105,7 +105,7 @@ export function readRegistries(file: string): RegistriesConfig {
   try {
     return parseRegistries(text ?? "");
   } catch (error) {
-    throw new ImageError("invalid", `${file}: ${(error as Error).message}`);
+    throw new ImageError("invalid", `${file}: ${(error as Error).message}`, { cause: error });
   }
 }
 

@@ -107,7 +107,7 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   try {
     parsed = parseArgs({ args: rest, options, strict: false, tokens: true, allowPositionals: true });
   } catch (error) {
-    throw new FlagError((error as Error).message);
+    throw new FlagError((error as Error).message, { cause: error });
   }
   for (const token of parsed.tokens ?? []) {
     if (token.kind === "positional") throw new FlagError(`unknown argument: ${token.value}`);

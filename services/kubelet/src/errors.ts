@@ -38,8 +38,8 @@ export class SyncError extends Error {
     | "FailedKillPod"
     | "FailedPrepareDynamicResources";
 
-  constructor(reason: SyncError["reason"], message: string) {
-    super(message);
+  constructor(reason: SyncError["reason"], message: string, options?: ErrorOptions) {
+    super(message, options);
     this.reason = reason;
   }
 }

@@ -41,7 +41,7 @@ function namingPlugin(reservation: ReservedBy): Reservation {
       try {
         await reservation.commit(signal);
       } catch (error) {
-        throw new Error(`running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`);
+        throw new Error(`running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`, { cause: error });
       }
     },
   };

@@ -29,7 +29,7 @@ export function hostLogs(hosts: Hosts, machineOf: (pod: string) => string | unde
     const host = key.startsWith("process/") ? key.split("/")[1] : machineOf(key);
     if (!host) throw new NotHere(`${key} is on no host`);
     const text = await hosts.run(host, seenByHost(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
-      throw new NotHere(`${key} has no log that can be read now: ${(error as Error).message}`);
+      throw new NotHere(`${key} has no log that can be read now: ${(error as Error).message}`, { cause: error });
     });
     return linesUntil(text, until, LINES);
   };

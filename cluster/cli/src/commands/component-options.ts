@@ -67,7 +67,7 @@ export function readConfigFile(path: string): ConfigFile {
     const text = readFileSync(path === "-" ? 0 : path, "utf8");
     return { text, folder: path === "-" ? resolve(".") : dirname(resolve(path)), name: nameIn(text) };
   } catch (error) {
-    throw new UsageError(`--config ${path}: ${(error as Error).message}`);
+    throw new UsageError(`--config ${path}: ${(error as Error).message}`, { cause: error });
   }
 }
 

@@ -41,13 +41,13 @@ export function addLeaseCommands(program: Command, add: Add): void {
   add(lease, "grant <ttl>", "Creates leases", async ({ client, print }, [ttl = ""]) => {
     if (!/^\d+$/.test(ttl)) throw new CtlError(`bad TTL (strconv.ParseInt: parsing "${ttl}": invalid syntax)`, BAD_ARGS);
     const { ID, TTL } = await client.call(LeaseService.leaseGrant, { TTL: Number(ttl), ID: "0" }).catch((error: Error) => {
-      throw new CtlError(`failed to grant lease (${error.message})`);
+      throw new CtlError(`failed to grant lease (${error.message})`, 1, { cause: error });
     });
     print(`lease ${leaseHex(ID)} granted with TTL(${TTL}s)\n`);
   });
   add(lease, "revoke <leaseID>", "Revokes leases", async ({ client, print }, [id = ""]) => {
     await client.call(LeaseService.leaseRevoke, { ID: leaseId(id) }).catch((error: Error) => {
-      throw new CtlError(`failed to revoke lease (${error.message})`);
+      throw new CtlError(`failed to revoke lease (${error.message})`, 1, { cause: error });
     });
     print(`lease ${id} revoked\n`);
   });

@@ -8,8 +8,8 @@ export class CtlError extends Error {
   override name = "CtlError";
   readonly exit: number;
 
-  constructor(message: string, exit = 1) {
-    super(message);
+  constructor(message: string, exit = 1, options?: ErrorOptions) {
+    super(message, options);
     this.exit = exit;
   }
 }

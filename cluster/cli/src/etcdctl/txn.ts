@@ -49,9 +49,9 @@ function unquoted(text: string): string {
   if (!text.startsWith('"')) return text;
   try {
     return JSON.parse(text);
-  } catch {
+  } catch (cause) {
     // Only a syntax error is possible, and its position adds nothing.
-    throw new CtlError(`malformed text: ${text}`, BAD_INPUT);
+    throw new CtlError(`malformed text: ${text}`, BAD_INPUT, { cause });
   }
 }
 
@@ -75,7 +75,7 @@ export function operation(line: string): RequestOp {
     if (name === "put") return { request: { $case: "requestPut", value: put.request(parse(put).args, command.opts()) } };
     return { request: { $case: "requestDeleteRange", value: del.request(parse(del).args, command.opts()) } };
   } catch (error) {
-    throw new CtlError(`invalid txn request: ${line} (${(error as Error).message})`, BAD_INPUT);
+    throw new CtlError(`invalid txn request: ${line} (${(error as Error).message})`, BAD_INPUT, { cause: error });
   }
 }
 

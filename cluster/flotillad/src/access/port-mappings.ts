@@ -28,7 +28,9 @@ export class PortMappings {
       if (this.servers.has(key)) continue;
       const server = forwardServer(this.forwardSocket, () => [joinHostPort(nodeAddress(spec, machine), port.machinePort)]);
       await listen(server, port).catch((error) => {
-        throw new Error(`port ${port.hostPort} for ${machine.name} can't be bound on ${port.listenAddress}: ${(error as Error).message}`);
+        throw new Error(`port ${port.hostPort} for ${machine.name} can't be bound on ${port.listenAddress}: ${(error as Error).message}`, {
+          cause: error,
+        });
       });
       this.servers.set(key, server);
     }

@@ -5,7 +5,7 @@ import { run } from "@flotilla/process/command.ts";
 /** Asks a program for its version. @throws SpecError if it isn't etcd */
 export async function upstreamEtcd(program: string): Promise<UpstreamEtcd> {
   const text = await run([program, "--version"]).catch((error: Error) => {
-    throw new SpecError(`--etcd-program ${program}: ${error.message}`);
+    throw new SpecError(`--etcd-program ${program}: ${error.message}`, { cause: error });
   });
   const version = versionIn(text);
   if (!version)

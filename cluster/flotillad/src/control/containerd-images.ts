@@ -52,7 +52,7 @@ export class ContainerdImages {
     const outputs = await Promise.all(
       this.sockets.map((socket) => run([ctr, "--address", socket, "--namespace", "k8s.io", "images", "import", path])),
     ).catch((error: Error) => {
-      throw new UsageError(`${path}: containerd can't load it: ${error.message}`);
+      throw new UsageError(`${path}: containerd can't load it: ${error.message}`, { cause: error });
     });
     return this.named([...(outputs[0] ?? "").matchAll(/^unpacking (\S+) /gm)].map(([, name]) => name!));
   }

@@ -79,7 +79,7 @@ async function unpack(folder: string, name: string, archive: string): Promise<st
   const target = await unpackFolder(folder, name);
   await run(["tar", "-xf", archive, "-C", target]).catch((error) => {
     rmSync(target, { recursive: true, force: true });
-    throw new UsageError(`--path ${archive}: not an archive that tar can read (${(error as Error).message})`);
+    throw new UsageError(`--path ${archive}: not an archive that tar can read (${(error as Error).message})`, { cause: error });
   });
   return target;
 }

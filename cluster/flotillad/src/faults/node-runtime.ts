@@ -11,7 +11,7 @@ export function machineRuntime(machine: string, channel: Pick<Channel, "call">):
         return await channel.call(method, request, options);
       } catch (error) {
         if (!(error instanceof RpcError && SILENCE.includes(error.code))) throw error;
-        throw new UsageError(`the container runtime of ${machine} is not responding`);
+        throw new UsageError(`the container runtime of ${machine} is not responding`, { cause: error });
       }
     },
   };

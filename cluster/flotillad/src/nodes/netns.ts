@@ -269,7 +269,9 @@ export class NetnsDriver implements Driver {
     if (before && isAlive(before)) return;
     const sleep = [...withOwnerLabel(this.holderFile), "sh", "-c", "exec sleep infinity < /dev/null > /dev/null 2>&1"];
     const child = await startMapped(sleep, ["--net", "--mount"], { detached: true }).catch((error) => {
-      throw new Error(`could not create a user namespace: run as root, or allow unprivileged user namespaces (${error.message})`);
+      throw new Error(`could not create a user namespace: run as root, or allow unprivileged user namespaces (${error.message})`, {
+        cause: error,
+      });
     });
     child.unref();
     child.stdin!.end();

@@ -6,8 +6,8 @@ export class Unreachable extends Error {
   /** Commands that help. */
   readonly next: readonly string[];
 
-  constructor(code: number, message: string, next: readonly string[] = []) {
-    super(message);
+  constructor(code: number, message: string, next: readonly string[] = [], options?: ErrorOptions) {
+    super(message, options);
     this.code = code;
     this.next = next;
   }

@@ -139,10 +139,12 @@ export class Directory {
     const ask = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
     const service = await this.recent.get(`service ${namespace}/${name}`, ask, isNotFound).catch((error) => {
       if (!isNotFound(error)) return noApi();
-      throw new Unreachable(404, `There is no Service "${name}" in the namespace "${namespace}".`, [
-        "kubectl get services --all-namespaces",
-        `kubectl expose deployment ${name} --port=80 -n ${namespace}`,
-      ]);
+      throw new Unreachable(
+        404,
+        `There is no Service "${name}" in the namespace "${namespace}".`,
+        ["kubectl get services --all-namespaces", `kubectl expose deployment ${name} --port=80 -n ${namespace}`],
+        { cause: error },
+      );
     });
     const { externalName } = service.spec ?? {};
     if (service.spec?.type !== "ExternalName") return service;

@@ -65,7 +65,7 @@ export async function passSocket(incoming: IncomingMessage, client: Duplex, head
   const gone = () => upstream.destroy();
   client.once("close", gone);
   await passUpgrade(upstream, client, head).catch((error) => {
-    throw new NoAnswer((error as Error).message);
+    throw new NoAnswer((error as Error).message, { cause: error });
   });
   client.off("close", gone); // from now on, the connections end each other
 }

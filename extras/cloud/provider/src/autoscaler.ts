@@ -91,7 +91,7 @@ function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>
       return await handle(request);
     } catch (error) {
       if (!(error instanceof CloudError)) throw error;
-      throw new RpcError(CODES[error.code as keyof typeof CODES] ?? Code.INTERNAL, error.message);
+      throw new RpcError(CODES[error.code as keyof typeof CODES] ?? Code.INTERNAL, error.message, {}, { cause: error });
     }
   };
   return Object.fromEntries(Object.entries(handlers).map(([name, handle]) => [name, wrap(handle)])) as H;

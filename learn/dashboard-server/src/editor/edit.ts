@@ -18,8 +18,8 @@ export class ChangedMeanwhile extends Error {
   /** `theirs` with the user's changes merged into it. */
   readonly merged: KubeObject;
 
-  constructor(message: string, causes: NonNullable<Problem["causes"]>, theirs: KubeObject, merged: KubeObject) {
-    super(message);
+  constructor(message: string, causes: NonNullable<Problem["causes"]>, theirs: KubeObject, merged: KubeObject, options?: ErrorOptions) {
+    super(message, options);
     this.causes = causes;
     this.theirs = theirs;
     this.merged = merged;
@@ -51,7 +51,8 @@ export async function edit(api: ApiServer, before: KubeObject, after: KubeObject
       const current = withoutManagers(await api.get(type, before.metadata));
       const merged = applyMergePatch(current, createMergePatch(before, after)) as KubeObject;
       const others = changesOf(before, current);
-      if (others.length > 0 || attempt === ATTEMPTS) throw new ChangedMeanwhile((error as ApiError).message, others, current, merged);
+      if (others.length > 0 || attempt === ATTEMPTS)
+        throw new ChangedMeanwhile((error as ApiError).message, others, current, merged, { cause: error });
       wanted = merged;
     }
   }

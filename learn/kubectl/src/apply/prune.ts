@@ -93,7 +93,7 @@ export async function prune(
     } catch (error) {
       const { group, version, kind } = place.kind;
       const scope = place.namespace === undefined ? "nonNamespaced" : "namespaced";
-      throw new CommandError(`error pruning ${scope} object ${group}/${version}, Kind=${kind}: ${messageOf(error)}`);
+      throw new CommandError(`error pruning ${scope} object ${group}/${version}, Kind=${kind}: ${messageOf(error)}`, 1, { cause: error });
     }
   }
 }

@@ -70,6 +70,6 @@ function containerNamed(find: () => string): string {
   try {
     return find();
   } catch (error) {
-    throw new CommandError(`cannot attach to the container: ${(error as Error).message}`);
+    throw new CommandError(`cannot attach to the container: ${(error as Error).message}`, 1, { cause: error });
   }
 }

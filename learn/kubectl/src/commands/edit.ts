@@ -98,10 +98,10 @@ async function save(call: EditCall, found: Found, object: KubeObject, edited: st
     const path = await keep(call, edited);
     if (isNotFound(error)) {
       call.complain(`error: ${what} could not be found on the server\n`);
-      throw new PlainError(`The edits you made on deleted resources have been saved to ${quoted(path)}`);
+      throw new PlainError(`The edits you made on deleted resources have been saved to ${quoted(path)}`, 1, { cause: error });
     }
     call.complain(`error: ${what} could not be patched: ${messageOf(error)}\n`);
-    throw new PlainError(`You can run \`kubectl replace -f ${path}\` to try this update again.`);
+    throw new PlainError(`You can run \`kubectl replace -f ${path}\` to try this update again.`, 1, { cause: error });
   }
 }
 

@@ -26,7 +26,9 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
       values[name] = flag.parse(value, given.has(name) ? values[name] : undefined);
     } catch (error) {
       const shown = flag.short ? `-${flag.short}, --${name}` : `--${name}`;
-      throw new CommandError(`invalid argument ${JSON.stringify(value)} for "${shown}" flag: ${(error as Error).message}`);
+      throw new CommandError(`invalid argument ${JSON.stringify(value)} for "${shown}" flag: ${(error as Error).message}`, 1, {
+        cause: error,
+      });
     }
     given.add(name);
     if (flag.deprecated !== undefined) warnings.push(`Flag --${name} has been deprecated, ${flag.deprecated}\n`);

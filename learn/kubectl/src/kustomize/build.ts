@@ -156,7 +156,9 @@ class Target {
     if (await env.files.list(whole)) {
       const target = this.below(path);
       const kustomization = await target.read().catch((error) => {
-        throw new CommandError(`accumulating resources: accumulation err='accumulating resources from '${path}'': ${messageOf(error)}`);
+        throw new CommandError(`accumulating resources: accumulation err='accumulating resources from '${path}'': ${messageOf(error)}`, 1, {
+          cause: error,
+        });
       });
       if (kustomization.kind === "Component")
         throw new CommandError(`accumulating resources: expected kind != 'Component' for path '${target.folder}'`);

@@ -45,7 +45,7 @@ function operate(resource: Resource, operations: unknown): void {
   try {
     applyJsonPatch(object, operations);
   } catch (error) {
-    throw new CommandError(messageOf(error));
+    throw new CommandError(messageOf(error), 1, { cause: error });
   }
 }
 

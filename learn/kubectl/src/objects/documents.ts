@@ -26,6 +26,6 @@ export function parse(document: string, source: string): unknown {
     return readDocument(document);
   } catch (error) {
     const reason = `yaml: ${errorMessage(error).split("\n")[0]}`;
-    throw new CommandError(`error parsing ${source}: error converting YAML to JSON: ${reason}`);
+    throw new CommandError(`error parsing ${source}: error converting YAML to JSON: ${reason}`, 1, { cause: error });
   }
 }

@@ -41,7 +41,7 @@ function parsed<T>(kind: string, template: string, parse: (text: string) => T): 
   try {
     return parse(template);
   } catch (error) {
-    throw new CommandError(`error parsing ${kind} ${template}, ${(error as Error).message}`);
+    throw new CommandError(`error parsing ${kind} ${template}, ${(error as Error).message}`, 1, { cause: error });
   }
 }
 
@@ -54,7 +54,7 @@ function pathPrinter(format: string, template: string, strict: boolean): Print {
     } catch (error) {
       const reason = `Error executing template: ${(error as Error).message}. Printing more information for debugging the template:`;
       const details = `\ttemplate was:\n\t\t${template}\n\tobject given to jsonpath engine was:\n\t\t${goSource(object)}\n\n`;
-      throw new CommandError(`error executing jsonpath ${quoted(template)}: ${reason}\n${details}\n`);
+      throw new CommandError(`error executing jsonpath ${quoted(template)}: ${reason}\n${details}\n`, 1, { cause: error });
     }
   };
 }

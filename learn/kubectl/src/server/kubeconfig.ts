@@ -25,7 +25,7 @@ export async function readKubeconfig({ files }: Environment, path: string): Prom
   try {
     return { ...EMPTY, ...parse(new TextDecoder().decode(bytes)) };
   } catch (error) {
-    throw new CommandError(`error loading config file "${path}": ${(error as Error).message.split("\n")[0]}`);
+    throw new CommandError(`error loading config file "${path}": ${(error as Error).message.split("\n")[0]}`, 1, { cause: error });
   }
 }
 

@@ -24,7 +24,7 @@ export const verify: Command = async ({ desk, screen }) => {
       const content = JSON.parse(readFileSync(path, "utf8")) as Results;
       if (content.kind === "LabResults" && Array.isArray(content.runs)) return content;
     } catch (error) {
-      throw new TutorError(`${path}: ${(error as Error).message}`);
+      throw new TutorError(`${path}: ${(error as Error).message}`, { cause: error });
     }
     throw new TutorError(`${path} is not a lab results file`);
   });

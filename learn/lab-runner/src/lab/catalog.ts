@@ -16,7 +16,7 @@ export function readFolder(folder: string, language: Language, readFile: (path: 
     try {
       return parse(readFile(`${folder}/${file}`));
     } catch (error) {
-      throw new TutorError(`${folder}/${file}: ${(error as Error).message}`);
+      throw new TutorError(`${folder}/${file}: ${(error as Error).message}`, { cause: error });
     }
   };
   const lab = read("lab.yaml", (text) => readLab(text, "lab.yaml"));

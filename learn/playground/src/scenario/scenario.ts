@@ -33,7 +33,7 @@ export async function readScenario(text: string): Promise<Scenario> {
   try {
     found = parse(isPacked ? await unpack(text, "deflate-raw") : text);
   } catch (error) {
-    throw new UsageError(isPacked ? "this link is truncated or corrupted" : (error as Error).message);
+    throw new UsageError(isPacked ? "this link is truncated or corrupted" : (error as Error).message, { cause: error });
   }
   if (typeof found !== "object" || found === null)
     throw new UsageError("a scenario must be an object with fields such as question, objects and steps");

@@ -31,8 +31,8 @@ export class FileError extends Error {
   override name = "FileError";
   readonly path: string;
 
-  constructor(path: string, why: string) {
-    super(why);
+  constructor(path: string, why: string, options?: ErrorOptions) {
+    super(why, options);
     this.path = path;
   }
 }

@@ -137,7 +137,7 @@ export class Process {
     try {
       return this.system.files.read(this.path(name));
     } catch (error) {
-      throw new FileError(name, (error as Error).message);
+      throw new FileError(name, (error as Error).message, { cause: error });
     }
   }
 

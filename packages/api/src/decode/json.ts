@@ -15,7 +15,7 @@ export function parseJson(text: string, budget = new ValueBudget()): unknown {
   try {
     return readJson(text);
   } catch (error) {
-    throw new DecodeError(syntaxMessage(text, error as SyntaxError));
+    throw new DecodeError(syntaxMessage(text, error as SyntaxError), { cause: error });
   }
 }
 

@@ -35,8 +35,8 @@ export class JsonPatchError extends Error {
   /** Whether a `test` operation found another value. */
   readonly testFailed: boolean;
 
-  constructor(message: string, testFailed = false) {
-    super(message);
+  constructor(message: string, testFailed = false, options?: ErrorOptions) {
+    super(message, options);
     this.testFailed = testFailed;
   }
 }
@@ -126,7 +126,7 @@ function copyOf(value: unknown, cost: Cost): unknown {
     if (typeof value === "object") checkLimits(text, cost.copiedValues);
   } catch (error) {
     if (!(error instanceof DecodeError || isApiError(error))) throw error;
-    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`);
+    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`, false, { cause: error });
   }
   return cloneJson(value);
 }

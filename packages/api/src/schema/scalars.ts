@@ -50,7 +50,7 @@ function checkQuantity(value: unknown): unknown {
   try {
     return canonicalQuantity((typeof value === "object" ? JSON.stringify(value) : String(value)).trim());
   } catch (error) {
-    if (error instanceof QuantityError) throw new ScalarError(error.message);
+    if (error instanceof QuantityError) throw new ScalarError(error.message, { cause: error });
     throw error;
   }
 }
@@ -70,7 +70,7 @@ function checkTime(value: unknown, micro: boolean): unknown {
   try {
     return canonicalTime(value, micro);
   } catch (error) {
-    throw new ScalarError((error as Error).message);
+    throw new ScalarError((error as Error).message, { cause: error });
   }
 }
 

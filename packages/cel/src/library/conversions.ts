@@ -65,7 +65,7 @@ function textOfBytes(bytes: Uint8Array): string {
     return STRICT_UTF8.decode(bytes);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    throw new EvaluationError("invalid UTF-8 in bytes, cannot convert to string");
+    throw new EvaluationError("invalid UTF-8 in bytes, cannot convert to string", { cause: error });
   }
 }
 

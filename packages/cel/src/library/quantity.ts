@@ -33,7 +33,7 @@ export function quantityOf(text: string): QuantityValue {
   try {
     return new QuantityValue(parseQuantity(text));
   } catch (error) {
-    throw new EvaluationError((error as Error).message);
+    throw new EvaluationError((error as Error).message, { cause: error });
   }
 }
 

@@ -24,7 +24,7 @@ function offset_ms(zone: string, utc_ms: number): number {
     return named ? (named[1] === "-" ? -1 : 1) * (Number(named[2]) * 60 + Number(named[3])) * 60_000 : 0;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new EvaluationError(`unknown time zone ${zone}`);
+    throw new EvaluationError(`unknown time zone ${zone}`, { cause: error });
   }
 }
 

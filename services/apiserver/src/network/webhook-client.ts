@@ -24,8 +24,8 @@ export class WebhookError extends Error {
   /** Whether the webhook was too slow, wasn't reached, or sent an invalid answer. */
   readonly kind: "timeout" | "connection" | "answer";
 
-  constructor(kind: "timeout" | "connection" | "answer", message: string) {
-    super(message);
+  constructor(kind: "timeout" | "connection" | "answer", message: string, options?: ErrorOptions) {
+    super(message, options);
     this.kind = kind;
   }
 }
@@ -75,9 +75,9 @@ export class WebhookClient {
     if (status < 200 || status > 299) throw new WebhookError("answer", `failed to call webhook: ${rejection(status, text)}`);
     try {
       return readJson(text);
-    } catch {
+    } catch (cause) {
       // Any failure to parse, also a stack overflow, means that the response is unusable.
-      throw new WebhookError("answer", "failed to call webhook: the answer is no JSON");
+      throw new WebhookError("answer", "failed to call webhook: the answer is no JSON", { cause });
     }
   }
 

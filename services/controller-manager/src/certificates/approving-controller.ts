@@ -49,7 +49,7 @@ export function decodeRequest(request: CertificateSigningRequest): ParsedCsr {
   try {
     return parseCsr(requestPem(request));
   } catch (error) {
-    throw new TerminalError(`certificate request ${request.metadata.name}: ${(error as Error).message}`);
+    throw new TerminalError(`certificate request ${request.metadata.name}: ${(error as Error).message}`, { cause: error });
   }
 }
 

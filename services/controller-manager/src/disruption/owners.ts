@@ -52,7 +52,7 @@ export class OwnerScales {
     } catch (error) {
       if (!isNotFound(error)) throw error;
       if (!(await this.scales.hasNone(type, namespace, owner.name))) return undefined;
-      throw new Error(`${type.resource}${type.group && `.${type.group}`} does not implement the scale subresource`);
+      throw new Error(`${type.resource}${type.group && `.${type.group}`} does not implement the scale subresource`, { cause: error });
     }
   }
 

@@ -47,8 +47,8 @@ export class MetricError extends Error {
   readonly reason: string;
   readonly summary: string;
 
-  constructor(reason: string, message: string, summary: string) {
-    super(message);
+  constructor(reason: string, message: string, summary: string, options?: ErrorOptions) {
+    super(message, options);
     this.reason = reason;
     this.summary = summary;
   }
@@ -62,7 +62,7 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
   const failing = async (reason: string, prefix: string, work: Promise<Answer>) =>
     work.catch((error) => {
       const { message } = error as Error;
-      throw new MetricError(reason, message, `${prefix}${message}`);
+      throw new MetricError(reason, message, `${prefix}${message}`, { cause: error });
     });
   switch (metric.type) {
     case "Resource":
@@ -104,7 +104,7 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
     container === undefined ? { type, resource: { name, current } } : { type, containerResource: { name, container, current } };
   try {
     const values = await source.resource(name, target.namespace, target.selector, container).catch((error) => {
-      throw new Error(`unable to get metrics for resource ${name}: ${(error as Error).message}`);
+      throw new Error(`unable to get metrics for resource ${name}: ${(error as Error).message}`, { cause: error });
     });
     const groups = groupPods(pods, values, name, readiness, now_ms);
     const counted = new Map([...groups.counted].map(([pod, { value }]) => [pod, value]));
@@ -130,7 +130,9 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
     const what = container === undefined ? "resource" : "container resource";
     return { replicas, name: `${name} ${what} utilization (percentage of request)`, status: status(current) };
   } catch (error) {
-    throw new Error(`failed to get ${name} ${aim.averageValue === undefined ? "utilization" : "usage"}: ${(error as Error).message}`);
+    throw new Error(`failed to get ${name} ${aim.averageValue === undefined ? "utilization" : "usage"}: ${(error as Error).message}`, {
+      cause: error,
+    });
   }
 }
 
@@ -140,7 +142,7 @@ async function podsMetric(
   source: MetricsSource,
 ): Promise<Answer> {
   const values = await source.pods(metric.name, target.namespace, target.selector, metric.selector).catch((error) => {
-    throw new Error(`unable to get metric ${metric.name}: ${(error as Error).message}`);
+    throw new Error(`unable to get metric ${metric.name}: ${(error as Error).message}`, { cause: error });
   });
   const groups = groupPods(target.pods, values, undefined, target.readiness, target.now_ms);
   const wanted = quantityMilliValue(aim.averageValue);
@@ -172,7 +174,7 @@ async function objectMetric(spec: NonNullable<MetricSpec["object"]>, target: Mea
     .then(() => source.object(metric.name, namespace, target.resourceOf(apiVersion, kind), name, metric.selector))
     .catch((error) => {
       // The parts are in upstream's odd order, since people search for this text.
-      throw new Error(`unable to get metric ${metric.name}: ${kind} on ${namespace} ${name}/${(error as Error).message}`);
+      throw new Error(`unable to get metric ${metric.name}: ${kind} on ${namespace} ${name}/${(error as Error).message}`, { cause: error });
     });
   const { replicas, current } = fromTotal(total, aim, target);
   const shown = aim.averageValue === undefined ? `${kind} metric ${metric.name}` : nameOfExternal(metric);
@@ -183,7 +185,9 @@ async function externalMetric(spec: NonNullable<MetricSpec["external"]>, target:
   const { metric } = spec;
   const shown = printed(metric.selector);
   const total = await source.external(metric.name, target.namespace, metric.selector).catch((error) => {
-    throw new Error(`unable to get external metric ${target.namespace}/${metric.name}/${shown}: ${(error as Error).message}`);
+    throw new Error(`unable to get external metric ${target.namespace}/${metric.name}/${shown}: ${(error as Error).message}`, {
+      cause: error,
+    });
   });
   const { replicas, current } = fromTotal(total, spec.target, target);
   return { replicas, name: nameOfExternal(metric), status: { type: "External", external: { metric, current } } };

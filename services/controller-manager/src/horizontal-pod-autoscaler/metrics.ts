@@ -103,7 +103,7 @@ export class MetricsSource {
     const suffix = parameters.size === 0 ? "" : `?${parameters}`;
     const { items = [] } = await this.first<{ items?: T[] }>(paths.map((path) => path + suffix)).catch((error) => {
       const why = unserved !== undefined && isUnserved(error) ? unserved : (error as Error).message;
-      throw new Error(`unable to fetch metrics from ${api} metrics API: ${why}`);
+      throw new Error(`unable to fetch metrics from ${api} metrics API: ${why}`, { cause: error });
     });
     if (items.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
     return items;

@@ -14,8 +14,8 @@ export interface ServerBlock {
 
 /** What is wrong with a Corefile, in the form "Corefile:LINE: …". */
 export class CorefileError extends Error {
-  constructor(line: number, message: string) {
-    super(`Corefile:${line}: ${message}`);
+  constructor(line: number, message: string, options?: ErrorOptions) {
+    super(`Corefile:${line}: ${message}`, options);
   }
 }
 

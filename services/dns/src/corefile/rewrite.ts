@@ -49,7 +49,7 @@ export function regex(text: string, line: number): RegExp {
   try {
     return new RegExp(text.replaceAll("(?P<", "(?<"), "i");
   } catch (error) {
-    throw new CorefileError(line, (error as Error).message);
+    throw new CorefileError(line, (error as Error).message, { cause: error });
   }
 }
 

@@ -35,7 +35,7 @@ export function readZoneFile(
   try {
     text = readFile(path);
   } catch (error) {
-    throw new CorefileError(line, `file: ${(error as Error).message}`);
+    throw new CorefileError(line, `file: ${(error as Error).message}`, { cause: error });
   }
   for (const record of recordsOf(text, zones[0] ?? "", (what) => leaveOut(`${what} in ${path}`))) {
     const name = normalize(record.name);

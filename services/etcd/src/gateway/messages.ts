@@ -46,7 +46,7 @@ function readJson(type: DescMessage, json: string) {
   try {
     return fromJson(type, knownFields(type, JSON.parse(json)));
   } catch (error) {
-    throw new RpcError(Code.INVALID_ARGUMENT, (error as Error).message);
+    throw new RpcError(Code.INVALID_ARGUMENT, (error as Error).message, {}, { cause: error });
   }
 }
 

@@ -98,7 +98,7 @@ export class SnapshotImporter {
     try {
       this.take(record.type, record.payload);
     } catch (error) {
-      throw new Error(`snapshot cannot be read at offset ${offset}: ${(error as Error).message}`);
+      throw new Error(`snapshot cannot be read at offset ${offset}: ${(error as Error).message}`, { cause: error });
     }
     return record.end;
   }

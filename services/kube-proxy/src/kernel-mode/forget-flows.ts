@@ -15,8 +15,8 @@ export async function forgetFlows({ address, port }: Rule, endpoints: readonly s
       await promisify(execFile)("conntrack", [...service, "--reply-src", host]);
     } catch (error) {
       const { code, stderr = "", message } = error as Error & { code: unknown; stderr?: string };
-      if (code === "ENOENT") throw new Error("the program conntrack is missing");
-      if (!NONE.test(stderr)) throw new Error(stderr.trim() || message);
+      if (code === "ENOENT") throw new Error("the program conntrack is missing", { cause: error });
+      if (!NONE.test(stderr)) throw new Error(stderr.trim() || message, { cause: error });
     }
   }
 }

@@ -58,7 +58,7 @@ export function withConfigFile(argv: readonly string[], readFile: (path: string)
   try {
     text = readFile(path);
   } catch (error) {
-    throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`);
+    throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`, { cause: error });
   }
   const given = new Set(argv.map((arg) => /^--([^=]+)/.exec(arg)?.[1]));
   const fromFile = [...flagsOfFile(text, path)].filter(([name]) => !given.has(name));
@@ -70,7 +70,7 @@ function parseDocument(text: string, path: string): Record<string, unknown> {
   try {
     document = parse(text, KUBERNETES_YAML);
   } catch (error) {
-    throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`);
+    throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`, { cause: error });
   }
   if (isObject(document)) return document;
   throw new FlagError(`failed to load kubelet config file, path: ${path}, error: it holds no object`);

@@ -77,7 +77,7 @@ export class VolumeExpansion {
     } catch (error) {
       const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
       const onlyOffline = (error as { code?: unknown }).code === Code.FAILED_PRECONDITION;
-      if (!mounted && !onlyOffline) throw new Error(why);
+      if (!mounted && !onlyOffline) throw new Error(why, { cause: error });
       if (onlyOffline) this.settled.set(keyOf(use), use.size);
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${use.name}" : ${why}`;
       this.ports.event(pod, "Warning", "VolumeResizeFailed", message);

@@ -79,7 +79,7 @@ export class ImageManager {
     } catch (error) {
       const message = `Failed to inspect image "${name}": ${messageOf(error)}`;
       request.emit("Warning", "InspectFailed", message);
-      throw new StartError("ImageInspectError", message);
+      throw new StartError("ImageInspectError", message, { cause: error });
     }
   }
 
@@ -105,7 +105,7 @@ export class ImageManager {
       const { reason, message } = pullFailure(image, told);
       this.failures.set(key, `${reason}: ${message}`);
       request.emit("Warning", "Failed", `Failed to pull image "${name}": ${told}`);
-      throw new StartError(reason, message);
+      throw new StartError(reason, message, { cause: error });
     }
     this.backoff.forget(key);
     this.failures.delete(key);

@@ -85,7 +85,9 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
     const address = joinHostPort(podIP, port);
     const status = await reach.checkHealth(address, service, timeout_ms).catch((error) => {
       if ((error as { code?: unknown }).code !== UNAVAILABLE) throw error;
-      throw new Error(`timeout: failed to connect service "${address}" within ${timeout_ms / 1000}s: context deadline exceeded`);
+      throw new Error(`timeout: failed to connect service "${address}" within ${timeout_ms / 1000}s: context deadline exceeded`, {
+        cause: error,
+      });
     });
     return status === "SERVING" ? { success: true, output: "" } : failure(`service unhealthy (responded with "${status}")`);
   },

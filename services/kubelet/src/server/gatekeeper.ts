@@ -31,7 +31,7 @@ export function createGatekeeper(
     const attributes = attributesOf(request.method ?? "GET", path);
     const allowed = await authorize(user, attributes).catch((error) => {
       log.warn("could not authorize a request", { user: user.name, error: messageOf(error) });
-      throw new HttpError(500, `Authorization error (${describe(user, attributes)})`);
+      throw new HttpError(500, `Authorization error (${describe(user, attributes)})`, { cause: error });
     });
     if (!allowed) throw new HttpError(403, `Forbidden (${describe(user, attributes)})`);
   };

@@ -23,8 +23,8 @@ export class HttpError extends Error {
   override name = "HttpError";
   readonly code: number;
 
-  constructor(code: number, message: string) {
-    super(message);
+  constructor(code: number, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.code = code;
   }
 }

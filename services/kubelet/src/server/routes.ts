@@ -41,7 +41,7 @@ const parts = (path: string): string[] => path.replace(/\/$/, "").split("/");
 function decode(part: string): string {
   try {
     return decodeURIComponent(part);
-  } catch {
-    throw new HttpError(400, "malformed path");
+  } catch (cause) {
+    throw new HttpError(400, "malformed path", { cause });
   }
 }

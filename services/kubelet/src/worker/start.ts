@@ -66,7 +66,7 @@ export async function startContainer(
     } catch (error) {
       const message = runtimeMessageOf(error);
       emit("Warning", "Failed", `Error: ${message}`);
-      throw new StartError("RunContainerError", message);
+      throw new StartError("RunContainerError", message, { cause: error });
     }
     emit("Normal", "Started", "Container started");
     return id;
@@ -178,6 +178,6 @@ async function postStart(kit: StopKit, pod: Pod, container: Container, id: strin
     const now = await kit.podCache.observe(pod.metadata.uid!);
     const running = now.containers.find((c) => c.id === id);
     if (running) await killContainer(kit, pod, running, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), "FailedPostStartHook");
-    throw new StartError("PostStartHookError", messageOf(error));
+    throw new StartError("PostStartHookError", messageOf(error), { cause: error });
   }
 }

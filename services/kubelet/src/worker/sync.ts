@@ -157,7 +157,7 @@ function sandboxHostname(kit: Pick<Kit, "node">, pod: Pod): string {
   try {
     return kernelHostname(pod, hostnameOf(pod, kit.node.name, kit.node.clusterDomain));
   } catch (error) {
-    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${messageOf(error)}`);
+    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${messageOf(error)}`, { cause: error });
   }
 }
 
@@ -170,7 +170,7 @@ function noUserNamespaces(kit: Pick<Kit, "node">, handler: string): SyncError {
 /** Lets drivers prepare the devices that the pod claims. @throws SyncError */
 async function prepareClaims(kit: Pick<Kit, "claims">, pod: Pod): Promise<void> {
   await kit.claims?.prepare(pod).catch((error) => {
-    throw new SyncError("FailedPrepareDynamicResources", `Failed to prepare dynamic resources: ${messageOf(error)}`);
+    throw new SyncError("FailedPrepareDynamicResources", `Failed to prepare dynamic resources: ${messageOf(error)}`, { cause: error });
   });
 }
 
@@ -191,7 +191,7 @@ async function createSandbox(
   } catch (error) {
     if (signal.aborted) throw error;
     kit.work?.sandboxMade(hasOwnUsers, true);
-    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${messageOf(error)}`);
+    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${messageOf(error)}`, { cause: error });
   }
 }
 

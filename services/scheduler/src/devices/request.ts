@@ -67,7 +67,7 @@ function evaluate(expression: string, driver: string, device: PooledDevice["devi
   try {
     return compiled.program.evaluate(deviceBindings(driver, device)) === true;
   } catch (error) {
-    if (error instanceof EvaluationError) throw new Error(`${where}: CEL runtime error: ${error.message}`);
+    if (error instanceof EvaluationError) throw new Error(`${where}: CEL runtime error: ${error.message}`, { cause: error });
     throw error;
   }
 }

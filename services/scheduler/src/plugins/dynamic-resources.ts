@@ -114,7 +114,7 @@ export const dynamicResources: Plugin = {
         const allocations = present.map((allocation) => allocation ?? fresh.shift()!);
         return { allocations, extended: needs && { needs, allocation: fresh.shift()! } };
       } catch (error) {
-        throw new FilterError((error as Error).message);
+        throw new FilterError((error as Error).message, { cause: error });
       }
     };
     const points = new Map<NodeInfo, number>();

@@ -21,6 +21,6 @@ async function read(path: string): Promise<Partial<Plugin> | undefined> {
   try {
     return (await import(pathToFileURL(resolve(path)).href)).default;
   } catch (error) {
-    throw new Error(`the plug-in file ${path} cannot be loaded: ${(error as Error).message}`);
+    throw new Error(`the plug-in file ${path} cannot be loaded: ${(error as Error).message}`, { cause: error });
   }
 }

@@ -100,7 +100,9 @@ export async function nodesReady(
   };
   await until(clock, deadline_ms, 150, look, hopeless).catch((error) => {
     if (error instanceof ComponentFailure || error instanceof Interrupted) throw error;
-    throw new Error(`${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``);
+    throw new Error(`${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``, {
+      cause: error,
+    });
   });
 }
 

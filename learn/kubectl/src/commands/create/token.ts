@@ -32,7 +32,7 @@ export const token = command({
     const request = { kind: "TokenRequest", apiVersion: "authentication.k8s.io/v1", metadata: {}, spec, status: {} };
     const address = `/api/v1/namespaces/${namespace}/serviceaccounts/${args[0]}/token`;
     const answer = await server.ask(address, { method: "POST", body: request }).catch((error) => {
-      throw new CommandError(`failed to create token: ${messageOf(error)}`);
+      throw new CommandError(`failed to create token: ${messageOf(error)}`, 1, { cause: error });
     });
     if (!answer.status?.token) throw new CommandError("failed to create token: no token in server response");
     print(show ? show(answer) : `${answer.status.token}\n`);

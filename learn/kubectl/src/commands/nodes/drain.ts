@@ -84,7 +84,8 @@ async function remove(call: DrainCall, pod: Pod, left_ms: () => number): Promise
       break;
     } catch (error) {
       if (isNotFound(error)) return;
-      if (!isApiError(error, "TooManyRequests")) throw new CommandError(`error when evicting ${id}: ${messageOf(error)}`);
+      if (!isApiError(error, "TooManyRequests"))
+        throw new CommandError(`error when evicting ${id}: ${messageOf(error)}`, 1, { cause: error });
       complain(`error when evicting ${id} (will retry after 5s): ${messageOf(error)}\n`);
       await sleep(env.clock, RETRY_MS, env.signal);
     }

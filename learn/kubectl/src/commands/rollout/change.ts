@@ -52,6 +52,6 @@ function patchFor({ kind, name, object }: Found, make: (object: KubeObject) => o
   try {
     return make(object);
   } catch (error) {
-    throw new CommandError(`error: ${groupResource(kind)} ${JSON.stringify(name)} ${messageOf(error)}`);
+    throw new CommandError(`error: ${groupResource(kind)} ${JSON.stringify(name)} ${messageOf(error)}`, 1, { cause: error });
   }
 }

@@ -65,7 +65,7 @@ async function rollBack(call: UndoCall, found: Found): Promise<string> {
     throw new CommandError("you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again");
   if (target.current) return `skipped rollback (current template already matches revision ${wanted})`;
   await restore(call, found, target).catch((error) => {
-    throw new CommandError(`failed restoring revision ${wanted}: ${messageOf(error)}`);
+    throw new CommandError(`failed restoring revision ${wanted}: ${messageOf(error)}`, 1, { cause: error });
   });
   return "rolled back";
 }

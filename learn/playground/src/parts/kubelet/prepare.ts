@@ -79,7 +79,7 @@ async function folderOf({ containers, facts }: PreparePorts, pod: Pod, named: Vo
     for (const [path, { data }] of await volumeFiles(pod, wanted as Volume, sources)) tree.put(path, new File(data.toString()));
     return { entry: tree.root, readOnly: true };
   } catch (error) {
-    throw new SyncError("FailedMount", `MountVolume.SetUp failed for volume "${named.name}" : ${messageOf(error)}`);
+    throw new SyncError("FailedMount", `MountVolume.SetUp failed for volume "${named.name}" : ${messageOf(error)}`, { cause: error });
   }
 }
 

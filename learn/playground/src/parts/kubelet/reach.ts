@@ -26,7 +26,7 @@ export function reachFrom(clock: Clock, place: Place, { network, containers }: {
   const connect = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> =>
     network.reach(place, host, port, use).catch((error: unknown) => {
       const why = error instanceof NetworkError ? error.message.toLowerCase() : String(error);
-      throw new Error(`dial tcp ${host}:${port}: connect: ${why}`);
+      throw new Error(`dial tcp ${host}:${port}: connect: ${why}`, { cause: error });
     });
   return {
     async execSync(id, command, timeout_s) {
@@ -41,7 +41,7 @@ export function reachFrom(clock: Clock, place: Place, { network, containers }: {
       });
       const exitCode = await withTimeout(clock, timeout_s * 1000, (signal) => unlessAborted(signal, ended)).catch((error: Error) => {
         if (error.name !== "TimeoutError") throw error;
-        throw new RpcError(Code.DEADLINE_EXCEEDED, "command timed out");
+        throw new RpcError(Code.DEADLINE_EXCEEDED, "command timed out", {}, { cause: error });
       });
       return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });
     },

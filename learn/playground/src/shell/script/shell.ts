@@ -273,7 +273,7 @@ export class Shell implements Session, Values {
         status = await this.run(body, streams);
       } catch (error) {
         if (!(error instanceof Jump) || error.kind === "return") throw error;
-        if (error.levels > 1) throw new Jump(error.kind, error.levels - 1);
+        if (error.levels > 1) throw new Jump(error.kind, error.levels - 1); // control flow, which has no cause
         status = 0;
         if (error.kind === "break") break;
       }

@@ -100,7 +100,9 @@ function enableForwarding(family: IpFamily): void {
   try {
     writeFileSync(file, "1");
   } catch (error) {
-    throw new Error(`could not enable forwarding: ${(error as Error).message}; start the machine with sysctl ${FORWARDING[family]}=1`);
+    throw new Error(`could not enable forwarding: ${(error as Error).message}; start the machine with sysctl ${FORWARDING[family]}=1`, {
+      cause: error,
+    });
   }
 }
 

@@ -81,7 +81,7 @@ function withVariables({ variables }: CompiledMatch, names: Record<string, unkno
       return run(value, bindings, budget);
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
-      throw new EvaluationError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`);
+      throw new EvaluationError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`, { cause: error });
     }
   };
   bindings["variables"] = new LazyObject(new Map(variables.map((variable) => [variable.name, () => compute(variable)])));

@@ -20,7 +20,7 @@ function configured(definition: ResourceDefinition, object: KubeObject, configur
   try {
     return mergeConfiguration(definition, object, configuration);
   } catch (error) {
-    throw new Error(`error applying patch: ${(error as Error).message}`);
+    throw new Error(`error applying patch: ${(error as Error).message}`, { cause: error });
   }
 }
 
@@ -31,6 +31,6 @@ function operated(definition: ResourceDefinition, object: KubeObject, operations
     if (!(error instanceof JsonPatchError)) throw error;
     // With a `test` operation that fails, a patch says that there is nothing to do.
     if (error.testFailed) return object;
-    throw new Error(`JSON Patch: ${error.message}`);
+    throw new Error(`JSON Patch: ${error.message}`, { cause: error });
   }
 }

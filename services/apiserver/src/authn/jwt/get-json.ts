@@ -21,7 +21,7 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
     if (status !== 200) throw new Error(`status ${status}`);
     return readJson(Buffer.concat(chunks).toString());
   } catch (error) {
-    throw new Error(`Get "${url}": ${(error as Error).message}`);
+    throw new Error(`Get "${url}": ${(error as Error).message}`, { cause: error });
   } finally {
     http.close();
   }
