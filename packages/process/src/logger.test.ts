@@ -52,3 +52,15 @@ test("a reader that is busy for a moment gets every line", () => {
   log.info("patience");
   assert.equal(JSON.parse(text).msg, "patience");
 });
+
+test("a logged error mentions its cause once", () => {
+  const { file, write } = disk(100_000);
+  const log = createLogger("test", 0, write);
+  const cause = new Error("disk full");
+  for (const message of ["cannot save", "cannot save: disk full"]) log.warn("failed", { error: new Error(message, { cause }) });
+  const messages = file.text
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line).error.message);
+  assert.deepEqual(messages, ["cannot save: disk full", "cannot save: disk full"]);
+});

@@ -12,11 +12,18 @@ export function createLogger(component: string, verbosity = 0, write: WriteBytes
       base: { component },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
-      serializers: { error: pino.stdSerializers.err },
+      serializers: { error: serializeError },
     },
     new LogOutput(STDERR, write),
   );
   return wrap(root);
+}
+
+/** Pino appends the messages of an error's causes. They are omitted if the error's own message already quotes its cause. */
+function serializeError(error: Error): unknown {
+  const serialized = pino.stdSerializers.err(error);
+  const quotesCause = error instanceof Error && error.cause instanceof Error && error.message.includes(error.cause.message);
+  return quotesCause ? { ...serialized, message: error.message } : serialized;
 }
 
 type WriteBytes = (fd: number, data: Uint8Array) => number;
