@@ -1,13 +1,12 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { ip } from "@flotilla/forwarding/kernel.ts";
+import { run } from "@flotilla/process/command.ts";
 import { hasAddress, type Link, type LinkConfig } from "./link.ts";
 import type { Peer } from "./peers.ts";
 import { NETWORK_ID, OVERHEAD_BYTES } from "./vxlan.ts";
 
 /** Creates the card by the kernel's VXLAN. @throws Error if this kernel has none */
 export async function createKernelLink({ name, own, port }: LinkConfig): Promise<Link> {
-  await promisify(execFile)("bridge", ["-V"]); // without this program, the card could not learn where other hosts are
+  await run(["bridge", "-V"]); // without this program, the card could not learn where other hosts are
   await ip("", `link add ${name} type vxlan id ${NETWORK_ID} local ${own.host} dstport ${port} nolearning`);
   return {
     kind: "the kernel's VXLAN",
@@ -28,7 +27,5 @@ const forget = (name: string, { mac, host }: Peer): string => `fdb delete ${mac}
 
 async function bridge(lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;
-  const running = promisify(execFile)("bridge", ["-force", "-batch", "-"]);
-  running.child.stdin?.end(`${lines.join("\n")}\n`);
-  await running;
+  await run(["bridge", "-force", "-batch", "-"], { stdin: `${lines.join("\n")}\n` });
 }

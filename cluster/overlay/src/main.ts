@@ -1,12 +1,11 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import os from "node:os";
-import { promisify } from "node:util";
 import { Nodes } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
 import { FlagError, type FlagSpecs, runMain } from "@flotilla/process";
+import { run } from "@flotilla/process/command.ts";
 import { Overlay } from "./assemble.ts";
 import { FrameCipher } from "./cipher.ts";
 import { cniConfig, writeCniConfig } from "./cni-config.ts";
@@ -70,7 +69,7 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, ports) => {
     });
   };
   await runNft(rulesOf(flags.interface, flags["cluster-cidr"]));
-  await promisify(execFile)("sh", ["-c", acceptScript(flags["cluster-cidr"])]);
+  await run(["sh", "-c", acceptScript(flags["cluster-cidr"])]);
   const overlay = new Overlay(
     {
       ...ports,

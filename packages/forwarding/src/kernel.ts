@@ -1,7 +1,6 @@
-import { execFile, spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { promisify } from "node:util";
-import { familyOf } from "@flotilla/base";
+import { familyOf, hasErrorCode } from "@flotilla/base";
+import { capture, run } from "@flotilla/process/command.ts";
 
 /**
  * With "1" in this file, programs can use IPv6 addresses that are only local by a route, as those of services are. For IPv4, the
@@ -13,10 +12,8 @@ export const IPV6_BINDING = "/proc/sys/net/ipv6/ip_nonlocal_bind";
 export const ip = (address: string, ...lines: string[]): Promise<void> => ipBatch(["ip"], address, lines);
 
 /** Does the same with another command line for `ip`, such as one that enters a namespace first. */
-export async function ipBatch([command = "", ...args]: readonly string[], address: string, lines: readonly string[]): Promise<void> {
-  const running = promisify(execFile)(command, [...args, familyOf(address) === "IPv6" ? "-6" : "-4", "-batch", "-"]);
-  running.child.stdin?.end(`${lines.join("\n")}\n`);
-  await running;
+export async function ipBatch(command: readonly string[], address: string, lines: readonly string[]): Promise<void> {
+  await run([...command, familyOf(address) === "IPv6" ? "-6" : "-4", "-batch", "-"], { stdin: `${lines.join("\n")}\n` });
 }
 
 /** Makes all addresses of a range local to this machine. */
@@ -26,18 +23,9 @@ export async function makeLocal(range: string): Promise<void> {
 }
 
 /** Runs nft with these commands, which it applies in one step. Rejects with its error message. */
-export function runNft(script: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn("nft", ["-f", "-"], { stdio: ["pipe", "ignore", "pipe"] });
-    let errors = "";
-    child.stderr.on("data", (chunk) => {
-      if (errors.length < 1_000) errors += chunk;
-    });
-    child.on("error", (error: NodeJS.ErrnoException) =>
-      reject(error.code === "ENOENT" ? new Error("the program nft (nftables) is missing") : error),
-    );
-    child.on("close", (code) => (code === 0 ? resolve() : reject(new Error(`nft: ${errors.trim().split("\n")[0]}`))));
-    child.stdin.on("error", () => {}); // nft ended without reading everything; its exit code says why
-    child.stdin.end(script);
+export async function runNft(script: string): Promise<void> {
+  const { code, stderr } = await capture(["nft", "-f", "-"], { stdin: script }).catch((error) => {
+    throw hasErrorCode(error, "ENOENT") ? new Error("the program nft (nftables) is missing", { cause: error }) : error;
   });
+  if (code !== 0) throw new Error(`nft: ${stderr.toString().trim().split("\n")[0]}`);
 }

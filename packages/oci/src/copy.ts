@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
 import { constants } from "node:fs";
 import { chmod, copyFile, lchown, link, lstat, lutimes, mkdir, readlink, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { run } from "@flotilla/process/command.ts";
 import { locate, namesIn } from "./stack.ts";
 
 /**
@@ -29,7 +28,7 @@ export async function copyStack(layers: readonly string[], target: string): Prom
         await copyFolder(path);
       } else if (stats.isSymbolicLink()) await symlink(await readlink(from), to);
       // Reading a named pipe would wait for somebody who writes to it.
-      else if (stats.isFIFO()) await promisify(execFile)("mkfifo", [to]);
+      else if (stats.isFIFO()) await run(["mkfifo", to]);
       else await copyFile(from, to, constants.COPYFILE_FICLONE);
       if (stats.nlink > 1) copies.set(key, to);
       await lchown(to, stats.uid, stats.gid);

@@ -1,10 +1,9 @@
-import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createReadStream, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { promisify } from "node:util";
 import { removeTree } from "@flotilla/process";
+import { run } from "@flotilla/process/command.ts";
 import { platformOf } from "./manifest.ts";
 
 export interface FolderImage {
@@ -14,7 +13,6 @@ export interface FolderImage {
   env: Record<string, string>;
 }
 
-const run = promisify(execFile);
 const LAYER = "layer.tar";
 
 /** Writes an archive as `docker save` does, with an image that contains a folder. All files in it belong to root. */
@@ -27,7 +25,7 @@ export async function packImages(folder: string, images: readonly FolderImage[],
   const write = (file: string, content: unknown) => writeFileSync(join(parts, file), JSON.stringify(content));
   try {
     const layer = join(parts, LAYER);
-    await run("tar", ["-C", folder, "--numeric-owner", "--owner=0", "--group=0", "-cf", layer, "."]);
+    await run(["tar", "-C", folder, "--numeric-owner", "--owner=0", "--group=0", "-cf", layer, "."]);
     const hash = createHash("sha256");
     await pipeline(createReadStream(layer), hash);
     const rootfs = { type: "layers", diff_ids: [`sha256:${hash.digest("hex")}`] };
@@ -38,7 +36,7 @@ export async function packImages(folder: string, images: readonly FolderImage[],
       return { Config, RepoTags: [name], Layers: [LAYER] };
     });
     write("manifest.json", entries);
-    await run("tar", ["-C", parts, "-cf", archive, "manifest.json", ...entries.map(({ Config }) => Config), LAYER]);
+    await run(["tar", "-C", parts, "-cf", archive, "manifest.json", ...entries.map(({ Config }) => Config), LAYER]);
   } finally {
     await removeTree(parts);
   }

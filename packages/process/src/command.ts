@@ -1,38 +1,94 @@
+/** Runs short-lived child processes to completion. Long-running processes and streams use node:child_process directly. */
 import { spawn } from "node:child_process";
+import type { Readable } from "node:stream";
 
-/** Says which command failed and everything it printed, so that nobody has to run it again to see why. */
+export interface CommandOptions {
+  stdin?: string | undefined;
+  cwd?: string | undefined;
+  /** The complete environment. By default, the child inherits ours. */
+  env?: Record<string, string> | undefined;
+  /** After this time the process gets `killSignal`, and further output is ignored. By default there is no timeout. */
+  timeout_ms?: number | undefined;
+  /** Defaults to SIGKILL. */
+  killSignal?: NodeJS.Signals;
+  /** The limit for each of stdout and stderr, by default 16 MiB. The rest is discarded. */
+  output_bytes_max?: number | undefined;
+}
+
+export interface CommandResult {
+  /** Null if a signal terminated the process. */
+  code: number | null;
+  signal: NodeJS.Signals | null;
+  stdout: Buffer;
+  stderr: Buffer;
+  /** Whether stdout exceeded `output_bytes_max`. */
+  truncated: boolean;
+}
+
+/** A command could not be started or has failed. The message contains the command and its output, so nobody has to run it again. */
 export class CommandError extends Error {
   override name = "CommandError";
-  /** What the command has printed about the reason. */
+  /** The command's stderr, or its stdout if stderr was empty. */
   readonly printed: string;
+  /** The system error, such as ENOENT, if the command could not be started. */
+  readonly code: string | undefined;
 
-  constructor(message: string, printed = "") {
-    super(message);
+  constructor(message: string, printed = "", cause?: NodeJS.ErrnoException) {
+    super(message, cause && { cause });
     this.printed = printed;
+    this.code = cause?.code;
   }
 }
 
-export interface CommandOptions {
-  stdin?: string;
-  env?: Record<string, string>;
+const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Runs a command and returns its stdout. @throws CommandError unless it exits with 0 and its output is complete */
+export async function run(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
+  const { code, signal, stdout, stderr, truncated } = await capture(argv, options).catch((error: NodeJS.ErrnoException) => {
+    throw new CommandError(`${argv[0]}: ${error.message}`, "", error);
+  });
+  if (code !== 0) {
+    const printed = (stderr.length > 0 ? stderr : stdout).toString().trim();
+    throw new CommandError(`${argv.join(" ")} exited with ${code ?? signal}: ${printed}`, printed);
+  }
+  if (truncated) throw new CommandError(`${argv.join(" ")} printed more than ${stdout.length} bytes`);
+  return stdout.toString();
 }
 
-/** Runs a short command to its end; resolves with its standard output. @throws CommandError */
-export function run(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
-  const [command, ...args] = argv;
+/** Runs a command and returns its exit status and output, also if it fails. @throws Node's system error if it can't be started */
+export function capture([command = "", ...args]: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
+  const { stdin, cwd, env, timeout_ms, killSignal = "SIGKILL", output_bytes_max = OUTPUT_BYTES_MAX } = options;
   return new Promise((resolve, reject) => {
-    const child = spawn(command!, args, { stdio: ["pipe", "pipe", "pipe"], env: options.env });
-    let stdout = "";
-    let stderr = "";
-    child.stdout.setEncoding("utf8").on("data", (text) => (stdout += text));
-    child.stderr.setEncoding("utf8").on("data", (text) => (stderr += text));
-    child.on("error", (error) => reject(new CommandError(`${command}: ${error.message}`)));
-    child.on("close", (code, signal) => {
-      if (code === 0) return resolve(stdout);
-      const printed = (stderr || stdout).trim();
-      reject(new CommandError(`${argv.join(" ")} exited with ${code ?? signal}: ${printed}`, printed));
+    const child = spawn(command, args, { cwd, env, stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"] });
+    const stdout = collect(child.stdout, output_bytes_max);
+    const stderr = collect(child.stderr, output_bytes_max);
+    const kill = () => {
+      child.kill(killSignal);
+      // The command's own children may keep the pipes open.
+      child.stdout?.destroy();
+      child.stderr?.destroy();
+    };
+    // The `timeout` option of spawn leaves its timer behind if the command can't be started.
+    const timer = timeout_ms ? setTimeout(kill, timeout_ms) : undefined;
+    child.on("error", (error) => {
+      clearTimeout(timer);
+      reject(error);
     });
-    child.stdin.on("error", () => {});
-    child.stdin.end(options.stdin ?? "");
+    child.on("close", (code, signal) => {
+      clearTimeout(timer);
+      const truncated = stdout.total_bytes > output_bytes_max;
+      resolve({ code, signal, stdout: Buffer.concat(stdout.chunks), stderr: Buffer.concat(stderr.chunks), truncated });
+    });
+    child.stdin?.on("error", () => {}); // the command may exit without reading its input
+    child.stdin?.end(stdin);
   });
+}
+
+function collect(stream: Readable | null, limit_bytes: number): { chunks: Buffer[]; total_bytes: number } {
+  const output: { chunks: Buffer[]; total_bytes: number } = { chunks: [], total_bytes: 0 };
+  stream?.on("data", (chunk: Buffer) => {
+    if (output.total_bytes < limit_bytes) output.chunks.push(chunk.subarray(0, limit_bytes - output.total_bytes));
+    output.total_bytes += chunk.length;
+  });
+  return output;
 }

@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { type CommandError, run } from "@flotilla/process/command.ts";
 
 /** Runs a program and resolves to its standard output. @throws Error with the program's error output if it fails */
 export type Exec = (command: string, args: string[]) => Promise<string>;
@@ -7,9 +7,6 @@ export type Exec = (command: string, args: string[]) => Promise<string>;
 const LIMIT_MS = 30_000;
 
 export const systemExec: Exec = (command, args) =>
-  new Promise((resolve, reject) => {
-    execFile(command, args, { timeout: LIMIT_MS, encoding: "utf8" }, (error, stdout, stderr) => {
-      if (error) reject(new Error(`${command} ${args.join(" ")}: ${stderr.trim() || error.message}`));
-      else resolve(stdout);
-    });
+  run([command, ...args], { timeout_ms: LIMIT_MS, killSignal: "SIGTERM" }).catch((error: CommandError) => {
+    throw new Error(`${command} ${args.join(" ")}: ${error.printed || error.message}`, { cause: error });
   });

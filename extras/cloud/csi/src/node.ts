@@ -1,13 +1,11 @@
-import { execFile } from "node:child_process";
 import { mkdir, readlink, rm, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { promisify } from "node:util";
 import { undefinedIfMissing } from "@flotilla/base";
 import { devicePath } from "@flotilla/cloud-api";
+import { run } from "@flotilla/process/command.ts";
 import { Code, type Handlers, RpcError } from "@flotilla/rpc";
 import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/csi";
 
-const run = promisify(execFile);
 /** As many as the smallest instances of real clouds can have. */
 const VOLUMES_MAX = 16;
 
@@ -41,9 +39,9 @@ export function nodeHandlers({ nodeName, machineRoot }: Machine): Handlers<typeo
       if (!folder) throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
       const group = volumeCapability?.accessType?.$case === "mount" ? volumeCapability.accessType.value.volumeMountGroup : "";
       if (group) {
-        await run("chgrp", ["-R", group, folder]);
-        await run("chmod", ["-R", "g+rwX", folder]);
-        await run("chmod", ["g+s", folder]); // new files get the same group
+        await run(["chgrp", "-R", group, folder]);
+        await run(["chmod", "-R", "g+rwX", folder]);
+        await run(["chmod", "g+s", folder]); // new files get the same group
       }
       await rm(targetPath, { recursive: false, force: true });
       await mkdir(dirname(targetPath), { recursive: true });

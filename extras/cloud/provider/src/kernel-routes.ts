@@ -1,7 +1,5 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { run } from "@flotilla/process/command.ts";
 
-const run = promisify(execFile);
 /** The protocol number of the cloud's routes, which tells them apart from others. */
 const PROTOCOL = "214";
 
@@ -21,7 +19,7 @@ export const parseRoutes = (text: string): Map<string, string> =>
 
 /** Changes the routing table of this process's network, which connects all instances. */
 export async function applyRoutes(wanted: ReadonlyMap<string, string>): Promise<void> {
-  const shown = await Promise.all(["-4", "-6"].map((family) => run("ip", [family, "route", "show", "proto", PROTOCOL])));
-  const existing = new Map(shown.flatMap(({ stdout }) => [...parseRoutes(stdout)]));
-  for (const command of planRoutes(existing, wanted)) await run("ip", command.split(" "));
+  const shown = await Promise.all(["-4", "-6"].map((family) => run(["ip", family, "route", "show", "proto", PROTOCOL])));
+  const existing = new Map(shown.flatMap((stdout) => [...parseRoutes(stdout)]));
+  for (const command of planRoutes(existing, wanted)) await run(["ip", ...command.split(" ")]);
 }

@@ -1,10 +1,9 @@
-import { execFile } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { shellQuote } from "@flotilla/base";
 import type { LabSpec } from "@flotilla/labs";
 import { type FolderImage, packFolder } from "@flotilla/oci/pack-folder.ts";
+import { run } from "@flotilla/process/command.ts";
 import { TutorError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import { mustRun, type Scripts } from "../lab/scripts.ts";
@@ -15,8 +14,6 @@ const LABEL = "flotilla.lab";
 const VERSIONS = ["v1", "v2"];
 const STORE = "lab/store:v1";
 const DOCKERCOINS = ["redis", "rng", "hasher", "worker", "webui"];
-
-const run = promisify(execFile);
 
 export interface ImagePorts {
   control: Control;
@@ -49,7 +46,7 @@ export async function makeImages(names: LabSpec["images"], ports: ImagePorts): P
 
 async function dockerImages(env: Record<string, string>): Promise<string[]> {
   const list = async (...filter: string[]) => {
-    const { stdout } = await run("docker", ["images", "--format", "{{.Repository}}:{{.Tag}}", ...filter], { env }).catch((error) => {
+    const stdout = await run(["docker", "images", "--format", "{{.Repository}}:{{.Tag}}", ...filter], { env }).catch((error) => {
       throw error.code === "ENOENT" ? new TutorError((words) => words.needsProgram("docker", "docker.io")) : error;
     });
     return stdout.trim().split("\n");

@@ -1,8 +1,5 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { run } from "@flotilla/process/command.ts";
 import type { TutorConfig } from "../config.ts";
-
-const run = promisify(execFile);
 
 type Config = Pick<TutorConfig, "env" | "kubeconfigs">;
 
@@ -14,7 +11,7 @@ interface View {
 /** Returns the kubeconfigs that have this context, each with the namespace that kubectl uses there. */
 export async function findNamespaces({ env, kubeconfigs }: Config, contextName: string): Promise<Record<string, string>> {
   const find = async (file: string) => {
-    const { stdout } = await run("kubectl", ["config", "view", "-o", "json"], { env: { ...env, KUBECONFIG: file } });
+    const stdout = await run(["kubectl", "config", "view", "-o", "json"], { env: { ...env, KUBECONFIG: file } });
     const { contexts } = JSON.parse(stdout) as View;
     const found = contexts?.find(({ name }) => name === contextName);
     return found ? [[file, found.context.namespace ?? ""] as const] : [];
@@ -26,5 +23,5 @@ export async function findNamespaces({ env, kubeconfigs }: Config, contextName: 
 export async function useNamespaces({ env }: Config, contextName: string, namespaces: Readonly<Record<string, string>>): Promise<void> {
   // One after the other, because two of them may consist of the same files.
   for (const [file, namespace] of Object.entries(namespaces))
-    await run("kubectl", ["config", "set-context", contextName, `--namespace=${namespace}`], { env: { ...env, KUBECONFIG: file } });
+    await run(["kubectl", "config", "set-context", contextName, `--namespace=${namespace}`], { env: { ...env, KUBECONFIG: file } });
 }

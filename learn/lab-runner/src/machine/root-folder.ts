@@ -1,11 +1,8 @@
-import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { promisify } from "node:util";
 import { copyProgram } from "@flotilla/oci/copy-program.ts";
+import { run } from "@flotilla/process/command.ts";
 import { TutorError } from "../errors.ts";
-
-const run = promisify(execFile);
 
 /**
  * Writes the root folder of an image that has the shell and the tools of busybox.
@@ -22,7 +19,7 @@ export async function writeRootFolder(root: string, folders: readonly string[], 
     .find(existsSync);
   if (!busybox) throw new TutorError((words) => words.needsProgram("busybox", "busybox-static"));
   await copyProgram(root, busybox);
-  const { stdout } = await run(busybox, ["--list"]);
+  const stdout = await run([busybox, "--list"]);
   for (const applet of stdout.trim().split("\n")) {
     if (applet !== "busybox") symlinkSync("busybox", join(root, "bin", applet));
   }

@@ -1,7 +1,6 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import type { Rule } from "@flotilla/forwarding";
 import { splitHostPort } from "@flotilla/forwarding/dial.ts";
+import { CommandError, run } from "@flotilla/process/command.ts";
 
 /** What conntrack says if there are no such flows, with exit code 1. */
 const NONE = /\b0 flow entries have been deleted/;
@@ -12,11 +11,11 @@ export async function forgetFlows({ address, port }: Rule, endpoints: readonly s
   const service = ["--delete", "--family", family, "--proto", "udp", "--orig-dst", address, "--orig-port-dst", String(port)];
   for (const host of new Set(endpoints.map((endpoint) => splitHostPort(endpoint).host))) {
     try {
-      await promisify(execFile)("conntrack", [...service, "--reply-src", host]);
+      await run(["conntrack", ...service, "--reply-src", host]);
     } catch (error) {
-      const { code, stderr = "", message } = error as Error & { code: unknown; stderr?: string };
-      if (code === "ENOENT") throw new Error("the program conntrack is missing", { cause: error });
-      if (!NONE.test(stderr)) throw new Error(stderr.trim() || message, { cause: error });
+      if (!(error instanceof CommandError)) throw error;
+      if (error.code === "ENOENT") throw new Error("the program conntrack is missing", { cause: error });
+      if (!NONE.test(error.printed)) throw new Error(error.printed || error.message, { cause: error });
     }
   }
 }

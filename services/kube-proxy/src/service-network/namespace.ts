@@ -1,9 +1,9 @@
-import { type ChildProcess, execFile } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { openSync, readFileSync } from "node:fs";
-import { promisify } from "node:util";
 import { type Clock, familyOf, type IpFamily, type Logger } from "@flotilla/base";
 import type { Bind, Sockets } from "@flotilla/forwarding";
 import { IPV6_BINDING, ip, ipBatch } from "@flotilla/forwarding/kernel.ts";
+import { run } from "@flotilla/process/command.ts";
 import { ExternalAddresses, TABLE } from "./external-addresses.ts";
 import { SocketOpener, spawnOpener } from "./opener.ts";
 
@@ -72,7 +72,7 @@ export class ServiceNamespace {
       log: ports.log,
       outside: ip,
       inside: (address, ...lines) => this.inside(address, ...lines),
-      rules: async (family) => (await promisify(execFile)("ip", [family === "IPv6" ? "-6" : "-4", "rule"])).stdout,
+      rules: (family) => run(["ip", family === "IPv6" ? "-6" : "-4", "rule"]),
     });
   }
 
@@ -129,7 +129,7 @@ export class ServiceNamespace {
     const address = ENDS[family].inside;
     await ip(address, ...outside);
     await this.inside(address, ...inside);
-    if (family === "IPv6") await promisify(execFile)("nsenter", [this.namespace, "sh", "-c", `echo 1 > ${IPV6_BINDING}`]);
+    if (family === "IPv6") await run(["nsenter", this.namespace, "sh", "-c", `echo 1 > ${IPV6_BINDING}`]);
     this.joined.add(family);
   }
 
