@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { joinHostPort } from "@flotilla/base";
+import { joinHostPort, retry } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { apiServiceAddress, type ClusterSpec } from "@flotilla/cluster-spec";
 import { componentImage, controlPlanePods, staticPodManifest } from "@flotilla/cluster-spec/manifests/index.ts";
@@ -12,7 +12,7 @@ import { CONTROL_PLANE_LABELS, CONTROL_PLANE_TAINT, markControlPlane } from "./m
 import { PATIENCE_MS, waitForKubelet } from "./node-start.ts";
 import { goDuration } from "./output.ts";
 import { type Check, fileAvailable, folderAvailable, portOpen } from "./preflight.ts";
-import { isHealthy, retry } from "./wait.ts";
+import { isHealthy } from "./wait.ts";
 
 export const API_PORT = 6443;
 const PORTS = [API_PORT, 10259, 10257, 2379, 2380];
@@ -79,7 +79,7 @@ export async function waitForControlPlane(ports: HostPorts, layout: HostLayout, 
   const server = `https://${machines[0]!.address}:${API_PORT}`;
   const check = async (name: string, url: string) => {
     terminal.say(`[control-plane-check] Checking ${name} at ${url}`);
-    await retry(clock, { limit_ms: PATIENCE_MS, pause_ms: 500 }, () => isHealthy(url));
+    await retry(clock, { timeout_ms: PATIENCE_MS, interval_ms: 500 }, () => isHealthy(url));
     terminal.say(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - since_ms)}`);
   };
   await Promise.all([
@@ -88,7 +88,7 @@ export async function waitForControlPlane(ports: HostPorts, layout: HostLayout, 
     check("kube-scheduler", "https://127.0.0.1:10259/livez"),
   ]);
   // On a busy machine, the API server lives for a while before the store answers it.
-  await retry(clock, { limit_ms: PATIENCE_MS, pause_ms: 500 }, () => isHealthy(`${server}/readyz`));
+  await retry(clock, { timeout_ms: PATIENCE_MS, interval_ms: 500 }, () => isHealthy(`${server}/readyz`));
 }
 
 export async function mark({ clock, terminal }: HostPorts, client: ApiClient, name: string): Promise<void> {

@@ -1,10 +1,9 @@
 import { type ConfigMap, ConfigMaps } from "@flotilla/api";
-import { type Clock, withTimeout } from "@flotilla/base";
+import { type Clock, retry, withTimeout } from "@flotilla/base";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { type BootstrapToken, caCertHash, detachedSignature } from "@flotilla/pki";
 import { parse } from "yaml";
 import { because } from "./output.ts";
-import { retry } from "./wait.ts";
 
 const NAMESPACE = "kube-public";
 const NAME = "cluster-info";
@@ -76,7 +75,7 @@ async function clusterInfo(
     if (map.data?.[`jws-kubeconfig-${token.id}`]) return map;
     throw new Error(`could not find a JWS signature in the ${NAME} ConfigMap for token ID ${JSON.stringify(token.id)}`);
   };
-  return retry(clock, { limit_ms, pause_ms: Math.min(PAUSE_MS, limit_ms) }, attempt).finally(() => client.close());
+  return retry(clock, { timeout_ms: limit_ms, interval_ms: Math.min(PAUSE_MS, limit_ms) }, attempt).finally(() => client.close());
 }
 
 /** Returns the kubeconfig in the ConfigMap if the token has signed it. */

@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Clock } from "@flotilla/base";
+import { type Clock, retry } from "@flotilla/base";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
 import { ClusterService, MaintenanceService, type Member } from "@flotilla/rpc/etcd";
 import { PKI } from "./certificates.ts";
-import { retry } from "./wait.ts";
 
 const CALL_MS = 10_000;
 /** How long a new member may take to receive all data. */
@@ -51,7 +50,7 @@ export interface StoreMember {
  * @returns what the new member's flag `--initial-cluster` must say
  */
 export const announceMember = (clock: Clock, others: readonly string[], member: StoreMember): Promise<string> =>
-  retry(clock, { limit_ms: SYNC_MS, pause_ms: 1000, passes: isBusy }, () => announce(clock, others, member));
+  retry(clock, { timeout_ms: SYNC_MS, interval_ms: 1000, isRetriable: isBusy }, () => announce(clock, others, member));
 
 /** The store takes one new member at a time, and none while another one is missing. */
 const isBusy = (error: unknown): boolean =>
@@ -78,7 +77,7 @@ export const initialCluster = (members: readonly Pick<Member, "ID" | "name" | "p
 
 /** Gives the learner a vote as soon as it has all data. */
 export const promoteMember = (clock: Clock, others: readonly string[], address: string): Promise<void> =>
-  retry(clock, { limit_ms: SYNC_MS, pause_ms: 500 }, () =>
+  retry(clock, { timeout_ms: SYNC_MS, interval_ms: 500 }, () =>
     call(clock, others, async (channel) => {
       const { members } = await channel.call(ClusterService.memberList, { linearizable: true }, { timeout_ms: CALL_MS });
       const own = members.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));

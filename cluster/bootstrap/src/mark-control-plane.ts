@@ -1,7 +1,6 @@
 import { Nodes } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import { type Clock, retry } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { retry } from "./wait.ts";
 
 export const CONTROL_PLANE_LABELS = {
   "node-role.kubernetes.io/control-plane": "",
@@ -13,7 +12,7 @@ const LIMIT_MS = 60_000;
 
 /** Labels and taints a node as a control plane. Waits until its kubelet has registered it. */
 export const markControlPlane = (client: ApiClient, clock: Clock, name: string): Promise<unknown> =>
-  retry(clock, { limit_ms: LIMIT_MS, pause_ms: 500 }, async () => {
+  retry(clock, { timeout_ms: LIMIT_MS, interval_ms: 500 }, async () => {
     const node = await client.get(Nodes, name);
     const labels = { ...node.metadata.labels, ...CONTROL_PLANE_LABELS };
     const others = (node.spec?.taints ?? []).filter(({ key }) => key !== CONTROL_PLANE_TAINT.key);

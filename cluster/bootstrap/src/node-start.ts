@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { retry } from "@flotilla/base";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type BasePorts, replaceFile } from "@flotilla/process";
@@ -11,7 +12,7 @@ import { type NodeFacts, writeNode } from "./node-file.ts";
 import { goDuration, type Terminal } from "./output.ts";
 import { flagsFile } from "./processes.ts";
 import { startKeeper } from "./supervisor.ts";
-import { isHealthy, retry } from "./wait.ts";
+import { isHealthy } from "./wait.ts";
 
 /** How long kubeadm waits for a kubelet, and for a control plane. */
 export const PATIENCE_MS = 4 * 60_000;
@@ -75,7 +76,7 @@ export async function waitForKubelet({ logs }: HostLayout, { clock }: BasePorts,
   terminal.say(`[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(PATIENCE_MS)}`);
   const since_ms = clock.monotonic();
   const elapsed = () => goDuration(clock.monotonic() - since_ms);
-  await retry(clock, { limit_ms: PATIENCE_MS, pause_ms: PAUSE_MS }, () => isHealthy(url)).catch((error) => {
+  await retry(clock, { timeout_ms: PATIENCE_MS, interval_ms: PAUSE_MS }, () => isHealthy(url)).catch((error) => {
     terminal.say(`[kubelet-check] The kubelet is not healthy after ${elapsed()}`);
     terminal.say(KUBELET_HELP(logs));
     throw error;

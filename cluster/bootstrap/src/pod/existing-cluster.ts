@@ -1,6 +1,5 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, retry } from "@flotilla/base";
 import { answers } from "../tcp-probe.ts";
-import { retry } from "../wait.ts";
 
 /** The port of kubelets. Machines that wait for a cluster have none yet. */
 const KUBELET_PORT = 10_250;
@@ -17,7 +16,7 @@ export async function clusterExists(clock: Clock, addresses: readonly string[]):
     if (!(await answers(address, KUBELET_PORT))) throw new Error(`${address} doesn't answer`);
   };
   const any = () => Promise.any(addresses.map(knock));
-  return retry(clock, { limit_ms: START_MS, pause_ms: 1000 }, any).then(
+  return retry(clock, { timeout_ms: START_MS, interval_ms: 1000 }, any).then(
     () => true,
     () => false,
   );

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { Backoff, sleep } from "@flotilla/base";
+import { Backoff, Mutex, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type Asked, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withMachine } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
@@ -35,7 +35,8 @@ export class Daemon {
   readonly ports: DaemonPorts;
   private readonly layout: Layout;
   private current: Cluster | undefined;
-  private queue: Promise<unknown> = Promise.resolve();
+  /** Operations that change the cluster run one at a time. */
+  private readonly mutex = new Mutex();
   private readonly released = new AbortController();
   /** Aborted and replaced when the cluster is to be stopped. All starts that were requested until then give up waiting. */
   private starting = new AbortController();
@@ -59,7 +60,7 @@ export class Daemon {
     const { clock, random, log } = this.ports;
     const backoff = new Backoff(RESUME_RETRY, random);
     const launched = () =>
-      this.alone(async () => {
+      this.mutex.runExclusive(async () => {
         const cluster = this.current;
         if (cluster?.state.wanted !== "running") return true;
         await this.launch(cluster, silentSteps(this.ports), []);
@@ -86,7 +87,7 @@ export class Daemon {
 
   async up(config: ClusterConfig, timeout_ms: number, steps: Steps): Promise<void> {
     const { signal } = this.starting;
-    return this.alone(async () => {
+    return this.mutex.runExclusive(async () => {
       const limit_ms = timeout_ms || TIMEOUT_MS;
       try {
         const asked = askedOf(config);
@@ -101,7 +102,7 @@ export class Daemon {
 
   start(machine: string, timeout_ms: number, steps: Steps): Promise<void> {
     const { signal } = this.starting;
-    return this.alone(async () => {
+    return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
       const limit_ms = timeout_ms || TIMEOUT_MS;
       if (!machine) {
@@ -127,7 +128,7 @@ export class Daemon {
       this.starting.abort();
       this.starting = new AbortController();
     }
-    return this.alone(() => (machine ? this.stopMachine(machine, steps) : this.stopAll(steps)));
+    return this.mutex.runExclusive(() => (machine ? this.stopMachine(machine, steps) : this.stopAll(steps)));
   }
 
   /**
@@ -135,7 +136,7 @@ export class Daemon {
    * @param capacity resources that its node offers in place of the host's
    */
   addMachine(name: string, capacity: Readonly<Record<string, string>>): Promise<void> {
-    return this.alone(async () => {
+    return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
       if (cluster.machine(name)) throw new UsageError(`there is already a node "${name}"`);
       const offer = Object.entries(capacity).map((pair) => pair.join("="));
@@ -152,7 +153,7 @@ export class Daemon {
 
   /** Removes a worker with its data, as a cloud removes an instance: its pods aren't drained, and its node stays in the API. */
   removeMachine(name: string): Promise<void> {
-    return this.alone(async () => {
+    return this.mutex.runExclusive(async () => {
       const { role } = this.machine(name).facts.machine;
       if (role === "control-plane") throw new UsageError(`${name} is a control plane and can't be removed`);
       await this.cluster().remove(name);
@@ -297,12 +298,6 @@ export class Daemon {
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.ports.clock, spec, steps, limit_ms);
     return leaving;
-  }
-
-  private alone<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.queue.then(work);
-    this.queue = turn.catch(() => {}); // the caller gets the error
-    return turn;
   }
 }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import { ActRequest_Action } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { LivePage } from "../dashboard/index.ts";
@@ -12,8 +12,8 @@ const ACTIONS = { kill: ActRequest_Action.KILL, pause: ActRequest_Action.PAUSE, 
 interface Followed {
   pipe: Pipe;
   switch: Switch;
-  /** What was done last. The next wish for the same machine waits for it. */
-  done: Promise<void>;
+  /** Commands for the same node run in order. */
+  mutex: Mutex;
 }
 
 /** The part of flotillad that is used here. */
@@ -49,17 +49,17 @@ export function followSwitches(folder: string, { daemon, page }: Switched, ports
 
   const look = (): void => {
     for (const name of readdirSync(folder)) {
-      if (!followed.has(name)) followed.set(name, { pipe: new Pipe(join(folder, name)), switch: new Switch(), done: Promise.resolve() });
+      if (!followed.has(name)) followed.set(name, { pipe: new Pipe(join(folder, name)), switch: new Switch(), mutex: new Mutex() });
     }
     for (const [name, each] of followed) {
       const wish = each.switch.look(each.pipe.read());
       if (!wish) continue;
       ports.log.info("a container switches its machine", { machine: name, wish });
-      each.done = each.done
-        .then(() => fulfil(name, wish))
+      const done = each.mutex
+        .runExclusive(() => fulfil(name, wish))
         .catch((error) => ports.log.warn("could not do what a container asks for", { machine: name, wish, error }));
       if (wish !== "shut down") continue;
-      void each.done.then(() => {
+      void done.then(() => {
         // The container goes on when its pipe is gone, and makes a new one when it starts again.
         each.pipe.remove();
         each.pipe.close();

@@ -1,3 +1,4 @@
+import { Mutex } from "@flotilla/base";
 import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
 import type { Site } from "../page/site.ts";
 import type { Shelf } from "./shelf.ts";
@@ -13,18 +14,12 @@ export class Classroom {
   current: Current | undefined;
   /** The desk that watches the lab. */
   watcher: object | undefined;
-  private last: Promise<unknown> = Promise.resolve();
+  /** Operations on the lab run one at a time. */
+  readonly mutex = new Mutex();
 
   constructor(site: Site, files: LabFiles, shelf: Shelf) {
     this.site = site;
     this.files = files;
     this.shelf = shelf;
-  }
-
-  /** Does one thing after the other. */
-  alone<T>(work: () => Promise<T>): Promise<T> {
-    const next = this.last.then(work);
-    this.last = next.catch(() => {}); // the caller gets the error from `next`
-    return next;
   }
 }

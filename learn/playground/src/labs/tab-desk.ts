@@ -87,7 +87,7 @@ export class TabDesk implements Desk {
   }
 
   alone<T>(work: () => Promise<T>): Promise<T> {
-    return this.room.alone(work);
+    return this.room.mutex.runExclusive(work);
   }
 
   /** What prepared a lab while the cluster was saved has ended with its tab. */

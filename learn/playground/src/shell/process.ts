@@ -1,4 +1,4 @@
-import type { Clock, Random, Timer } from "@flotilla/base";
+import { type Clock, type Random, raceAbort, type Timer } from "@flotilla/base";
 import { absolute, FileError, type FileTree } from "./files.ts";
 import type { Input, Output } from "./streams.ts";
 
@@ -57,17 +57,6 @@ export interface ProcessOptions extends Streams {
   readonly words: readonly string[];
   readonly variables: ReadonlyMap<string, string>;
   readonly folder: string;
-}
-
-/** Waits for something. @throws the signal's reason as soon as it aborts */
-export async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
-  if (signal.aborted) throw signal.reason;
-  let abort = () => {};
-  const aborted = new Promise<never>((_, reject) => {
-    abort = () => reject(signal.reason);
-    signal.addEventListener("abort", abort, { once: true });
-  });
-  return Promise.race([work, aborted]).finally(() => signal.removeEventListener("abort", abort));
 }
 
 /** A running program. */
@@ -155,7 +144,7 @@ export class Process {
 
   /** Waits for something. @throws Ended as soon as the program has to end */
   unlessEnded<T>(work: Promise<T>): Promise<T> {
-    return unlessAborted(this.signal, work);
+    return raceAbort(this.signal, work);
   }
 
   /** @throws Ended */

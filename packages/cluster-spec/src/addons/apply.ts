@@ -19,7 +19,7 @@ import {
   Services,
   StorageClasses,
 } from "@flotilla/api";
-import { type Clock, readJson, sleep } from "@flotilla/base";
+import { type Clock, readJson, retry } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "../spec.ts";
 import { autoscaler, autoscalerAccount, cloudDisk, diskClass, diskDriver } from "./cloud.ts";
@@ -173,17 +173,14 @@ const NAMESPACE_PATIENCE_MS = 10_000;
 
 /** Creates an object. Resolves to false if it exists already. */
 async function create(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<boolean> {
-  const end_ms = clock.monotonic() + NAMESPACE_PATIENCE_MS;
-  for (;;) {
-    try {
-      await client.create(type, object, { fieldManager: "flotilla" });
-      return true;
-    } catch (error) {
-      if (isAlreadyExists(error)) return false;
-      // A namespace such as kube-public is made a moment after the API answers.
-      if (!isNotFound(error) || clock.monotonic() > end_ms) throw error;
-      await sleep(clock, 100);
-    }
+  // A namespace such as kube-public is created a moment after the API server starts to respond.
+  const options = { timeout_ms: NAMESPACE_PATIENCE_MS, interval_ms: 100, isRetriable: isNotFound };
+  try {
+    await retry(clock, options, () => client.create(type, object, { fieldManager: "flotilla" }));
+    return true;
+  } catch (error) {
+    if (isAlreadyExists(error)) return false;
+    throw error;
   }
 }
 

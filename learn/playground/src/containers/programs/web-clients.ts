@@ -1,7 +1,7 @@
-import { withTimeout } from "@flotilla/base";
+import { raceAbort, withTimeout } from "@flotilla/base";
 import { NAME_SERVER } from "../../network/names.ts";
 import { type HttpAnswer, NetworkError } from "../../network/pod-network.ts";
-import { type Process, unlessAborted } from "../../shell/process.ts";
+import type { Process } from "../../shell/process.ts";
 import { optionsOf, UsageError } from "../../shell/programs/options.ts";
 import type { ContainerProgram, Inside } from "../image.ts";
 
@@ -35,7 +35,7 @@ async function within(process: Process, seconds: string | undefined, answer: Pro
   if (seconds === undefined) return process.unlessEnded(answer);
   try {
     const { clock } = process.system;
-    return await withTimeout(clock, Number(seconds) * 1000, (signal) => process.unlessEnded(unlessAborted(signal, answer)));
+    return await withTimeout(clock, Number(seconds) * 1000, (signal) => process.unlessEnded(raceAbort(signal, answer)));
   } catch (error) {
     throw (error as Error).name === "TimeoutError" ? new TimeOut("timed out") : error;
   }

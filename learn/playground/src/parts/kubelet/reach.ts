@@ -1,10 +1,9 @@
-import { type Clock, withTimeout } from "@flotilla/base";
+import { type Clock, raceAbort, withTimeout } from "@flotilla/base";
 import type { Reach } from "@flotilla/kubelet/probes/handler.ts";
 import { Code, RpcError } from "@flotilla/rpc";
 import { ExecSyncResponse } from "@flotilla/rpc/cri";
 import type { NodeContainers } from "../../containers/node-containers.ts";
 import { NetworkError, type Place, type PodNetwork, type Server } from "../../network/pod-network.ts";
-import { unlessAborted } from "../../shell/process.ts";
 import { Input } from "../../shell/streams.ts";
 
 const nobody = async (): Promise<never> => {
@@ -18,7 +17,7 @@ export const NO_REACH: Reach = { execSync: nobody, httpGet: nobody, tcpConnect: 
 export function reachFrom(clock: Clock, place: Place, { network, containers }: { network: PodNetwork; containers: NodeContainers }): Reach {
   const within = async <T>(what: string, timeout_ms: number, work: Promise<T>): Promise<T> => {
     try {
-      return await withTimeout(clock, timeout_ms, (signal) => unlessAborted(signal, work));
+      return await withTimeout(clock, timeout_ms, (signal) => raceAbort(signal, work));
     } catch (error) {
       throw (error as Error).name === "TimeoutError" ? new Error(`${what}: context deadline exceeded`) : error;
     }
@@ -39,7 +38,7 @@ export function reachFrom(clock: Clock, place: Place, { network, containers }: {
       const ended = container.start(command, { input: Input.of(""), output, errors: output }, (process) => {
         clock.setTimeout(() => process.end(137), timeout_s * 1000);
       });
-      const exitCode = await withTimeout(clock, timeout_s * 1000, (signal) => unlessAborted(signal, ended)).catch((error: Error) => {
+      const exitCode = await withTimeout(clock, timeout_s * 1000, (signal) => raceAbort(signal, ended)).catch((error: Error) => {
         if (error.name !== "TimeoutError") throw error;
         throw new RpcError(Code.DEADLINE_EXCEEDED, "command timed out", {}, { cause: error });
       });
