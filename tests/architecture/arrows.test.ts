@@ -57,7 +57,6 @@ const ARROWS: Record<string, string[]> = {
     "client",
     "cluster-spec",
     "control",
-    "cri",
     "dashboard-server",
     "forwarding",
     "oci",

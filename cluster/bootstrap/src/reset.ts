@@ -1,8 +1,8 @@
-import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, realpathSync, rmdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorMessage, unlessErrorCode } from "@flotilla/base";
-import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { removeTree } from "@flotilla/process";
+import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 import { Channel } from "@flotilla/rpc";
 import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { removeCgroups, unmountAll } from "@flotilla/supervisor";
@@ -100,9 +100,7 @@ async function removeFiles({ terminal, log }: HostPorts, { host }: HostLayout, o
   }
   // A recursive delete would go on into whatever is mounted, such as a hostPath volume or a disk of the user's.
   const realPaths = paths.map((path) => join(realpathSync(dirname(path)), basename(path)));
-  const mounted = mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) =>
-    realPaths.some((path) => isWithin(path, point)),
-  );
+  const mounted = ownMountPoints().filter((point) => realPaths.some((path) => isWithin(path, point)));
   if (mounted.length > 0) throw new Error(`no files were deleted, because these paths are still mounted: ${mounted.join(", ")}`);
   terminal.say(`[reset] Deleting files and directories: [${paths.join(" ")}]`);
   for (const path of paths) await removeTree(path);

@@ -1,8 +1,7 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
-import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { run } from "@flotilla/process/command.ts";
-import { mountsThatPropagate } from "@flotilla/process/mount-points.ts";
+import { mountsThatPropagate, ownMountPoints } from "@flotilla/process/mount-table.ts";
 
 /** The volumes for which kubelets mount a tmpfs, and whose files they write again if it is gone. */
 const SECRETS = /\/volumes\/kubernetes\.io~(secret|downward-api|projected)\/[^/]+$/;
@@ -36,7 +35,7 @@ export const unmountSecrets = (folder: string, log: Logger): Promise<void> =>
 function mountsBelow(folder: string): string[] {
   // The kernel lists paths without links.
   const real = existsSync(folder) ? realpathSync(folder) : folder;
-  return mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) => point.startsWith(`${real}/`));
+  return ownMountPoints().filter((point) => point.startsWith(`${real}/`));
 }
 
 async function unmount(points: readonly string[], log: Logger): Promise<void> {

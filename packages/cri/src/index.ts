@@ -15,7 +15,6 @@ export { type CriLine, parseCriLine } from "./log/cri-format.ts";
 export { punchHole } from "./log/hole.ts";
 export { OutputWatch } from "./log/output-watch.ts";
 export { LogPump } from "./log/pump.ts";
-export { type MountPoint, mountOf, mountTable } from "./mount-table.ts";
 export { CODE_ADDRESS, elfFile } from "./pause/elf.ts";
 export { installPause, pauseBinary } from "./pause/pause.ts";
 export { resolvConf } from "./resolv-conf.ts";

@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { after, describe, test } from "node:test";
 import { ignoreErrorCodes } from "@flotilla/base";
-import { mountPoints } from "@flotilla/cri/mount-table.ts";
+import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 import { commandLine, isAlive, readStat, signal } from "@flotilla/process/proc.ts";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
@@ -24,7 +24,7 @@ const processesIn = (path: string) =>
     .flatMap((name) => readStat(Number(name)) ?? [])
     .filter(isAlive);
 
-const mountsIn = (path: string) => mountPoints(readFileSync("/proc/self/mountinfo", "utf8")).filter((point) => point.startsWith(path));
+const mountsIn = (path: string) => ownMountPoints().filter((point) => point.startsWith(path));
 
 describe("a cluster behind a symbolic link, at a path with special characters", { skip }, () => {
   const cluster = new TestCluster("r");

@@ -7,7 +7,7 @@ import { after, before, describe, test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { skipReason } from "@flotilla/cri/testing/runtime.ts";
 import { startCsiDriver } from "@flotilla/kubelet/testing/csi-driver.ts";
-import { mountsIn } from "@flotilla/process/mount-points.ts";
+import { mountsIn } from "@flotilla/process/mount-table.ts";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";

@@ -11,8 +11,8 @@ import {
   type Network,
   rangesOf,
 } from "@flotilla/cluster-spec";
-import { mountPoints } from "@flotilla/cri/mount-table.ts";
 import { run } from "@flotilla/process/command.ts";
+import { mountPoints } from "@flotilla/process/mount-table.ts";
 import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import { BELOW_SHELL, readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";

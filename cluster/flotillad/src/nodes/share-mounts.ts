@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
-import { mountOf, mountTable } from "@flotilla/cri/mount-table.ts";
 import { run } from "@flotilla/process/command.ts";
+import { mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 
 /**
  * Makes a folder a shared mount, so that drivers for storage can mount volumes there from their containers (mountPropagation

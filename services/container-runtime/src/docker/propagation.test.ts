@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mountTable } from "@flotilla/cri";
 import { Mount, MountPropagation } from "@flotilla/cri/messages.ts";
+import { mountTable } from "@flotilla/process/mount-table.ts";
 import { bindOf } from "./host-config.ts";
 import { withoutVainPropagation } from "./propagation.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
-import { type MountPoint, mountOf, mountTable } from "@flotilla/cri";
 import { type Mount, MountPropagation } from "@flotilla/cri/messages.ts";
+import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 
 /**
  * Removes the propagation HostToContainer from mounts where it has no effect.

@@ -1,8 +1,9 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, normalize } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import { criErrors, isMachine, type MountPoint, mountOf, mountTable, treeOf } from "@flotilla/cri";
+import { criErrors, isMachine, treeOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
+import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import { bindTree } from "./bind-tree.ts";
 import { DEVICES } from "./devices.ts";

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs
 import { join } from "node:path";
 import type { ProcessImage } from "@flotilla/cri";
 import { replaceVolatileFile } from "@flotilla/process";
-import { assertNoMountsIn, mountsIn } from "@flotilla/process/mount-points.ts";
+import { assertNoMountsIn, mountsIn } from "@flotilla/process/mount-table.ts";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import type { ContainerConfig, LinuxContainerUser, PodSandboxConfig } from "@flotilla/rpc/cri";
 

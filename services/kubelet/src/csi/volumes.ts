@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
 import { csiVolumeName, isApiError } from "@flotilla/api";
 import { ignoreErrorCodes, KeyedMutex, Mutex } from "@flotilla/base";
-import { assertNoMountsIn } from "@flotilla/process/mount-points.ts";
+import { assertNoMountsIn } from "@flotilla/process/mount-table.ts";
 import { Code } from "@flotilla/rpc";
 import type { NodeExpandVolumeRequest } from "@flotilla/rpc/csi";
 import { Checkpoint } from "../checkpoint.ts";

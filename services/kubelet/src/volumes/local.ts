@@ -2,7 +2,7 @@
 
 import { mkdir, realpath, stat } from "node:fs/promises";
 import { Mutex, undefinedIfMissing } from "@flotilla/base";
-import { countMountsAt } from "@flotilla/process/mount-points.ts";
+import { countMountsAt } from "@flotilla/process/mount-table.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 

@@ -3,7 +3,7 @@ import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
-import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-points.ts";
+import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
 import type { ImageSpec } from "@flotilla/rpc/cri";
 import type { VolumeExpansion } from "../csi/expansion.ts";
 import { useOf } from "../csi/requests.ts";

@@ -1,5 +1,5 @@
 import { mkdir } from "node:fs/promises";
-import { countMountsAt } from "@flotilla/process/mount-points.ts";
+import { countMountsAt } from "@flotilla/process/mount-table.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { mountsIn } from "@flotilla/process/mount-points.ts";
+import { mountsIn } from "@flotilla/process/mount-table.ts";
 import { FakeClock } from "@flotilla/testing";
 import { type Exec, systemExec } from "../exec.ts";
 import { writeAtomically } from "./atomic-writer.ts";

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { type FileHandle, mkdir, rmdir, stat, unlink, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
-import { countMountsAt, mountsIn, mountsThatPropagate } from "@flotilla/process/mount-points.ts";
+import { countMountsAt, mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
 import { systemExec } from "../exec.ts";
 
 /** Mounts an open file or folder at a path. @throws Error with the output of mount(8) if it fails */

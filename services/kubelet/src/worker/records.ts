@@ -2,7 +2,7 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { undefinedIfMissing } from "@flotilla/base";
-import { assertNoMountsIn } from "@flotilla/process/mount-points.ts";
+import { assertNoMountsIn } from "@flotilla/process/mount-table.ts";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound } from "../errors.ts";
