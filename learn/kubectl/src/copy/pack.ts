@@ -1,5 +1,5 @@
 import type { Files } from "../environment.ts";
-import { packTar, type TarEntry } from "./tar.ts";
+import { type TarEntry, writeTar } from "./tar.ts";
 
 /** So much of an archive is sent at once. */
 const PIECE_BYTES = 32 << 10;
@@ -10,18 +10,18 @@ const FOLDER_MODE = 0o755;
 export async function* packFiles(files: Files, path: string, name: string): AsyncGenerator<Uint8Array> {
   const entries: TarEntry[] = [];
   for await (const entry of entriesOf(files, path, name)) entries.push(entry);
-  for (const part of packTar(entries)) for (let at = 0; at < part.length; at += PIECE_BYTES) yield part.subarray(at, at + PIECE_BYTES);
+  const archive = await writeTar(entries);
+  for (let at = 0; at < archive.length; at += PIECE_BYTES) yield archive.subarray(at, at + PIECE_BYTES);
 }
 
 async function* entriesOf(files: Files, path: string, name: string): AsyncGenerator<TarEntry> {
   const names = await files.list(path);
-  const common = { name, target: "", content: new Uint8Array() };
   if (names) {
     // Folders come into being with what is in them.
-    if (names.length === 0) yield { ...common, kind: "folder", mode: FOLDER_MODE };
+    if (names.length === 0) yield { name, type: "directory", mode: FOLDER_MODE, content: new Uint8Array() };
     for (const inner of names) yield* entriesOf(files, `${path}/${inner}`, `${name}/${inner}`);
     return;
   }
   const content = await files.read(path);
-  if (content) yield { ...common, kind: "file", mode: (await files.mode?.(path)) ?? FILE_MODE, content };
+  if (content) yield { name, type: "file", mode: (await files.mode?.(path)) ?? FILE_MODE, content };
 }

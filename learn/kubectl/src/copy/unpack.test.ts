@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Files } from "../environment.ts";
-import { packTar, type TarEntry } from "./tar.ts";
+import { type TarEntry, writeTar } from "./tar.ts";
 import { unpack } from "./unpack.ts";
 
 const entry = (name: string, more: Partial<TarEntry> = {}): TarEntry => ({
-  ...{ name, kind: "file", mode: 0o644, content: new TextEncoder().encode(name), target: "" },
+  name,
+  type: "file",
+  mode: 0o644,
+  content: new TextEncoder().encode(more.type ? "" : name),
   ...more,
 });
 
@@ -19,18 +22,18 @@ async function unpacked(entries: readonly TarEntry[], from: string, to: string):
     write: async (path) => void written.push(path),
     folder: async () => {},
   };
-  await unpack(files, [...packTar(entries)], { from, to, instead: "tar", complain: (text) => (warnings += text) });
+  await unpack(files, [await writeTar(entries)], { from, to, instead: "tar", complain: (text) => (warnings += text) });
   return { written, warnings };
 }
 
 test("files of a pod keep their places below the target", async () => {
-  const entries = [entry("var/log/", { kind: "folder" }), entry("var/log/a"), entry("var/log/deep/b")];
+  const entries = [entry("var/log/", { type: "directory" }), entry("var/log/a"), entry("var/log/deep/b")];
   assert.deepEqual(await unpacked(entries, "/var/log", "out"), { written: ["out/a", "out/deep/b"], warnings: "" });
   assert.deepEqual(await unpacked([entry("etc/hosts")], "/etc/hosts", "hosts"), { written: ["hosts"], warnings: "" });
 });
 
 test("a hostile archive can't write elsewhere", async () => {
-  const { written, warnings } = await unpacked([entry("d/../../x"), entry("d/l", { kind: "link", target: "/etc" })], "d", "out");
+  const { written, warnings } = await unpacked([entry("d/../../x"), entry("d/l", { type: "symlink", target: "/etc" })], "d", "out");
   assert.deepEqual(written, []);
   assert.match(warnings, /outside target destination, skipping\n.*skipping symlink: "out\/l" -> "\/etc" \(consider using "tar"\)/);
   await assert.rejects(unpacked([entry("/etc/passwd")], "d", "out"), /tar contents corrupted/);

@@ -1,6 +1,7 @@
+import { concatBytes } from "../concat-bytes.ts";
 import type { Files } from "../environment.ts";
 import { CommandError } from "../errors.ts";
-import { joined, readTar } from "./tar.ts";
+import { readTar } from "./tar.ts";
 
 export interface UnpackOptions {
   /** The path in the container from which the archive was made. */
@@ -15,7 +16,7 @@ export interface UnpackOptions {
 export async function unpack(files: Files, pieces: readonly Uint8Array[], { from, to, instead, complain }: UnpackOptions): Promise<void> {
   const prefix = partsOf(from).join("/");
   let hasLink = false;
-  for (const { name, kind, content, target } of readTar(joined(pieces))) {
+  for (const { name, type, content, target } of await readTar(concatBytes(pieces))) {
     if (!name.startsWith(prefix)) throw new CommandError("tar contents corrupted");
     const inner = name.slice(prefix.length).split("/");
     const path = [to, ...inner.filter((part) => part !== "" && part !== ".")].join("/");
@@ -25,8 +26,8 @@ export async function unpack(files: Files, pieces: readonly Uint8Array[], { from
     }
     const slash = path.lastIndexOf("/");
     if (slash > 0) await files.folder(path.slice(0, slash));
-    if (kind === "folder") await files.folder(path);
-    else if (kind === "link") {
+    if (type === "directory") await files.folder(path);
+    else if (type === "symlink") {
       const hint = hasLink ? "" : ` (consider using "${instead}")`;
       hasLink = true;
       complain(`warning: skipping symlink: ${JSON.stringify(path)} -> ${JSON.stringify(target)}${hint}\n`);

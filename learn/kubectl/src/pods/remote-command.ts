@@ -2,7 +2,7 @@
 import type { Status } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 import type { Call } from "../command.ts";
-import { joined } from "../copy/tar.ts";
+import { concatBytes } from "../concat-bytes.ts";
 import { CommandError, PlainError } from "../errors.ts";
 import type { Query } from "../server/server.ts";
 
@@ -75,7 +75,7 @@ async function* untilDetached(
 }
 
 async function sendInput(keys: AsyncIterable<Uint8Array> | undefined, channel: { send(message: Uint8Array): void }): Promise<void> {
-  if (keys) for await (const chunk of keys) channel.send(joined([Uint8Array.of(STDIN), chunk]));
+  if (keys) for await (const chunk of keys) channel.send(concatBytes([Uint8Array.of(STDIN), chunk]));
   channel.send(Uint8Array.from([CLOSE, STDIN]));
 }
 

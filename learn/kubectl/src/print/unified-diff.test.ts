@@ -19,3 +19,20 @@ const CASES: [before: string, after: string, expected: string][] = [
 ];
 for (const [before, after, expected] of CASES)
   test(`${JSON.stringify(before)} and ${JSON.stringify(after)}`, () => assert.equal(unifiedDiff(before, after), expected));
+
+const numbered = (count: number) => Array.from({ length: count }, (_, i) => `line ${i}\n`);
+
+test("a long text with one change needs no table of all pairs of lines", () => {
+  // Such a table would take 40 GB.
+  const lines = numbered(100_000);
+  assert.equal(
+    unifiedDiff(lines.join(""), lines.with(1, "new\n").join("")),
+    "@@ -1,5 +1,5 @@\n line 0\n-line 1\n+new\n line 2\n line 3\n line 4\n",
+  );
+});
+
+test("if too many lines differ, the whole text is replaced", () => {
+  const added = numbered(6000);
+  const expected = `@@ -1 +1,6001 @@\n-same\n+same\n${added.map((line) => `+${line}`).join("")}`;
+  assert.equal(unifiedDiff("same\n", `same\n${added.join("")}`), expected);
+});

@@ -1,4 +1,4 @@
-import { joined, packTar, readTar, type TarEntry } from "@flotilla/kubectl/copy/tar.ts";
+import { readTar, type TarEntry, writeTar } from "@flotilla/kubectl/copy/tar.ts";
 import { File, FileError, Folder } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { optionsOf, UsageError } from "./options.ts";
@@ -19,7 +19,7 @@ export const tar: Program = {
     if (given.has("c")) return pack(process, folder, rest, name);
     if (!given.has("x") && !given.has("t")) throw new UsageError("usage: tar c|x|t [-mpv] [-f FILE] [-C FOLDER] [FILE]...");
     const archive = name === "-" ? await process.unlessEnded(process.input.all()) : process.read(name);
-    for (const entry of readTar(Buffer.from(archive))) {
+    for (const entry of await readTar(Buffer.from(archive))) {
       if (given.has("t") || given.has("v")) process.output.write(`${entry.name}\n`);
       if (given.has("x")) unpack(process, folder, entry);
     }
@@ -27,7 +27,7 @@ export const tar: Program = {
   },
 };
 
-function pack(process: Process, folder: string, names: readonly string[], target: string): number {
+async function pack(process: Process, folder: string, names: readonly string[], target: string): Promise<number> {
   const { files } = process.system;
   if (names.some((name) => name.startsWith("/"))) process.errors.write("tar: removing leading '/' from member names\n");
   let code = 0;
@@ -39,7 +39,7 @@ function pack(process: Process, folder: string, names: readonly string[], target
     code = 1;
     return [];
   });
-  const archive = Buffer.from(joined([...packTar(entries)])).toString();
+  const archive = Buffer.from(await writeTar(entries)).toString();
   if (target === "-") process.output.write(archive);
   else files.write(process.path(target), archive);
   return code;
@@ -48,14 +48,14 @@ function pack(process: Process, folder: string, names: readonly string[], target
 function* entriesOf(entry: File | Folder, name: string): Generator<TarEntry> {
   const isFolder = entry instanceof Folder;
   const content = Buffer.from(isFolder ? "" : entry.text);
-  yield { name, kind: isFolder ? "folder" : "file", mode: isFolder || entry.isProgram ? 0o755 : 0o644, content, target: "" };
+  yield { name, type: isFolder ? "directory" : "file", mode: isFolder || entry.isProgram ? 0o755 : 0o644, content };
   if (isFolder) for (const [inner, each] of entry.entries) yield* entriesOf(each, `${name}/${inner}`);
 }
 
-function unpack({ system: { files } }: Process, folder: string, { name, kind, content }: TarEntry): void {
+function unpack({ system: { files } }: Process, folder: string, { name, type, content }: TarEntry): void {
   const path = `${folder}/${name}`;
   if (name.split("/").includes("..")) throw new FileError(name, "Name contains '..'");
-  if (kind === "folder") files.folder(path);
-  else if (kind === "link") throw new FileError(name, "Links aren't possible here");
+  if (type === "directory") files.folder(path);
+  else if (type === "symlink") throw new FileError(name, "Links aren't possible here");
   else files.put(path, new File(Buffer.from(content).toString()));
 }
