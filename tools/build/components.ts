@@ -15,6 +15,7 @@ const DIST = join(ROOT, "dist");
 /** The entry point of each program, by the name of its bundle. */
 const PROGRAMS = {
   etcd: "services/etcd/src/main.ts",
+  "bcrypt-worker": "services/etcd/src/auth/bcrypt-worker.ts", // a worker thread of etcd
   apiserver: "services/apiserver/src/main.ts",
   scheduler: "services/scheduler/src/main.ts",
   "controller-manager": "services/controller-manager/src/main.ts",

@@ -4,6 +4,7 @@ import { ConnectionLimiter } from "@flotilla/base";
 import type { BasePorts, Component } from "@flotilla/process/main.ts";
 import type { Router } from "@flotilla/rpc/transport";
 import { type HttpHandlers, Listener } from "@flotilla/rpc/transport";
+import { BcryptThread } from "./auth/bcrypt-thread.ts";
 import { prepareStart } from "./bootstrap.ts";
 import { noFaults, withFaults } from "./faults/inject.ts";
 import { gateway } from "./gateway/gateway.ts";
@@ -55,8 +56,9 @@ export async function createEtcd(ports: EtcdPorts, config: EtcdConfig): Promise<
   const received = (from: number, bytes: number) => metrics.receivedFrom(from, bytes);
   const applied = (took_ms: number) => metrics.apply.observe(took_ms / 1000);
   const { receive, hears } = injection;
+  const bcrypt = new BcryptThread();
   const member = createMember(
-    { clock, random, log, peers, defer, exit: ports.exit, receive, hears, leaderChanged, applied, received },
+    { clock, random, log, peers, bcrypt, defer, exit: ports.exit, receive, hears, leaderChanged, applied, received },
     config,
     start,
   );
@@ -105,6 +107,7 @@ export async function createEtcd(ports: EtcdPorts, config: EtcdConfig): Promise<
     async stop() {
       await member.stop();
       await Promise.all(listeners.map((l) => l.close()));
+      await bcrypt.close();
       await wal.close();
       values.close();
     },

@@ -47,6 +47,7 @@ test("flags that contradict each other are refused with etcd's messages", async 
     ["--initial-cluster-state old", /--initial-cluster-state/],
     ["--auto-compaction-mode never", /--auto-compaction-mode/],
     ["--bcrypt-cost 3", /--bcrypt-cost/],
+    ["--bcrypt-cost 17", /--bcrypt-cost/],
     ["--auth-token magic", /--auth-token/],
     ["--listen-client-urls nonsense", /is not a URL to listen on/],
   ];

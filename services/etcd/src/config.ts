@@ -1,5 +1,6 @@
 import { parseDuration } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process/flags.ts";
+import { BCRYPT_COST_MAX, BCRYPT_COST_MIN } from "./auth/passwords.ts";
 import { parseTokenSpec } from "./auth/provider.ts";
 import type { EtcdConfig, FLAGS } from "./options.ts";
 import type { TlsFiles } from "./tls.ts";
@@ -53,13 +54,11 @@ export function configOf(f: Flags<typeof FLAGS>): EtcdConfig {
   };
 }
 
-/**
- * Limits the cost to 20, since with a higher cost one hash would take a minute and gigabytes of memory.
- * @throws FlagError
- */
+/** @throws FlagError */
 function costOf(cost: number): number {
-  if (cost < 4 || cost > 31) throw new FlagError(`--bcrypt-cost must be from 4 to 31, not ${cost}`);
-  return Math.min(cost, 20);
+  if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX)
+    throw new FlagError(`--bcrypt-cost must be from ${BCRYPT_COST_MIN} to ${BCRYPT_COST_MAX}, not ${cost}`);
+  return cost;
 }
 
 function tlsOf(prefix: string, cert: string, key: string, ca: string, clientAuth: boolean): TlsFiles | undefined {

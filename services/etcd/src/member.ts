@@ -6,7 +6,7 @@ import { proposeChange } from "./api/cluster.ts";
 import type { ApiContext } from "./api/context.ts";
 import { ClientRouter } from "./api/router.ts";
 import { serveClientApi } from "./api/serve.ts";
-import { Passwords } from "./auth/passwords.ts";
+import { type Bcrypt, Passwords } from "./auth/passwords.ts";
 import { createTokens } from "./auth/provider.ts";
 import { SimpleTokens } from "./auth/simple-tokens.ts";
 import { autoCompact } from "./auto-compaction.ts";
@@ -32,6 +32,7 @@ export interface MemberPorts {
   readonly random: Random;
   readonly log: Logger;
   readonly peers: PeerTransport;
+  readonly bcrypt: Bcrypt;
   /** Runs `fn` after the events that are already waiting (setImmediate). */
   readonly defer: (fn: () => void) => void;
   /** Called when the member cannot go on. */
@@ -174,7 +175,7 @@ function serveClients(ports: MemberPorts, config: EtcdConfig, { self, clusterId,
   const memberId = String(self);
   const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
   machine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
-  const passwords = new Passwords(random, config.passwordCost);
+  const passwords = new Passwords(ports.bcrypt, random, config.passwordCost);
   const context: ApiContext = {
     access: new Access({ machine, clock, tokens, passwords, certAuth: config.clientCertAuth }),
     ...{ replica, peers, clock, random, clusterId, memberId },

@@ -55,7 +55,7 @@ export const FLAGS = {
   },
   "auth-token": { type: "string", default: "simple", help: "Specify auth token type and its options ('simple' or 'jwt')." },
   "auth-token-ttl": { type: "int", default: 300, help: "Time (in seconds) of the auth-token-ttl." },
-  "bcrypt-cost": { type: "int", default: 10, help: "Cost of hashing passwords, 4 to 31: scrypt of the same cost is used for it." },
+  "bcrypt-cost": { type: "int", default: 10, help: "The bcrypt cost for hashing passwords, from 4 to 16." },
   "cert-file": { type: "string", default: "", help: "Path to the client server TLS cert file." },
   "key-file": { type: "string", default: "", help: "Path to the client server TLS key file." },
   "trusted-ca-file": { type: "string", default: "", help: "Path to the client server TLS trusted CA cert file." },

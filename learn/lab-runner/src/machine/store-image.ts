@@ -17,7 +17,7 @@ const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
 export async function writeStoreFiles(root: string, dist: string, path: string): Promise<void> {
   await writeRootFolder(root, ["app", "data"], path);
   await copyProgram(root, process.execPath);
-  for (const program of ["etcd", "etcdctl"])
+  for (const program of ["etcd", "bcrypt-worker", "etcdctl"])
     for (const file of [`${program}.mjs`, `${program}.js`]) copyFileSync(join(dist, file), join(root, "app", file));
   for (const [name, program] of Object.entries(COMMANDS))
     writeFileSync(join(root, "bin", name), `#!/bin/sh\nexec node ${NODE_FLAGS} /app/${program}.mjs "$@"\n`, { mode: 0o755 });

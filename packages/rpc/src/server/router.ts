@@ -32,15 +32,15 @@ class Call {
   get session(): Session {
     return this.stream.session;
   }
-}
 
-/** A call with one response. Only the first call of `reply` or `fail` has an effect. */
-export class UnaryCall extends Call {
   /** True if the client has cancelled the call or disconnected. */
   get gone(): boolean {
     return this.stream.closed;
   }
+}
 
+/** A call with one response. Only the first call of `reply` or `fail` has an effect. */
+export class UnaryCall extends Call {
   /** Runs `fn` when the call is over, whether it was answered or cancelled. */
   onClose(fn: () => void): void {
     const before = this.stream.onClose;

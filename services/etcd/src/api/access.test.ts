@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { FakeClock } from "@flotilla/testing";
+import { JwtTokens } from "../auth/jwt.ts";
 import { SimpleTokens } from "../auth/simple-tokens.ts";
 import type { StateMachine } from "../node/state-machine.ts";
 import { Access } from "./access.ts";
@@ -12,7 +14,7 @@ function behind(token: string) {
   const access = new Access({ machine: machine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const users: string[] = [];
   const fail = (error: unknown) => users.push(String(error));
-  access.run({ headers: { token }, session: undefined, fail }, (who) => users.push(who.user));
+  access.run({ headers: { token }, session: undefined, gone: false, fail }, (who) => users.push(who.user));
   return { clock, tokens, machine, users };
 }
 
@@ -32,4 +34,28 @@ test("without authentication, a token from before a restore is ignored in the en
   clock.advance(3000);
   assert.deepEqual(users, [""]);
   assert.deepEqual(behind("abc.7").users, [""]);
+});
+
+test("requests that wait for the verification of a JWT keep their order, and later ones don't wait", async () => {
+  const clock = new FakeClock();
+  const tokens = new JwtTokens(clock, { method: "HS256", privateKey: Buffer.from("secret"), publicKey: undefined, ttl_ms: 60_000 });
+  const machine = { auth: { enabled: true, revision: 3 } };
+  const access = new Access({ machine: machine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
+  const log: string[] = [];
+  const run = (name: string, token: string, gone = false) => {
+    const fail = (error: unknown) => log.push(`${name} ${error}`);
+    access.run({ headers: { token }, session: undefined, gone, fail }, (who) => log.push(`${name} ${who.user}`));
+  };
+  const verified = (token: string) => tokens.verify(token).then(() => setImmediate());
+  const token = await tokens.issue({ user: "alice", revision: 3 });
+  run("first", token);
+  run("canceled", token, true);
+  run("second", token);
+  await verified(token);
+  run("third", token);
+  assert.deepEqual(log.splice(0), ["first alice", "second alice", "third alice"]);
+  clock.advance(61_000);
+  run("expired", token);
+  await verified(token);
+  assert.match(log.join(), /^expired .*invalid auth token$/);
 });

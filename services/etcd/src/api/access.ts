@@ -22,6 +22,8 @@ export interface AccessOptions {
 export interface Caller {
   readonly headers: Headers;
   readonly session: Session | undefined;
+  /** True if the client has canceled the call or disconnected. */
+  readonly gone: boolean;
   fail(error: unknown): void;
 }
 
@@ -49,6 +51,7 @@ export class Access {
       return action(NOBODY);
     }
     if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : NOBODY);
+    if (tokens instanceof JwtTokens) return this.runWithJwt(call, tokens, token, action);
     const who = tokens.verify(token, machine.auth.revision);
     if (who) return action(who);
     if (this.isAhead(token)) return this.later(call, token, action, 0);
@@ -66,6 +69,19 @@ export class Access {
     return machine.auth.enabled ? new Authorizer(machine.auth, machine.lessor, who) : undefined;
   }
 
+  private runWithJwt(call: Caller, tokens: JwtTokens, token: string, action: (who: AuthInfo) => void): void {
+    const cached = tokens.cached(token);
+    if (cached) return action(cached);
+    tokens
+      .verify(token)
+      .then((who) => {
+        if (!who) throw rpcError("invalidAuthToken");
+        // Nothing would clean up the watch or lock of a call that has closed in the meantime.
+        if (!call.gone) action(who);
+      })
+      .catch((error) => call.fail(toRpcError(error)));
+  }
+
   /** Whether the log entry that issued the token has not been applied here yet. JSON Web Tokens have no such entry. */
   private isAhead(token: string): boolean {
     const { machine, tokens } = this.options;
@@ -76,6 +92,7 @@ export class Access {
   private later(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
     const { machine, clock } = this.options;
     clock.setTimeout(() => {
+      if (call.gone) return;
       try {
         if (!this.isAhead(token)) return this.run(call, action);
         if (waited_ms < CATCH_UP_MS) return this.later(call, token, action, waited_ms + POLL_MS);

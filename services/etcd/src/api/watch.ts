@@ -114,7 +114,15 @@ class WatchSession implements WatchSink {
       const { revision } = this.c.replica.machine.store;
       this.send(-1, revision, (w) => w.bool(0x18, true).bool(0x20, true).text(0x32, goError(error.code, error.message)));
     };
-    const caller = { headers: this.call.headers, session: this.call.session, fail: refuse };
+    const { call } = this;
+    const caller = {
+      headers: call.headers,
+      session: call.session,
+      get gone() {
+        return call.gone;
+      },
+      fail: refuse,
+    };
     try {
       this.c.access.run(caller, (who) => {
         const range = rangeOf(request);

@@ -1,5 +1,9 @@
-import { constants, createHmac, createPrivateKey, createPublicKey, type KeyObject, sign, timingSafeEqual, verify } from "node:crypto";
+import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import type { Clock } from "@flotilla/base";
+import { JOSEError } from "jose/errors";
+import { SignJWT } from "jose/jwt/sign";
+import { jwtVerify } from "jose/jwt/verify";
+import { rpcError } from "../errors.ts";
 import type { AuthInfo } from "./types.ts";
 
 export interface JwtOptions {
@@ -10,90 +14,106 @@ export interface JwtOptions {
   readonly ttl_ms: number;
 }
 
-interface Claims {
-  username?: unknown;
-  revision?: unknown;
-  exp?: unknown;
+interface Keys {
+  readonly signing: KeyObject | Uint8Array | undefined;
+  readonly verifying: KeyObject | Uint8Array;
 }
 
+const CACHED_MAX = 4096;
+/** Unauthenticated clients can start verifications, which run in the thread pool that disk writes need too. */
+const PENDING_MAX = 1024;
+/** RFC 7518, section 3.3. jose refuses shorter keys. */
+const RSA_BITS_MIN = 2048;
+const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
+
 /**
- * JSON web tokens (RFC 7519), which hold the signed user name and the auth store's revision. The server stores none of them.
- * Reads and commands refuse a token that was issued at an older revision.
+ * JSON Web Tokens (RFC 7519), which hold the signed user name and the auth store's revision. They are not part of the replicated
+ * state. Reads and commands refuse a token that was issued at an older revision.
+ *
+ * Verification is asynchronous, so valid tokens are cached: only the first request with a token waits for it.
  */
 export class JwtTokens {
   private readonly clock: Clock;
   private readonly method: string;
   private readonly ttl_ms: number;
-  private readonly signer: ((data: Buffer) => Buffer) | undefined;
-  private readonly verifier: (data: Buffer, signature: Buffer) => boolean;
+  private readonly keys: Keys;
+  private readonly valid = new Map<string, { who: AuthInfo; expires_ms: number }>();
+  private readonly pending = new Map<string, Promise<AuthInfo | undefined>>();
 
-  /** @throws Error if the method is unknown or its key is missing */
+  /** @throws Error if the method is unknown, or its key is missing or of the wrong type */
   constructor(clock: Clock, options: JwtOptions) {
     this.clock = clock;
     this.method = options.method;
     this.ttl_ms = options.ttl_ms;
-    const { signer, verifier } = algorithm(options);
-    this.signer = signer;
-    this.verifier = verifier;
+    this.keys = loadKeys(options);
   }
 
   /** @throws Error if this member has no private key */
-  issue({ user, revision }: AuthInfo): string {
-    if (!this.signer) throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");
-    const exp = Math.floor((this.clock.now() + this.ttl_ms) / 1000);
-    const body = `${part({ alg: this.method, typ: "JWT" })}.${part({ username: user, revision, exp })}`;
-    return `${body}.${this.signer(Buffer.from(body)).toString("base64url")}`;
+  async issue({ user, revision }: AuthInfo): Promise<string> {
+    if (!this.keys.signing) throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");
+    return new SignJWT({ username: user, revision })
+      .setProtectedHeader({ alg: this.method, typ: "JWT" })
+      .setExpirationTime(Math.floor((this.clock.now() + this.ttl_ms) / 1000))
+      .sign(this.keys.signing);
   }
 
-  verify(token: string): AuthInfo | undefined {
-    const [head, body, signature, more] = token.split(".");
-    if (!head || !body || !signature || more !== undefined) return undefined;
+  /** Returns the user of a token that `verify` has accepted and that has not expired since. */
+  cached(token: string): AuthInfo | undefined {
+    const entry = this.valid.get(token);
+    return entry && entry.expires_ms > this.clock.now() ? entry.who : undefined;
+  }
+
+  /**
+   * Resolves to undefined if the token is invalid. Concurrent calls for a token share a promise, so requests keep their order.
+   * @throws RpcError if too many verifications are pending
+   */
+  verify(token: string): Promise<AuthInfo | undefined> {
+    const pending = this.pending.get(token);
+    if (pending) return pending;
+    if (this.pending.size >= PENDING_MAX) return Promise.reject(rpcError("tooManyRequests"));
+    const result = this.verifyAndCache(token).finally(() => this.pending.delete(token));
+    this.pending.set(token, result);
+    return result;
+  }
+
+  private async verifyAndCache(token: string): Promise<AuthInfo | undefined> {
     try {
       // Only the configured method is accepted, so that a token cannot choose a weaker one for itself.
-      if ((JSON.parse(text(head)) as { alg?: string }).alg !== this.method) return undefined;
-      if (!this.verifier(Buffer.from(`${head}.${body}`), Buffer.from(signature, "base64url"))) return undefined;
-      const { username, revision, exp } = JSON.parse(text(body)) as Claims;
-      if (typeof username !== "string" || typeof revision !== "number" || typeof exp !== "number") return undefined;
-      return exp * 1000 > this.clock.now() ? { user: username, revision } : undefined;
-    } catch {
-      // The token comes from the client, and whatever can't be parsed or verified is invalid.
-      return undefined;
+      const options = { algorithms: [this.method], currentDate: new Date(this.clock.now()) };
+      const { username, revision, exp } = (await jwtVerify(token, this.keys.verifying, options)).payload;
+      if (typeof username !== "string" || typeof revision !== "number" || exp === undefined) return undefined;
+      const who = { user: username, revision };
+      const [oldest] = this.valid.keys();
+      if (oldest !== undefined && this.valid.size >= CACHED_MAX) this.valid.delete(oldest);
+      this.valid.set(token, { who, expires_ms: exp * 1000 });
+      return who;
+    } catch (error) {
+      if (error instanceof JOSEError) return undefined;
+      throw error;
     }
   }
 }
 
-function algorithm({ method, publicKey, privateKey }: JwtOptions) {
-  const [, family, bits] = /^(RS|PS|ES|HS)(256|384|512)$/.exec(method) ?? (method === "EdDSA" ? [method, method, ""] : []);
-  if (!family) throw new Error(`--auth-token: unknown sign-method "${method}"`);
-  if (family === "HS") return hmac(`sha${bits}`, privateKey ?? publicKey);
-  const secret = privateKey && createPrivateKey(privateKey);
-  const open = publicKey ? createPublicKey(publicKey) : secret && createPublicKey(privateKey);
-  if (!open) throw new Error("--auth-token: jwt needs pub-key or priv-key");
-  const hash = family === "EdDSA" ? null : `sha${bits}`;
-  const padding =
-    family === "PS"
-      ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
-      : family === "ES"
-        ? { dsaEncoding: "ieee-p1363" as const }
-        : {};
-  const keyed = (key: KeyObject) => ({ key, ...padding });
-  return {
-    signer: secret && ((data: Buffer) => sign(hash, data, keyed(secret))),
-    verifier: (data: Buffer, signature: Buffer) => verify(hash, data, keyed(open), signature),
-  };
+function loadKeys({ method, publicKey, privateKey }: JwtOptions): Keys {
+  if (!/^((RS|PS|ES|HS)(256|384|512)|EdDSA)$/.test(method)) throw new Error(`--auth-token: unknown sign-method "${method}"`);
+  if (method.startsWith("HS")) {
+    const secret = privateKey ?? publicKey;
+    if (!secret?.length) throw new Error("--auth-token: jwt needs priv-key, the secret");
+    return { signing: secret, verifying: secret };
+  }
+  const pem = publicKey ?? privateKey;
+  if (!pem) throw new Error("--auth-token: jwt needs pub-key or priv-key");
+  const verifying = createPublicKey(pem);
+  checkKeyType(verifying, method);
+  return { signing: privateKey && createPrivateKey(privateKey), verifying };
 }
 
-function hmac(hash: string, secret: Buffer | undefined) {
-  if (!secret) throw new Error("--auth-token: jwt needs priv-key, the secret");
-  const mac = (data: Buffer) => createHmac(hash, secret).update(data).digest();
-  return {
-    signer: mac,
-    verifier: (data: Buffer, signature: Buffer) => {
-      const expected = mac(data);
-      return signature.length === expected.length && timingSafeEqual(signature, expected);
-    },
-  };
+/** Fails at startup for a key that jose would refuse at the first request. */
+function checkKeyType({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject, method: string): void {
+  const needs = (key: string) => new Error(`--auth-token: sign-method ${method} needs ${key}`);
+  if (method === "EdDSA") {
+    if (type !== "ed25519") throw needs("an Ed25519 key");
+  } else if (method.startsWith("ES")) {
+    if (details?.namedCurve !== CURVES[method]) throw needs(`an ECDSA key on the curve ${CURVES[method]}`);
+  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < RSA_BITS_MIN) throw needs(`an RSA key of at least ${RSA_BITS_MIN} bits`);
 }
-
-const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
-const text = (base64: string) => Buffer.from(base64, "base64url").toString("utf8");

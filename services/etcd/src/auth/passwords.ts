@@ -1,53 +1,65 @@
-import { scrypt, timingSafeEqual } from "node:crypto";
+import { timingSafeEqual } from "node:crypto";
 import type { Random } from "@flotilla/base";
 import { rpcError } from "../errors.ts";
 
+export interface Bcrypt {
+  /**
+   * Returns the whole hash. Only one call may be in progress at a time.
+   * @param setting the first 29 characters of a hash: version, cost and salt
+   */
+  hash(password: string, setting: string): Promise<string>;
+}
+
+export const BCRYPT_COST_MIN = 4;
+/** Each step doubles the work, and this cost takes several seconds. etcd allows 31, which takes days. */
+export const BCRYPT_COST_MAX = 16;
 const SALT_BYTES = 16;
-const KEY_BYTES = 32;
-const BLOCK_SIZE = 8;
-/** For `--bcrypt-cost` c, scrypt's parameter N is 2^(c + 4). The default of 10 then takes about 50 ms, as it does with bcrypt. */
-const COST_OFFSET = 4;
-/** Limits the passwords that wait to be hashed, because hashing occupies a thread that disk writes need as well. */
+const SETTING_LENGTH = 29;
+/** bcrypt ignores everything after 72 bytes. One more UTF-16 code unit keeps a surrogate pair at that position whole. */
+const PASSWORD_LENGTH_MAX = 73;
+/** Limits the passwords that wait to be hashed, because unauthenticated clients can send them. */
 const WAITING_MAX = 64;
+const HASH = /^\$2[aby]\$(\d\d)\$[./A-Za-z0-9]{53}$/;
 
 /**
- * Hashes passwords with scrypt (RFC 7914) and writes the result as `scrypt$cost$salt$key`. It hashes one password at a time, so
- * that clients that guess passwords cannot delay writes to the log.
+ * Hashes passwords with bcrypt, as etcd does, so that snapshots carry passwords in both directions. Only the member that receives
+ * a request hashes its password: the Raft log contains the hash, which keeps the state machine deterministic.
  */
 export class Passwords {
+  private readonly bcrypt: Bcrypt;
   private readonly random: Random;
   private readonly cost: number;
   private last: Promise<unknown> = Promise.resolve();
   private waiting = 0;
 
-  constructor(random: Random, cost: number) {
+  constructor(bcrypt: Bcrypt, random: Random, cost: number) {
+    this.bcrypt = bcrypt;
     this.random = random;
     this.cost = cost;
   }
 
-  async hash(password: string): Promise<string> {
-    const salt = Buffer.from(this.random.bytes(SALT_BYTES));
-    const key = await this.derive(password, salt, this.cost);
-    return ["scrypt", this.cost, salt.toString("base64"), key.toString("base64")].join("$");
+  /** @throws RpcError if too many passwords are waiting */
+  hash(password: string): Promise<string> {
+    // bcrypt's base64 alphabet has "." instead of "+".
+    const salt = Buffer.from(this.random.bytes(SALT_BYTES)).toString("base64").replaceAll("+", ".");
+    return this.enqueue(password, `$2a$${String(this.cost).padStart(2, "0")}$${salt}`.slice(0, SETTING_LENGTH));
   }
 
+  /**
+   * A hash that is malformed or too costly, which a restored snapshot may contain, matches no password.
+   * @throws RpcError if too many passwords are waiting
+   */
   async matches(password: string, hash: string): Promise<boolean> {
-    const [scheme, cost, salt, key] = hash.split("$");
-    if (scheme !== "scrypt" || !salt || !key) return false;
-    return timingSafeEqual(await this.derive(password, Buffer.from(salt, "base64"), Number(cost)), Buffer.from(key, "base64"));
+    const cost = Number(HASH.exec(hash)?.[1] ?? 0);
+    if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX) return false;
+    return timingSafeEqual(Buffer.from(await this.enqueue(password, hash.slice(0, SETTING_LENGTH))), Buffer.from(hash));
   }
 
-  private derive(password: string, salt: Buffer, cost: number): Promise<Buffer> {
+  private enqueue(password: string, setting: string): Promise<string> {
     if (this.waiting >= WAITING_MAX) return Promise.reject(rpcError("tooManyRequests"));
     this.waiting++;
-    const N = 2 ** (cost + COST_OFFSET);
-    const options = { N, r: BLOCK_SIZE, p: 1, maxmem: 256 * N * BLOCK_SIZE };
-    const run = () =>
-      new Promise<Buffer>((resolve, reject) => {
-        scrypt(password, salt, KEY_BYTES, options, (error, key) => (error ? reject(error) : resolve(key)));
-      });
-    const result = this.last.then(run, run);
-    // The caller gets the error. The next hash only waits for this one to end.
+    const result = this.last.then(() => this.bcrypt.hash(password.slice(0, PASSWORD_LENGTH_MAX), setting));
+    // The caller gets the error. The next hash only waits for this one to finish.
     this.last = result.catch(() => {}).finally(() => this.waiting--);
     return result;
   }

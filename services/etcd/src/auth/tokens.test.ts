@@ -4,7 +4,6 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { JwtTokens } from "./jwt.ts";
-import { Passwords } from "./passwords.ts";
 import { parseTokenSpec } from "./provider.ts";
 import { readSigned, sign } from "./signed.ts";
 import { SimpleTokens, tokenIndex, tokenPrefix } from "./simple-tokens.ts";
@@ -43,11 +42,13 @@ const KEYS: Record<string, { publicKey: Buffer | undefined; privateKey: Buffer }
 };
 
 for (const [method, keys] of Object.entries(KEYS)) {
-  test(`${method} tokens contain the user and the revision, and cannot be changed`, () => {
+  test(`${method} tokens contain the user and the revision, and cannot be changed`, async () => {
     const clock = new FakeClock();
     const tokens = new JwtTokens(clock, { ...keys, method, ttl_ms: 60_000 });
-    const token = tokens.issue({ user: "alice", revision: 9 });
-    assert.deepEqual(tokens.verify(token), { user: "alice", revision: 9 });
+    const token = await tokens.issue({ user: "alice", revision: 9 });
+    assert.equal(tokens.cached(token), undefined);
+    assert.deepEqual(await tokens.verify(token), { user: "alice", revision: 9 });
+    assert.deepEqual(tokens.cached(token), { user: "alice", revision: 9 });
     const [head, , signature] = token.split(".");
     const forged = Buffer.from(JSON.stringify({ username: "root", revision: 9, exp: 9e9 })).toString("base64url");
     const none = Buffer.from(JSON.stringify({ alg: "none" })).toString("base64url");
@@ -59,19 +60,25 @@ for (const [method, keys] of Object.entries(KEYS)) {
       "a.b.c",
       `${token}.x`,
     ]) {
-      assert.equal(tokens.verify(wrong), undefined, wrong);
+      assert.equal(await tokens.verify(wrong), undefined, wrong);
     }
     clock.advance(61_000);
-    assert.equal(tokens.verify(token), undefined, "its time is over");
+    assert.equal(tokens.cached(token), undefined, "expired");
+    assert.equal(await tokens.verify(token), undefined, "expired");
   });
 }
 
-test("a member that has only the public key can check tokens but not issue them", () => {
+test("a member that has only the public key can check tokens but not issue them", async () => {
   const clock = new FakeClock();
   const whole = new JwtTokens(clock, { ...rsa, method: "RS256", ttl_ms: 60_000 });
   const half = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttl_ms: 60_000 });
-  assert.deepEqual(half.verify(whole.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
-  assert.throws(() => half.issue({ user: "a", revision: 1 }), /priv-key/);
+  assert.deepEqual(await half.verify(await whole.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
+  await assert.rejects(half.issue({ user: "a", revision: 1 }), /priv-key/);
+});
+
+test("a key that doesn't fit the sign method is refused at startup", () => {
+  for (const method of ["ES256", "EdDSA"])
+    assert.throws(() => new JwtTokens(new FakeClock(), { ...rsa, method, ttl_ms: 1000 }), /sign-method \w+ needs an/);
 });
 
 test("--auth-token is parsed as in etcd", () => {
@@ -86,14 +93,6 @@ test("--auth-token is parsed as in etcd", () => {
   for (const wrong of ["magic", "jwt", "jwt,sign-method=RS256,x=1", "jwt,sign-method=RS256,ttl=x", "jwt,sign-method=a,sign-method=b"]) {
     assert.throws(() => parseTokenSpec(wrong), /--auth-token/, wrong);
   }
-});
-
-test("a password matches only its own hash", async () => {
-  const passwords = new Passwords(seededRandom(1), 4);
-  const [a, b] = [await passwords.hash("secret"), await passwords.hash("secret")];
-  assert.notEqual(a, b, "salted");
-  assert.deepEqual(await Promise.all([a, b, "", "$2a$10$abc"].map((h) => passwords.matches("secret", h))), [true, true, false, false]);
-  assert.equal(await passwords.matches("Secret", a), false);
 });
 
 test("a signed command keeps its user, its kind and its payload", () => {

@@ -227,6 +227,7 @@ export class SimMember {
         random: simulator.random,
         log,
         peers: transport,
+        bcrypt: { hash: () => Promise.reject(new Error("a simulated etcd member doesn't support passwords")) },
         defer,
         exit,
         receive: (_from, messages, step) => step(messages),

@@ -1,0 +1,5 @@
+/** The thread that `BcryptThread` starts. It responds to each request with the hash, in order. */
+import { parentPort } from "node:worker_threads";
+import { hashSync } from "bcryptjs";
+
+parentPort?.on("message", ([password, setting]: [string, string]) => parentPort?.postMessage(hashSync(password, setting)));
