@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { certify, createAuthority, createCsr, issue, parseCsr, signCsr } from "./index.ts";
+import { certify, createAuthority, createCsr, issue, parseCsr, pem, signCsr } from "./index.ts";
 
 const env = { now_ms: Date.UTC(2026, 0, 2, 3, 4, 5), random: seededRandom(1) };
 const ca = createAuthority("kubernetes", env);
@@ -38,10 +38,34 @@ test("a request keeps its subject and names through signing", () => {
   const { csr } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes", "b"] }, ["w1", "10.0.0.1"]);
   const parsed = parseCsr(csr);
   assert.deepEqual(parsed.subject, { commonName: "system:node:w1", organizations: ["system:nodes", "b"] });
-  assert.deepEqual(parsed.altNames, ["w1", "10.0.0.1"]);
+  assert.deepEqual(parsed.dnsNames, ["w1"]);
+  assert.deepEqual(parsed.ipAddresses, ["10.0.0.1"]);
   const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
   assert.equal(cert.verify(new X509Certificate(ca.cert).publicKey), true);
   assert.equal(cert.subjectAltName, "DNS:w1, IP Address:10.0.0.1");
+});
+
+test("a requested DNS name that looks like an IP address is signed as a DNS name", () => {
+  const { csr } = createCsr({ commonName: "x" }, [], { dnsNames: ["10.96.0.1"] });
+  const cert = new X509Certificate(signCsr(ca, csr, { usages: ["server"] }, env));
+  assert.equal(cert.subjectAltName, "DNS:10.96.0.1");
+  assert.equal(cert.checkIP("10.96.0.1"), undefined);
+});
+
+test("an IPv6 address may end in dotted decimal", () => {
+  const { cert } = issue(ca, { subject: { commonName: "x" }, altNames: ["64:ff9b::10.0.0.1"], usages: ["server"] }, env);
+  assert.equal(new X509Certificate(cert).subjectAltName, "IP Address:64:FF9B:0:0:0:0:A00:1");
+});
+
+test("hostile requests are refused before they cost much", () => {
+  const parse = (der: Uint8Array) => () => parseCsr(pem("CERTIFICATE REQUEST", der));
+  const hosts = (count: number) => Array.from({ length: count }, (_, i) => `h${i}`);
+  assert.throws(parse(Buffer.alloc(1 << 20, 0x30)), /larger than 32768 bytes/);
+  assert.throws(parse(Buffer.from("3080".repeat(5000), "hex")), /nesting depth/);
+  assert.throws(parse(Buffer.from(`30824e20${"0500".repeat(10_000)}`, "hex")), /node count/);
+  assert.throws(parse(Buffer.from("30000000", "hex")), /trailing data/);
+  assert.throws(() => parseCsr(createCsr({ commonName: "x" }, hosts(1300)).csr), /node count/);
+  assert.throws(() => parseCsr(createCsr({ commonName: "x" }, ["ñ"]).csr), /dNSName is malformed/);
 });
 
 test("e-mail addresses and URIs of a request are kept, also if it has no subject", () => {
@@ -70,10 +94,18 @@ test("a request whose content was changed after signing is refused", () => {
   assert.throws(() => parseCsr(forged), /bad signature/);
 });
 
+const KEYS = [
+  "ed25519",
+  "rsa:2048 -sha512",
+  "rsa:1024 -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:digest -sha384",
+  "rsa-pss -pkeyopt rsa_keygen_bits:1024",
+  "ec -pkeyopt ec_paramgen_curve:P-384 -sha384",
+];
+
 test("requests of openssl are signed, whatever key and hash function they have", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
-  for (const key of ["ed25519", "rsa:2048 -sha512", "ec -pkeyopt ec_paramgen_curve:P-384 -sha384"]) {
+  for (const key of KEYS) {
     const args = ["req", "-new", "-nodes", "-subj", "/CN=jane", "-keyout", join(dir, "key"), "-newkey", ...key.split(" ")];
     const csr = execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
     assert.equal(new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env)).subject, "CN=jane");

@@ -1,8 +1,31 @@
 import { createHash, type KeyObject, X509Certificate } from "node:crypto";
 import type { Random } from "@flotilla/base";
-import { bits, boolean, context, type DerNode, decode, integer, octets, oid, sequence, time } from "./der.ts";
-import { generateKey, loadPrivateKey, pem, pemBody, privateKeyPem, publicKeyDer, signatureOid, signDer } from "./keys.ts";
-import { encodeAltNames, encodeName, extension, type OtherAltNames, type Subject } from "./name.ts";
+import {
+  AuthorityKeyIdentifier,
+  BasicConstraints,
+  Certificate,
+  ExtendedKeyUsage,
+  type Extension,
+  Extensions,
+  id_ce_authorityKeyIdentifier,
+  id_ce_basicConstraints,
+  id_ce_extKeyUsage,
+  id_ce_keyUsage,
+  id_ce_subjectAltName,
+  id_ce_subjectKeyIdentifier,
+  id_kp_clientAuth,
+  id_kp_serverAuth,
+  KeyIdentifier,
+  KeyUsage as KeyUsageBits,
+  KeyUsageFlags,
+  type Name,
+  TBSCertificate,
+  Validity,
+  Version,
+} from "@peculiar/asn1-x509";
+import { extension, fromDer, publicKeyInfo, signatureAlgorithm, signDer, toArrayBuffer, toDer } from "./asn1.ts";
+import { generateKey, loadPrivateKey, pem, privateKeyPem, publicKeyDer } from "./keys.ts";
+import { type AltNames, encodeAltNames, encodeName, type Subject } from "./name.ts";
 
 /** A certificate with its private key, both PEM. */
 export interface KeyPair {
@@ -13,11 +36,11 @@ export interface KeyPair {
 export type Usage = "server" | "client";
 export type KeyUsage = "digital signature" | "key encipherment";
 
-export interface IssueOptions extends OtherAltNames {
+export interface IssueOptions extends Partial<AltNames> {
   subject: Subject;
   /** The name in the request that the certificate answers, from which further parts of the subject are taken. */
-  requestedName?: DerNode;
-  /** DNS names and IP addresses that the certificate is valid for. */
+  requestedName?: Name;
+  /** DNS names and IP addresses that the certificate is valid for. They are told apart by their syntax. */
   altNames?: readonly string[];
   usages: readonly Usage[];
   /** What the key may do. By default it may do both. An empty list sets no restriction. */
@@ -37,16 +60,12 @@ const LEAF_VALIDITY_MS = 365 * DAY_MS;
 /** Certificates are valid from this long ago, because another machine's clock may be slow. */
 const BACKDATE_MS = 5 * 60_000;
 
-const EXTENDED_USAGE: Record<Usage, string> = { server: "1.3.6.1.5.5.7.3.1", client: "1.3.6.1.5.5.7.3.2" };
-const KEY_USAGE_BIT: Record<KeyUsage, number> = { "digital signature": 0b10000000, "key encipherment": 0b00100000 };
-const OID = {
-  subjectKeyId: "2.5.29.14",
-  keyUsage: "2.5.29.15",
-  altNames: "2.5.29.17",
-  basicConstraints: "2.5.29.19",
-  authorityKeyId: "2.5.29.35",
-  extendedKeyUsage: "2.5.29.37",
+const EXTENDED_USAGE: Record<Usage, string> = { server: id_kp_serverAuth, client: id_kp_clientAuth };
+const KEY_USAGE_FLAG: Record<KeyUsage, KeyUsageFlags> = {
+  "digital signature": KeyUsageFlags.digitalSignature,
+  "key encipherment": KeyUsageFlags.keyEncipherment,
 };
+const CA_KEY_USAGE = KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment | KeyUsageFlags.keyCertSign;
 
 /** A self-signed certificate authority, valid for ten years as kubeadm's. */
 export function createAuthority(commonName: string, env: IssueEnv): KeyPair {
@@ -61,10 +80,9 @@ export function createAuthority(commonName: string, env: IssueEnv): KeyPair {
     validity_ms: CA_VALIDITY_MS,
     env,
     extensions: [
-      // digitalSignature, keyEncipherment, keyCertSign
-      extension(OID.keyUsage, bits(Buffer.from([0b10100100]), 2), true),
-      extension(OID.basicConstraints, sequence(boolean(true)), true),
-      extension(OID.subjectKeyId, octets(keyId(spki))),
+      extension(id_ce_keyUsage, new KeyUsageBits(CA_KEY_USAGE), true),
+      extension(id_ce_basicConstraints, new BasicConstraints({ cA: true }), true),
+      extension(id_ce_subjectKeyIdentifier, keyId(spki)),
     ],
   });
   return { cert, key: privateKeyPem(key) };
@@ -79,11 +97,11 @@ export function issue(authority: KeyPair, options: IssueOptions, env: IssueEnv):
 /** Creates a certificate for a given public key. @param spki the key as Subject Public Key Info in DER */
 export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
   const ca = new X509Certificate(authority.cert);
-  const caSpki = ca.publicKey.export({ type: "spki", format: "der" }) as Buffer;
+  const caSpki = publicKeyDer(ca.publicKey);
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
   return signCertificate({
-    issuer: subjectDer(authority.cert),
+    issuer: fromDer(ca.raw, Certificate).tbsCertificate.subject,
     subject,
     spki,
     signingKey: loadPrivateKey(authority.key),
@@ -91,58 +109,48 @@ export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOpti
     env,
     extensions: [
       ...keyUsageExtensions(options.keyUsages ?? ["digital signature", "key encipherment"]),
-      extension(OID.extendedKeyUsage, sequence(...options.usages.map((usage) => oid(EXTENDED_USAGE[usage])))),
-      extension(OID.basicConstraints, sequence(), true),
-      extension(OID.authorityKeyId, sequence(context(0, keyId(caSpki), false))),
+      extension(id_ce_extKeyUsage, new ExtendedKeyUsage(options.usages.map((usage) => EXTENDED_USAGE[usage]))),
+      extension(id_ce_basicConstraints, new BasicConstraints(), true),
+      extension(id_ce_authorityKeyIdentifier, new AuthorityKeyIdentifier({ keyIdentifier: keyId(caSpki) })),
       // If the subject is empty, this extension must be critical (RFC 5280, section 4.2.1.6).
-      ...(altNames ? [extension(OID.altNames, altNames, subject.equals(sequence()))] : []),
+      ...(altNames ? [extension(id_ce_subjectAltName, altNames, subject.length === 0)] : []),
     ],
   });
 }
 
 /** The extension must have at least one bit set, so it is left out if there is none (RFC 5280, section 4.2.1.3). */
-function keyUsageExtensions(usages: readonly KeyUsage[]): Uint8Array[] {
-  if (usages.length === 0) return [];
-  const byte = usages.reduce((all, usage) => all | KEY_USAGE_BIT[usage], 0);
-  // DER counts the zeros after the last set bit as unused.
-  return [extension(OID.keyUsage, bits(Buffer.from([byte]), 31 - Math.clz32(byte & -byte)), true)];
+function keyUsageExtensions(usages: readonly KeyUsage[]): Extension[] {
+  const flags = usages.reduce((all, usage) => all | KEY_USAGE_FLAG[usage], 0);
+  return flags === 0 ? [] : [extension(id_ce_keyUsage, new KeyUsageBits(flags), true)];
 }
 
-interface Unsigned {
-  issuer: Uint8Array;
-  subject: Uint8Array;
+interface Template {
+  issuer: Name;
+  subject: Name;
   spki: Uint8Array;
   signingKey: KeyObject;
   validity_ms: number;
   env: IssueEnv;
-  extensions: Uint8Array[];
+  extensions: Extension[];
 }
 
 /** Encodes and signs a certificate of version 3 (RFC 5280, section 4.1). */
-function signCertificate(unsigned: Unsigned): string {
-  const { env } = unsigned;
-  const algorithm = sequence(oid(signatureOid(unsigned.signingKey)));
+function signCertificate({ issuer, subject, spki, signingKey, validity_ms, env, extensions }: Template): string {
   const serial = Buffer.from(env.random.bytes(16));
-  serial[0] = (serial[0]! & 0x7f) | 0x40;
-  const body = sequence(
-    context(0, integer(Buffer.from([2]))),
-    integer(serial),
-    algorithm,
-    unsigned.issuer,
-    sequence(time(env.now_ms - BACKDATE_MS), time(env.now_ms + unsigned.validity_ms)),
-    unsigned.subject,
-    unsigned.spki,
-    context(3, sequence(...unsigned.extensions)),
-  );
-  return pem("CERTIFICATE", sequence(body, algorithm, bits(signDer(unsigned.signingKey, body))));
+  // The serial number must be positive and have no leading zero.
+  serial[0] = (serial.readUInt8(0) & 0x7f) | 0x40;
+  const tbsCertificate = new TBSCertificate({
+    version: Version.v3,
+    serialNumber: toArrayBuffer(serial),
+    signature: signatureAlgorithm(signingKey),
+    issuer,
+    validity: new Validity({ notBefore: new Date(env.now_ms - BACKDATE_MS), notAfter: new Date(env.now_ms + validity_ms) }),
+    subject,
+    subjectPublicKeyInfo: publicKeyInfo(spki),
+    extensions: new Extensions(extensions),
+  });
+  const signatureValue = signDer(signingKey, tbsCertificate);
+  return pem("CERTIFICATE", toDer(new Certificate({ tbsCertificate, signatureAlgorithm: tbsCertificate.signature, signatureValue })));
 }
 
-function keyId(spki: Uint8Array): Buffer {
-  return createHash("sha1").update(spki).digest();
-}
-
-/** Returns the bytes of a certificate's subject. The issuer field of certificates signed by it must have exactly the same bytes. */
-function subjectDer(certPem: string): Buffer {
-  const body = decode(pemBody(certPem, "CERTIFICATE")).children[0]!;
-  return body.children[5]!.raw;
-}
+const keyId = (spki: Uint8Array): KeyIdentifier => new KeyIdentifier(createHash("sha1").update(spki).digest());

@@ -1,12 +1,17 @@
-import { createPublicKey, type KeyObject, verify } from "node:crypto";
+import { constants, createPublicKey, verify } from "node:crypto";
+import { Attributes, CertificationRequest, CertificationRequestInfo } from "@peculiar/asn1-csr";
+import { RsaSaPssParams } from "@peculiar/asn1-rsa";
+import { Attribute, Extensions, id_ce_subjectAltName, type Name, SubjectAlternativeName } from "@peculiar/asn1-x509";
+import { extension, fromDer, publicKeyInfo, signatureAlgorithm, signDer, toArrayBuffer, toDer } from "./asn1.ts";
 import { certify, type IssueEnv, type IssueOptions, type KeyPair } from "./certificate.ts";
-import { bits, context, DerError, type DerNode, decode, decodeOid, integer, oid, sequence, set } from "./der.ts";
-import { generateKey, pem, pemBody, privateKeyPem, publicKeyDer, signatureOid, signDer } from "./keys.ts";
-import { decodeAltNames, decodeName, encodeAltNames, encodeName, extension, type OtherAltNames, type Subject } from "./name.ts";
+import { generateKey, pem, pemBody, privateKeyPem, publicKeyDer } from "./keys.ts";
+import { type AltNames, decodeAltNames, decodeName, encodeAltNames, encodeName, type Subject } from "./name.ts";
 
 const LABEL = "CERTIFICATE REQUEST";
+/** The usual request has less than 1 KiB. */
+const REQUEST_BYTES_MAX = 32 << 10;
 const OID_EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
-const OID_ALT_NAMES = "2.5.29.17";
+const OID_RSA_PSS = "1.2.840.113549.1.1.10";
 /** The hash function of each signature algorithm (RFC 4055, RFC 5758 and RFC 8410). Ed25519 has its own. */
 const HASHES = new Map([
   ["1.2.840.113549.1.1.11", "sha256"], // RSA
@@ -17,57 +22,67 @@ const HASHES = new Map([
   ["1.2.840.10045.4.3.4", "sha512"],
   ["1.3.101.112", null], // Ed25519
 ]);
+/** RSA-PSS names its hash function in the algorithm's parameters. */
+const PSS_HASHES = new Map([
+  ["2.16.840.1.101.3.4.2.1", "sha256"],
+  ["2.16.840.1.101.3.4.2.2", "sha384"],
+  ["2.16.840.1.101.3.4.2.3", "sha512"],
+]);
 
-export interface ParsedCsr {
+export interface ParsedCsr extends AltNames {
   subject: Required<Subject>;
-  /** DNS names and IP addresses that the certificate is to be valid for. */
-  altNames: string[];
-  emails: string[];
-  uris: string[];
   /** The whole subject, as the request has it. */
-  requestedName: DerNode;
+  requestedName: Name;
   /** The public key as Subject Public Key Info in DER. */
   spki: Buffer;
 }
 
-/** Creates a key and a certificate request for it (PKCS #10, RFC 2986). */
-export function createCsr(subject: Subject, altNames: readonly string[] = [], others: OtherAltNames = {}): { csr: string; key: string } {
+/**
+ * Creates a key and a certificate request for it (PKCS #10, RFC 2986).
+ * @param hosts DNS names and IP addresses, which are told apart by their syntax
+ */
+export function createCsr(subject: Subject, hosts: readonly string[] = [], typed: Partial<AltNames> = {}): { csr: string; key: string } {
   const key = generateKey();
-  return { csr: csrFor(key, subject, encodeAltNames(altNames, others)), key: privateKeyPem(key) };
+  const altNames = encodeAltNames(hosts, typed);
+  const extensions = altNames && toArrayBuffer(toDer(new Extensions([extension(id_ce_subjectAltName, altNames)])));
+  const info = new CertificationRequestInfo({
+    subject: encodeName(subject),
+    subjectPKInfo: publicKeyInfo(publicKeyDer(key)),
+    attributes: new Attributes(extensions ? [new Attribute({ type: OID_EXTENSION_REQUEST, values: [extensions] })] : []),
+  });
+  const request = new CertificationRequest({
+    certificationRequestInfo: info,
+    signatureAlgorithm: signatureAlgorithm(key),
+    signature: signDer(key, info),
+  });
+  return { csr: pem(LABEL, toDer(request)), key: privateKeyPem(key) };
 }
 
-function csrFor(key: KeyObject, subject: Subject, altNames: Buffer | undefined): string {
-  const requested = altNames ? [sequence(extension(OID_ALT_NAMES, altNames))] : [];
-  const attributes = requested.length ? sequence(oid(OID_EXTENSION_REQUEST), set(...requested)) : Buffer.alloc(0);
-  const body = sequence(integer(Buffer.from([0])), encodeName(subject), publicKeyDer(key), context(0, attributes));
-  return pem(LABEL, sequence(body, sequence(oid(signatureOid(key))), bits(signDer(key, body))));
-}
-
-/** @throws DerError if the request is malformed or isn't signed by its own key */
+/** @throws Error if the request is malformed, too large, or not signed by its own key */
 export function parseCsr(csrPem: string): ParsedCsr {
-  const root = decode(pemBody(csrPem, LABEL));
-  const [body, algorithm, signature] = root.children;
-  if (!body || !algorithm?.children[0] || !signature || body.children.length < 4) throw new DerError("not a certificate request");
-  const [, name, spki, attributes] = body.children;
-  const publicKey = createPublicKey({ key: spki!.raw, format: "der", type: "spki" });
-  const signedWith = decodeOid(algorithm.children[0].content);
-  const hash = HASHES.get(signedWith);
-  if (hash === undefined) throw new DerError(`the signature algorithm ${signedWith} is not supported`);
-  if (!verify(hash, body.raw, publicKey, signature.content.subarray(1))) throw new DerError("bad signature");
-  const { commonName, organizations = [] } = decodeName(name!);
-  const names = decodeAltNames(requestedAltNames(attributes!));
-  return { subject: { commonName, organizations }, ...names, requestedName: name!, spki: Buffer.from(spki!.raw) };
+  const der = pemBody(csrPem, LABEL);
+  if (der.length > REQUEST_BYTES_MAX) throw new Error(`the certificate request is larger than ${REQUEST_BYTES_MAX} bytes`);
+  const request = fromDer(der, CertificationRequest);
+  const { subject, subjectPKInfo, attributes } = request.certificationRequestInfo;
+  const spki = toDer(subjectPKInfo);
+  checkSignature(request, spki);
+  return { subject: decodeName(subject), ...requestedAltNames(attributes), requestedName: subject, spki };
 }
 
-function requestedAltNames(attributes: DerNode): DerNode | undefined {
-  for (const attribute of attributes.children) {
-    const [type, values] = attribute.children;
-    if (!type || decodeOid(type.content) !== OID_EXTENSION_REQUEST) continue;
-    for (const ext of values?.children[0]?.children ?? []) {
-      if (decodeOid(ext.children[0]!.content) === OID_ALT_NAMES) return decode(ext.children.at(-1)!.content);
-    }
-  }
-  return undefined;
+function checkSignature({ certificationRequestInfoRaw: signed, signatureAlgorithm, signature }: CertificationRequest, spki: Buffer): void {
+  const { algorithm, parameters } = signatureAlgorithm;
+  const pss = algorithm === OID_RSA_PSS && parameters ? fromDer(parameters, RsaSaPssParams) : undefined;
+  const hash = pss ? PSS_HASHES.get(pss.hashAlgorithm.algorithm) : HASHES.get(algorithm);
+  if (hash === undefined) throw new Error(`the signature algorithm ${algorithm} is not supported`);
+  const key = createPublicKey({ key: spki, format: "der", type: "spki" });
+  const options = pss ? { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pss.saltLength } : key;
+  if (!signed || !verify(hash, Buffer.from(signed), options, Buffer.from(signature))) throw new Error("bad signature");
+}
+
+function requestedAltNames(attributes: Attributes): AltNames {
+  const [requested] = attributes.find(({ type }) => type === OID_EXTENSION_REQUEST)?.values ?? [];
+  const altNames = requested && fromDer(requested, Extensions).find(({ extnID }) => extnID === id_ce_subjectAltName);
+  return decodeAltNames(altNames ? fromDer(altNames.extnValue.buffer, SubjectAlternativeName) : []);
 }
 
 /** Issues the certificate that a request asks for. The caller must have decided that the requester may have it. */

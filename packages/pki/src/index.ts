@@ -5,4 +5,4 @@ export * from "./csr.ts";
 export { keyPairProblem } from "./key-pair.ts";
 export { caCertHash, createServiceAccountKey, pem } from "./keys.ts";
 export * from "./kubeconfig.ts";
-export type { Subject } from "./name.ts";
+export type { AltNames, Subject } from "./name.ts";

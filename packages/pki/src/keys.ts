@@ -1,4 +1,4 @@
-import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign, X509Certificate } from "node:crypto";
+import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, X509Certificate } from "node:crypto";
 
 /** Creates a private key of type ECDSA P-256. That takes 0.1 ms, an RSA key of 2048 bits 100 ms, and TLS handshakes are cheaper too. */
 export function generateKey(): KeyObject {
@@ -17,15 +17,6 @@ export function publicKeyDer(key: KeyObject): Buffer {
 export function createServiceAccountKey(): { privatePem: string; publicPem: string } {
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   return { privatePem: privateKeyPem(privateKey), publicPem: publicKey.export({ type: "spki", format: "pem" }) as string };
-}
-
-/** The object identifier of the signature algorithm for a key: ECDSA with SHA-256, or RSA with SHA-256. */
-export function signatureOid(key: KeyObject): string {
-  return key.asymmetricKeyType === "rsa" ? "1.2.840.113549.1.1.11" : "1.2.840.10045.4.3.2";
-}
-
-export function signDer(key: KeyObject, data: Uint8Array): Buffer {
-  return sign("sha256", data, key);
 }
 
 export function loadPrivateKey(pem: string): KeyObject {

@@ -1,5 +1,5 @@
-import { createPrivateKey, X509Certificate } from "node:crypto";
-import { parseCsr } from "@flotilla/pki";
+import { X509Certificate } from "node:crypto";
+import { keyPairProblem, parseCsr } from "@flotilla/pki";
 import type { Component, MainPorts } from "@flotilla/process";
 import type { Config } from "./config.ts";
 import { type CorePorts, createCore } from "./core.ts";
@@ -20,7 +20,7 @@ export async function createApiServer(ports: MainPorts & Pick<CorePorts, "onEtcd
   const cryptography = {
     parseRequest: parseCsr,
     parseCertificate: (pem: string) => new X509Certificate(pem),
-    isKeyOf: (certificate: string, key: string) => new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)),
+    keyPairProblem,
   };
   const core = createCore({ ...ports, certificates, cryptography }, config);
   const { handle } = core;

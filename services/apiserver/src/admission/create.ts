@@ -15,6 +15,7 @@ export interface AdmissionParts {
   definitions: Definitions;
   authorizer: Authorizer;
   metrics: Registry;
+  cryptography: AdmissionPorts["cryptography"];
 }
 
 /** The settings of admission that come from flags. */

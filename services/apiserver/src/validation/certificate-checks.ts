@@ -1,13 +1,14 @@
 /** Checks for CertificateSigningRequests that need cryptography. The kind's own validation only looks at the PEM blocks. */
 import type { CertificateSigningRequest, FieldErrors, ResourceDefinition, UpdateStrategy } from "@flotilla/api";
 
-/** Each function takes PEM blocks, and throws if their content is malformed. */
+/** These functions need node:crypto, so the API server in a browser runs without them. */
 export interface Cryptography {
-  /** Also throws if the request isn't signed by its own key. */
-  parseRequest(pem: string): unknown;
+  /** @throws Error if the request is malformed or isn't signed by its own key */
+  parseRequest(pem: string): { subject: { commonName: string } };
+  /** @throws Error if the certificate is malformed */
   parseCertificate(pem: string): unknown;
-  /** Whether a private key belongs to the first certificate. */
-  isKeyOf(certificate: string, key: string): boolean;
+  /** Returns why a certificate and a private key, both in DER, can't be used together. */
+  keyPairProblem(certificate: Uint8Array, key: Uint8Array): string | undefined;
 }
 
 const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;

@@ -1,6 +1,5 @@
 /** Warns about a TLS Secret whose certificate and key can't be used together. Upstream passes on the words of Go's TLS library. */
 import { pemBlocksOf, type ResourceDefinition, type Secret } from "@flotilla/api";
-import { keyPairProblem, pem } from "@flotilla/pki";
 import type { Cryptography } from "./certificate-checks.ts";
 
 type Block = ReturnType<typeof pemBlocksOf>[number];
@@ -19,7 +18,6 @@ export function withKeyPairWarning(definition: ResourceDefinition, cryptography:
 const isCertificate = ({ label }: Block): boolean => label === "CERTIFICATE";
 const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label);
 const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
-const pemOf = (block: Block): string => pem(block.label!, derOf(block));
 
 function problemOf({ data = {} }: Secret, cryptography: Cryptography | undefined): string | undefined {
   const certificates = pemBlocksOf(data["tls.crt"] ?? "");
@@ -28,17 +26,7 @@ function problemOf({ data = {} }: Secret, cryptography: Cryptography | undefined
   const keys = pemBlocksOf(data["tls.key"] ?? "");
   const key = keys.find(isKey);
   if (!key) return missingKey(keys);
-  return keyPairProblem(derOf(certificate), derOf(key)) ?? (cryptography && mismatch(cryptography, certificate, key));
-}
-
-/** Finds a wrong key that doesn't contain its public part, such as an Ed25519 key. That part has to be computed. */
-function mismatch(cryptography: Cryptography, certificate: Block, key: Block): string | undefined {
-  try {
-    return cryptography.isKeyOf(pemOf(certificate), pemOf(key)) ? undefined : "tls: private key does not match public key";
-  } catch {
-    // Go may be able to read what this library can't.
-    return undefined;
-  }
+  return cryptography?.keyPairProblem(derOf(certificate), derOf(key));
 }
 
 function missingCertificate(blocks: readonly Block[]): string {

@@ -1,5 +1,4 @@
 /** What each of Kubernetes' signers accepts, as in the documentation "Certificate Signing Requests". The messages are upstream's. */
-import { parseIp } from "@flotilla/base";
 import type { ParsedCsr } from "@flotilla/pki";
 
 export const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
@@ -11,16 +10,14 @@ type Rule = (csr: ParsedCsr, usages: readonly string[]) => string | undefined;
 
 /** Returns why a signer can't sign a request, or undefined if it can. */
 export const SIGNER_RULES: Readonly<Record<string, Rule>> = {
-  [CLIENT_SIGNER]: ({ subject, altNames, emails, uris }, usages) => {
+  [CLIENT_SIGNER]: ({ subject, dnsNames, ipAddresses, emails, uris }, usages) => {
     if (!isNodes(subject)) return NOT_NODES;
-    const hosts = altNames.filter((name) => !parseIp(name));
-    const addresses = altNames.filter((name) => parseIp(name));
-    const unwanted = altNameProblem({ DNS: hosts, Email: emails, IP: addresses, URI: uris });
+    const unwanted = altNameProblem({ DNS: dnsNames, Email: emails, IP: ipAddresses, URI: uris });
     return unwanted ?? nameProblem(subject) ?? usageProblem(usages, "client auth");
   },
-  [SERVING_SIGNER]: ({ subject, altNames, emails, uris }, usages) => {
+  [SERVING_SIGNER]: ({ subject, dnsNames, ipAddresses, emails, uris }, usages) => {
     if (!isNodes(subject)) return NOT_NODES;
-    if (altNames.length === 0) return "DNS or IP subjectAltName is required";
+    if (dnsNames.length + ipAddresses.length === 0) return "DNS or IP subjectAltName is required";
     return altNameProblem({ Email: emails, URI: uris }) ?? usageProblem(usages, "server auth") ?? nameProblem(subject);
   },
   "kubernetes.io/kube-apiserver-client": (_csr, usages) => {

@@ -6,9 +6,6 @@ import {
   type PersistentVolumeClaim,
   type ResourceSlice,
 } from "@flotilla/api";
-import { parseCsr } from "@flotilla/pki";
-import type { Authorizer } from "../../../authz/authorizer.ts";
-import type { CacheReader } from "../../../storage/cached.ts";
 import { type AdmissionAttributes, type AdmissionPlugin, refusalOf } from "../../plugin.ts";
 import { labelsBeyond } from "./labels.ts";
 import { checkPod } from "./pods.ts";
@@ -21,7 +18,11 @@ const NODE_USER = "system:node:";
  * Lets a kubelet write only its own node and the pods on it. The Node authorizer can't check that, as it doesn't see the objects.
  * The plug-in changes nothing, but runs with those that do. So it sees what the kubelet has sent, before validation drops or refuses it.
  */
-export function nodeRestriction({ store, authorizer }: { store: CacheReader; authorizer: Pick<Authorizer, "authorize"> }): AdmissionPlugin {
+export function nodeRestriction({
+  store,
+  authorizer,
+  cryptography,
+}: Pick<NodeWrite, "store" | "authorizer" | "cryptography">): AdmissionPlugin {
   const restrict = (attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined) => {
     const { user, definition } = attributes;
     if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return;
@@ -30,7 +31,16 @@ export function nodeRestriction({ store, authorizer }: { store: CacheReader; aut
       throw refusalOf(attributes, object, why);
     };
     if (node === "") refuse(`could not determine node from user ${JSON.stringify(user.name)}`);
-    return CHECKS[`${definition.group}/${definition.resource}`]?.({ attributes, object, old, node, store, authorizer, refuse });
+    return CHECKS[`${definition.group}/${definition.resource}`]?.({
+      attributes,
+      object,
+      old,
+      node,
+      store,
+      authorizer,
+      cryptography,
+      refuse,
+    });
   };
   return {
     name: "NodeRestriction",
@@ -108,17 +118,19 @@ function checkSlice({ attributes, object, old, node, refuse }: NodeWrite): void 
 const KUBELET_SIGNERS = ["kubernetes.io/kubelet-serving", "kubernetes.io/kube-apiserver-client-kubelet"];
 
 /** A kubelet may not request certificates with which it would be another node. */
-function checkCertificateRequest({ attributes, object, node, refuse }: NodeWrite): void {
+function checkCertificateRequest(write: NodeWrite): void {
+  const { attributes, object, node, refuse } = write;
   const { signerName, request } = (object as CertificateSigningRequest | undefined)?.spec ?? {};
   if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName)) return;
   const pem = Buffer.from(request ?? "", "base64").toString();
-  if (commonNameOf(pem, refuse) !== NODE_USER + node) refuse(`can only create a node CSR with CN=${NODE_USER}${node}`);
+  if (commonNameOf(pem, write) !== NODE_USER + node) refuse(`can only create a node CSR with CN=${NODE_USER}${node}`);
 }
 
-function commonNameOf(pem: string, refuse: NodeWrite["refuse"]): string | undefined {
+function commonNameOf(pem: string, { cryptography, refuse }: NodeWrite): string {
+  if (!cryptography) return refuse("unable to parse csr: this API server has no cryptography");
   if (!pem.includes("-----BEGIN CERTIFICATE REQUEST-----")) refuse("unable to parse csr: PEM block type must be CERTIFICATE REQUEST");
   try {
-    return parseCsr(pem).subject.commonName;
+    return cryptography.parseRequest(pem).subject.commonName;
   } catch (error) {
     return refuse(`unable to parse csr: ${(error as Error).message}`);
   }
