@@ -60,11 +60,11 @@ test("an IPv6 address may end in dotted decimal", () => {
 test("hostile requests are refused before they cost much", () => {
   const parse = (der: Uint8Array) => () => parseCsr(pem("CERTIFICATE REQUEST", der));
   const hosts = (count: number) => Array.from({ length: count }, (_, i) => `h${i}`);
-  assert.throws(parse(Buffer.alloc(1 << 20, 0x30)), /larger than 32768 bytes/);
+  assert.throws(parse(Buffer.alloc(1 << 20, 0x30)), /larger than 16384 bytes/);
   assert.throws(parse(Buffer.from("3080".repeat(5000), "hex")), /nesting depth/);
-  assert.throws(parse(Buffer.from(`30824e20${"0500".repeat(10_000)}`, "hex")), /node count/);
+  assert.throws(parse(Buffer.from(`30822710${"0500".repeat(5000)}`, "hex")), /node count/);
   assert.throws(parse(Buffer.from("30000000", "hex")), /trailing data/);
-  assert.throws(() => parseCsr(createCsr({ commonName: "x" }, hosts(1300)).csr), /node count/);
+  assert.throws(() => parseCsr(createCsr({ commonName: "x" }, hosts(600)).csr), /node count/);
   assert.throws(() => parseCsr(createCsr({ commonName: "x" }, ["ñ"]).csr), /dNSName is malformed/);
 });
 

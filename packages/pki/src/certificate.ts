@@ -29,8 +29,8 @@ import { type AltNames, encodeAltNames, encodeName, type Subject } from "./name.
 
 /** A certificate with its private key, both PEM. */
 export interface KeyPair {
-  cert: string;
-  key: string;
+  readonly cert: string;
+  readonly key: string;
 }
 
 export type Usage = "server" | "client";
@@ -96,26 +96,49 @@ export function issue(authority: KeyPair, options: IssueOptions, env: IssueEnv):
 
 /** Creates a certificate for a given public key. @param spki the key as Subject Public Key Info in DER */
 export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
-  const ca = new X509Certificate(authority.cert);
-  const caSpki = publicKeyDer(ca.publicKey);
+  const ca = parseAuthority(authority);
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
   return signCertificate({
-    issuer: fromDer(ca.raw, Certificate).tbsCertificate.subject,
+    issuer: ca.name,
     subject,
     spki,
-    signingKey: loadPrivateKey(authority.key),
-    validity_ms: Math.min(options.validity_ms ?? LEAF_VALIDITY_MS, new Date(ca.validTo).getTime() - env.now_ms),
+    signingKey: ca.key,
+    validity_ms: Math.min(options.validity_ms ?? LEAF_VALIDITY_MS, ca.notAfter_ms - env.now_ms),
     env,
     extensions: [
       ...keyUsageExtensions(options.keyUsages ?? ["digital signature", "key encipherment"]),
       extension(id_ce_extKeyUsage, new ExtendedKeyUsage(options.usages.map((usage) => EXTENDED_USAGE[usage]))),
       extension(id_ce_basicConstraints, new BasicConstraints(), true),
-      extension(id_ce_authorityKeyIdentifier, new AuthorityKeyIdentifier({ keyIdentifier: keyId(caSpki) })),
+      extension(id_ce_authorityKeyIdentifier, new AuthorityKeyIdentifier({ keyIdentifier: ca.keyId })),
       // If the subject is empty, this extension must be critical (RFC 5280, section 4.2.1.6).
       ...(altNames ? [extension(id_ce_subjectAltName, altNames, subject.length === 0)] : []),
     ],
   });
+}
+
+interface ParsedAuthority {
+  name: Name;
+  key: KeyObject;
+  keyId: KeyIdentifier;
+  notAfter_ms: number;
+}
+
+/** Parsing a CA costs as much as issuing a certificate, and a new cluster needs dozens of certificates from the same CA. */
+const parsedAuthorities = new WeakMap<KeyPair, ParsedAuthority>();
+
+function parseAuthority(authority: KeyPair): ParsedAuthority {
+  const cached = parsedAuthorities.get(authority);
+  if (cached) return cached;
+  const { raw, publicKey, validTo } = new X509Certificate(authority.cert);
+  const parsed = {
+    name: fromDer(raw, Certificate).tbsCertificate.subject,
+    key: loadPrivateKey(authority.key),
+    keyId: keyId(publicKeyDer(publicKey)),
+    notAfter_ms: new Date(validTo).getTime(),
+  };
+  parsedAuthorities.set(authority, parsed);
+  return parsed;
 }
 
 /** The extension must have at least one bit set, so it is left out if there is none (RFC 5280, section 4.2.1.3). */

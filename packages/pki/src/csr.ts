@@ -9,7 +9,7 @@ import { type AltNames, decodeAltNames, decodeName, encodeAltNames, encodeName, 
 
 const LABEL = "CERTIFICATE REQUEST";
 /** The usual request has less than 1 KiB. */
-const REQUEST_BYTES_MAX = 32 << 10;
+const REQUEST_BYTES_MAX = 16 << 10;
 const OID_EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 const OID_RSA_PSS = "1.2.840.113549.1.1.10";
 /** The hash function of each signature algorithm (RFC 4055, RFC 5758 and RFC 8410). Ed25519 has its own. */

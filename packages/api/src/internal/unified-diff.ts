@@ -1,6 +1,7 @@
 /**
  * Compares texts line by line, and words the differences as `diff -u` does. Upstream's messages about immutable fields contain such
  * differences. So this follows the same algorithm (Ratcliff and Obershelp, as in Python's difflib), which isn't the shortest possible.
+ * The `diff` package uses Myers' algorithm, whose hunks differ from upstream's as soon as an item is added to a list.
  */
 
 /** Equal lines: `size` lines from a[at] and b[to] on. */
