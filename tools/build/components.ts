@@ -162,7 +162,7 @@ const KUBECTL_NOTICE: Notice = {
 /** Builds these components into dist/. An empty list builds all of them, and their license notices. */
 export async function buildDist(names: string[]): Promise<void> {
   const start = new Date();
-  const isSelected = (name: string) => names.length === 0 || names.includes(name);
+  const isSelected = (name: string) => names.length === 0 || names.includes(name) || (name === "bcrypt-worker" && names.includes("etcd"));
   const bundler = new Bundler();
   await buildPrograms(bundler, Object.fromEntries(Object.entries(PROGRAMS).filter(([name]) => isSelected(name))));
   if (isSelected("dashboard")) await buildDashboard(bundler);

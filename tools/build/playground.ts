@@ -59,6 +59,9 @@ const nodeShims: Plugin = {
     );
     build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({ contents: browserModule(path), loader: "js", resolveDir: ROOT }));
     build.onResolve({ filter: /^ws$/ }, () => ({ path: join(ROOT, SHIMS.ws) }));
+    build.onResolve({ filter: /^\.\/csr\.ts$/ }, ({ importer }) =>
+      importer.includes("/packages/pki/") ? { path: join(ROOT, "learn/playground/src/node/csr.ts") } : undefined,
+    );
     // These files of prom-client are for process metrics.
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({ path, namespace: "empty" }));
     build.onLoad({ filter: /.*/, namespace: "empty" }, () => ({ contents: "module.exports = {};", loader: "js" }));
