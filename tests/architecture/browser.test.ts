@@ -7,7 +7,7 @@ import { leftOfNode } from "@flotilla/testing/programs.ts";
  * certificates of real machines. The list may only become shorter: hand such things in, or put them into files of their own.
  */
 const ONLY_ON_MACHINES = {
-  crypto: "X509Certificate constants createCipheriv createDecipheriv createPrivateKey createPublicKey scrypt sign verify",
+  crypto: "X509Certificate createCipheriv createDecipheriv createPrivateKey createPublicKey sign",
   fs: "close createReadStream createWriteStream existsSync fstatSync ftruncate mkdirSync openSync readFileSync readdirSync write",
   "fs/promises": "readdir rename rm",
   http: "request",

@@ -80,7 +80,7 @@ export function createCore(ports: CorePorts, config: Config): Core {
   registerStorageMetrics(metrics, store);
 
   // How objects are read and written.
-  const admission = buildAdmission(ports, config, { store, definitions, authorizer, metrics, cryptography: ports.cryptography });
+  const admission = buildAdmission(ports, config, { store, definitions, authorizer, metrics });
   const network = createServiceNetwork(ports, config, store);
   const hooks = new Map([
     ["services", serviceHook(network)],

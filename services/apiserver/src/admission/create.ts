@@ -15,7 +15,6 @@ export interface AdmissionParts {
   definitions: Definitions;
   authorizer: Authorizer;
   metrics: Registry;
-  cryptography: AdmissionPorts["cryptography"];
 }
 
 /** The settings of admission that come from flags. */

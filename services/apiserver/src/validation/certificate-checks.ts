@@ -4,7 +4,7 @@ import type { CertificateSigningRequest, FieldErrors, ResourceDefinition, Update
 /** These functions need node:crypto, so the API server in a browser runs without them. */
 export interface Cryptography {
   /** @throws Error if the request is malformed or isn't signed by its own key */
-  parseRequest(pem: string): { subject: { commonName: string } };
+  parseRequest(pem: string): unknown;
   /** @throws Error if the certificate is malformed */
   parseCertificate(pem: string): unknown;
   /** Returns why a certificate and a private key, both in DER, can't be used together. */

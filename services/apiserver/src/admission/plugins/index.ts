@@ -1,5 +1,4 @@
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import type { Cryptography } from "../../validation/certificate-checks.ts";
 import type { AdmissionPlugin } from "../plugin.ts";
 import { podSecurity } from "../pod-security/pod-security.ts";
 import type { PodSecuritySettings } from "../pod-security/settings.ts";
@@ -35,7 +34,6 @@ import { taintNodesByCondition } from "./taint-nodes-by-condition.ts";
 
 export interface AdmissionPorts extends WebhookPorts {
   store: EtcdStore;
-  cryptography: Cryptography | undefined;
   tolerations: { notReady_seconds: number; unreachable_seconds: number };
   /** From the file of --admission-control-config-file. */
   settings: { podSecurity: PodSecuritySettings } | undefined;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createCsr, parseCsr } from "@flotilla/pki";
+import { createCsr } from "@flotilla/pki";
 import type { Authorizer } from "../../../authz/authorizer.ts";
 import { admit, MemoryStore, type What } from "../../testing/rig.ts";
 import { nodeRestriction } from "./node-restriction.ts";
@@ -27,7 +27,7 @@ const authorizer: Pick<Authorizer, "authorize"> = {
       ? { allowed: true, reason: "" }
       : { allowed: false, denied: false, reason: "" },
 };
-const plugin = nodeRestriction({ store, authorizer, cryptography: { parseRequest: parseCsr } });
+const plugin = nodeRestriction({ store, authorizer });
 const user = { name: "system:node:w1", groups: ["system:nodes", "system:authenticated"] };
 
 function check(name: string, what: What, object: object | undefined, old: object | undefined, expected: string | RegExp): void {

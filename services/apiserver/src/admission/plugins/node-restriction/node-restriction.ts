@@ -6,6 +6,9 @@ import {
   type PersistentVolumeClaim,
   type ResourceSlice,
 } from "@flotilla/api";
+import { parseCsr } from "@flotilla/pki";
+import type { Authorizer } from "../../../authz/authorizer.ts";
+import type { CacheReader } from "../../../storage/cached.ts";
 import { type AdmissionAttributes, type AdmissionPlugin, refusalOf } from "../../plugin.ts";
 import { labelsBeyond } from "./labels.ts";
 import { checkPod } from "./pods.ts";
@@ -18,11 +21,7 @@ const NODE_USER = "system:node:";
  * Lets a kubelet write only its own node and the pods on it. The Node authorizer can't check that, as it doesn't see the objects.
  * The plug-in changes nothing, but runs with those that do. So it sees what the kubelet has sent, before validation drops or refuses it.
  */
-export function nodeRestriction({
-  store,
-  authorizer,
-  cryptography,
-}: Pick<NodeWrite, "store" | "authorizer" | "cryptography">): AdmissionPlugin {
+export function nodeRestriction({ store, authorizer }: { store: CacheReader; authorizer: Pick<Authorizer, "authorize"> }): AdmissionPlugin {
   const restrict = (attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined) => {
     const { user, definition } = attributes;
     if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return;
@@ -31,16 +30,7 @@ export function nodeRestriction({
       throw refusalOf(attributes, object, why);
     };
     if (node === "") refuse(`could not determine node from user ${JSON.stringify(user.name)}`);
-    return CHECKS[`${definition.group}/${definition.resource}`]?.({
-      attributes,
-      object,
-      old,
-      node,
-      store,
-      authorizer,
-      cryptography,
-      refuse,
-    });
+    return CHECKS[`${definition.group}/${definition.resource}`]?.({ attributes, object, old, node, store, authorizer, refuse });
   };
   return {
     name: "NodeRestriction",
@@ -118,19 +108,17 @@ function checkSlice({ attributes, object, old, node, refuse }: NodeWrite): void 
 const KUBELET_SIGNERS = ["kubernetes.io/kubelet-serving", "kubernetes.io/kube-apiserver-client-kubelet"];
 
 /** A kubelet may not request certificates with which it would be another node. */
-function checkCertificateRequest(write: NodeWrite): void {
-  const { attributes, object, node, refuse } = write;
+function checkCertificateRequest({ attributes, object, node, refuse }: NodeWrite): void {
   const { signerName, request } = (object as CertificateSigningRequest | undefined)?.spec ?? {};
   if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName)) return;
   const pem = Buffer.from(request ?? "", "base64").toString();
-  if (commonNameOf(pem, write) !== NODE_USER + node) refuse(`can only create a node CSR with CN=${NODE_USER}${node}`);
+  if (commonNameOf(pem, refuse) !== NODE_USER + node) refuse(`can only create a node CSR with CN=${NODE_USER}${node}`);
 }
 
-function commonNameOf(pem: string, { cryptography, refuse }: NodeWrite): string {
-  if (!cryptography) return refuse("unable to parse csr: this API server has no cryptography");
+function commonNameOf(pem: string, refuse: NodeWrite["refuse"]): string | undefined {
   if (!pem.includes("-----BEGIN CERTIFICATE REQUEST-----")) refuse("unable to parse csr: PEM block type must be CERTIFICATE REQUEST");
   try {
-    return cryptography.parseRequest(pem).subject.commonName;
+    return parseCsr(pem).subject.commonName;
   } catch (error) {
     return refuse(`unable to parse csr: ${(error as Error).message}`);
   }

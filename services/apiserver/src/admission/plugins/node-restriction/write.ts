@@ -1,7 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Authorizer } from "../../../authz/authorizer.ts";
 import type { CacheReader } from "../../../storage/cached.ts";
-import type { Cryptography } from "../../../validation/certificate-checks.ts";
 import type { AdmissionAttributes } from "../../plugin.ts";
 
 /** Something that a kubelet wants to write. */
@@ -13,7 +12,6 @@ export interface NodeWrite {
   node: string;
   store: CacheReader;
   authorizer: Pick<Authorizer, "authorize">;
-  cryptography: Pick<Cryptography, "parseRequest"> | undefined;
   /** @throws ApiError Forbidden */
   refuse(why: string): never;
 }
