@@ -20,7 +20,7 @@ const REQUIREMENTS: Record<string, Requirement> = {
       /^services\/(container-runtime|kube-proxy|kubelet)\//,
       /^cluster\/(flotillad|bootstrap|overlay|supervisor)\//,
       /^chaos\/fault-agent\//,
-      /^packages\/cri\//,
+      /^packages\/(cri|linux)\//,
     ],
     packages: { slirp4netns: "slirp4netns" },
   },

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { inNetwork } from "@flotilla/cri/network-cards/namespace.ts";
+import { inNetwork } from "@flotilla/linux/netns/namespace.ts";
 
 export interface HeldRules {
   /** Removes the rules. Resolves when the kernel has done it. */

@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
-import { openTap } from "@flotilla/cri/network-cards/tap.ts";
+import { openTap } from "@flotilla/linux/netns/tap.ts";
 import { hasAddress, type Link, type LinkConfig } from "./link.ts";
 import { digitsOf, OVERHEAD_BYTES, targetOf, unwrap, wrap } from "./vxlan.ts";
 

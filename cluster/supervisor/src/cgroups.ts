@@ -1,8 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, hasErrorCode } from "@flotilla/base";
-import { openCgroups } from "@flotilla/cri/cgroups.ts";
-import { LinuxContainerResources } from "@flotilla/cri/messages.ts";
+import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { endProcess } from "./supervised.ts";
 
@@ -45,7 +44,7 @@ export function weighCgroup(parent: string, processes: number, root = ROOT): voi
 /** Moves a kubelet or a container runtime into the cluster's cgroup, beside the containers. */
 export function joinDaemons(parent: string, pid: number, root?: string): void {
   try {
-    const folders = openCgroups(parent, root).create("daemons", LinuxContainerResources.create({ cpuShares: DAEMONS_SHARES }));
+    const folders = openCgroups(parent, root).create("daemons", { ...NO_LIMITS, cpuShares: DAEMONS_SHARES });
     for (const folder of folders) writeFileSync(join(folder, "cgroup.procs"), String(pid));
   } catch {
     // The process stays where it is. It only gets another share of a busy host's CPU time.

@@ -1,5 +1,4 @@
 export * from "./backend.ts";
-export { type Cgroups, openCgroups, podCgroupName, readUsage } from "./cgroups.ts";
 export { podAttachment } from "./cni/attachment.ts";
 export { builtinPlugins } from "./cni/builtin/index.ts";
 export { isConnected } from "./cni/interfaces.ts";
@@ -15,7 +14,6 @@ export { type CriLine, parseCriLine } from "./log/cri-format.ts";
 export { punchHole } from "./log/hole.ts";
 export { OutputWatch } from "./log/output-watch.ts";
 export { LogPump } from "./log/pump.ts";
-export { CODE_ADDRESS, elfFile } from "./pause/elf.ts";
 export { installPause, pauseBinary } from "./pause/pause.ts";
 export { resolvConf } from "./resolv-conf.ts";
 export { serveCri } from "./server/serve.ts";

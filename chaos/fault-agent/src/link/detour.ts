@@ -1,4 +1,4 @@
-import { openTap, type Receive } from "@flotilla/cri/network-cards/tap.ts";
+import { openTap, type Receive } from "@flotilla/linux/netns/tap.ts";
 import type { NetworkCard } from "@flotilla/rpc/control/agent";
 import { type HeldRules, holdRules } from "../held-rules.ts";
 

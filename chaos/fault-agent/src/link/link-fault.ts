@@ -1,4 +1,4 @@
-import type { Receive } from "@flotilla/cri/network-cards/tap.ts";
+import type { Receive } from "@flotilla/linux/netns/tap.ts";
 import type { LinkTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { DelayQueue } from "./delay-queue.ts";

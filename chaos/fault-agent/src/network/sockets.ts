@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, isIPv6, type Server, Socket } from "node:net";
-import { inNetwork } from "@flotilla/cri/network-cards/namespace.ts";
+import { inNetwork } from "@flotilla/linux/netns/namespace.ts";
 
 /** Opens a connection to an address, such as `connect` of node:net. */
 export type Connect = (to: { host: string; port: number }) => Socket;

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
-import { execute } from "@flotilla/cri/launcher/execute.ts";
-import { buildProgram, type Step, text } from "@flotilla/cri/launcher/program.ts";
+import { execute } from "@flotilla/linux/launcher/execute.ts";
+import { buildProgram, type Step, text } from "@flotilla/linux/launcher/program.ts";
 import type { StressedContainer } from "@flotilla/rpc/control/agent";
 
 const AT_FDCWD = -100;

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Step } from "@flotilla/cri/launcher/program.ts";
+import type { Step } from "@flotilla/linux/launcher/program.ts";
 import type { StressFault } from "@flotilla/rpc/control";
 import type { StressedContainer, StressTask } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";

@@ -1,4 +1,4 @@
-import { CODE_ADDRESS, dataSection } from "./elf.ts";
+import { CODE_ADDRESS, dataSection } from "@flotilla/linux/launcher/elf.ts";
 
 /**
  * One 32-bit instruction, a label, or a branch. A branch is `bits` plus the distance to its label in words, shifted left by

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { elfFile, type Program } from "@flotilla/linux/launcher/elf.ts";
 import { assembleArm64 } from "./arm64.ts";
-import { elfFile, type Program } from "./elf.ts";
 import { assembleX64 } from "./x64.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { CODE_ADDRESS, dataSection } from "./elf.ts";
+import { CODE_ADDRESS, dataSection } from "@flotilla/linux/launcher/elf.ts";
 
 /** The bytes of an instruction, a label, or a jump whose last byte is the distance to its label. */
 type Item = number[] | { label: string } | { jump: number; to: string };

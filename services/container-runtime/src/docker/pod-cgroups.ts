@@ -1,7 +1,8 @@
 import { readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { criErrors, openCgroups, podCgroupName } from "@flotilla/cri";
+import { criErrors } from "@flotilla/cri";
 import type { LinuxContainerResources } from "@flotilla/cri/messages.ts";
+import { openCgroups, podCgroupName } from "@flotilla/linux/cgroups.ts";
 
 const ROOT = "/sys/fs/cgroup";
 

@@ -1,5 +1,6 @@
-import { nanos, readUsage } from "@flotilla/cri";
+import { nanos } from "@flotilla/cri";
 import type { Container, ContainerStats } from "@flotilla/cri/messages.ts";
+import { readUsage } from "@flotilla/linux/cgroups.ts";
 import { statusOf } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 

@@ -10,9 +10,9 @@ import {
   matchesContainer,
   matchesSandbox,
   nanos,
-  openCgroups,
   type PodNetwork,
 } from "@flotilla/cri";
+import { openCgroups } from "@flotilla/linux/cgroups.ts";
 import { namespaceOf } from "@flotilla/process/proc.ts";
 import { type Container, ContainerState, type ContainerStatus, type PodSandbox, type RuntimeCondition } from "@flotilla/rpc/cri";
 import { attachSession } from "./attach.ts";

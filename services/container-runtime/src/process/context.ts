@@ -1,5 +1,6 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { type Cgroups, type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri";
+import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri";
+import type { Cgroups } from "@flotilla/linux/cgroups.ts";
 import type { ProcessImages } from "./image-source.ts";
 import type { Orphans } from "./orphans.ts";
 import type { ContainerRecord, SandboxState, StateFolder } from "./state.ts";

@@ -11,7 +11,7 @@ import { shellQuote } from "@flotilla/base";
  * All of these are the machine's programs, so they run with the machine's environment. Only `start` has that of the container, and gives it
  * to the command.
  *
- * `start` is a program that @flotilla/cri/launcher builds for each container. File descriptor 3 reports to the adapter: either a line
+ * `start` is a program that @flotilla/linux/launcher builds for each container. File descriptor 3 reports to the adapter: either a line
  * "main <stat line>" after the set-up, or an error message. After that line, only `start` writes there if it fails. Descriptor 5
  * keeps the container's stderr until then. With a terminal it isn't used, because stderr is the terminal. `unshare --fork` isn't used,
  * because it ends with 1 if its child is killed by SIGKILL (util-linux 2.38).

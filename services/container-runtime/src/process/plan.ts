@@ -1,8 +1,8 @@
 // What is decided about a container before its first process starts. `start.ts` does it.
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { criErrors, tool, treeOf } from "@flotilla/cri";
-import { execute } from "@flotilla/cri/launcher/execute.ts";
-import type { Step } from "@flotilla/cri/launcher/program.ts";
+import { execute } from "@flotilla/linux/launcher/execute.ts";
+import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
 import { type ContainerConfig, type Device, Mount, MountPropagation, NamespaceMode, SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";

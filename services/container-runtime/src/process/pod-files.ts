@@ -1,6 +1,6 @@
 import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Step } from "@flotilla/cri/launcher/program.ts";
+import type { Step } from "@flotilla/linux/launcher/program.ts";
 import type { planImageVolumes } from "./image-volumes.ts";
 import { type IdRange, mountForPod } from "./user-namespace.ts";
 

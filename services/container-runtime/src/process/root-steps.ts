@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path";
-import type { Step } from "@flotilla/cri/launcher/program.ts";
+import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { HARMLESS, type KernelMount, MS, type RootPlan, type VolumeMount } from "./mount-plan.ts";
 import { openWithoutLinks } from "./without-links.ts";
 

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { getSystemErrorMessage } from "node:util";
 import { sleep } from "@flotilla/base";
 import { criErrors, isMachine, TOOL_ENV, treeOf } from "@flotilla/cri";
-import { buildProgram, type Step } from "@flotilla/cri/launcher/program.ts";
+import { buildProgram, type Step } from "@flotilla/linux/launcher/program.ts";
 import { copyStack } from "@flotilla/oci";
 import { commandLine, hasOtherUsers, inUserNamespace, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { needSandbox, type ProcessContext } from "./context.ts";

@@ -1,4 +1,4 @@
-import { type Step, text } from "@flotilla/cri/launcher/program.ts";
+import { type Step, text } from "@flotilla/linux/launcher/program.ts";
 import { capabilityBits, otherCapabilities } from "./capabilities.ts";
 import { joinUserNamespace } from "./user-namespace.ts";
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { release } from "node:os";
 import { criErrors } from "@flotilla/cri";
-import { execute } from "@flotilla/cri/launcher/execute.ts";
-import type { Step } from "@flotilla/cri/launcher/program.ts";
+import { execute } from "@flotilla/linux/launcher/execute.ts";
+import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { openWithoutLinks } from "./without-links.ts";

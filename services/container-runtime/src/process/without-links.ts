@@ -1,5 +1,5 @@
 import { release } from "node:os";
-import type { Step } from "@flotilla/cri/launcher/program.ts";
+import type { Step } from "@flotilla/linux/launcher/program.ts";
 
 const AT_FDCWD = -100;
 const O_CLOEXEC = 0x80000;

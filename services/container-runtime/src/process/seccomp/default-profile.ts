@@ -1,4 +1,4 @@
-import { systemCalls } from "@flotilla/cri/launcher/system-calls.ts";
+import { systemCalls } from "@flotilla/linux/launcher/system-calls.ts";
 import { ALLOW, type Condition, errno, type FilterPlan, type Rule } from "./filter.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { criErrors } from "@flotilla/cri";
-import { systemCalls } from "@flotilla/cri/launcher/system-calls.ts";
+import { systemCalls } from "@flotilla/linux/launcher/system-calls.ts";
 import { ALLOW, type Comparison, type Condition, errno, type FilterPlan } from "./filter.ts";
 
 /** A profile file, as Docker and containerd read it (the OCI runtime specification's linux.seccomp, and Docker's extensions). */

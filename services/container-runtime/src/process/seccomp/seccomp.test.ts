@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemCalls } from "@flotilla/cri/launcher/system-calls.ts";
+import { systemCalls } from "@flotilla/linux/launcher/system-calls.ts";
 import { defaultProfile } from "./default-profile.ts";
 import { fileProfile } from "./file-profile.ts";
 import { ALLOW, compileFilter, errno, type FilterPlan } from "./filter.ts";

@@ -1,5 +1,5 @@
-import { CODE_ADDRESS, elfFile } from "../pause/elf.ts";
 import { assembleArm64 } from "./arm64.ts";
+import { CODE_ADDRESS, elfFile } from "./elf.ts";
 import { type Machine, systemCalls } from "./system-calls.ts";
 import { assembleX64 } from "./x64.ts";
 

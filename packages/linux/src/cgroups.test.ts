@@ -3,11 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { openCgroups, settings } from "./cgroups.ts";
-import { LinuxContainerResources } from "./messages.ts";
+import { NO_LIMITS, openCgroups, settings } from "./cgroups.ts";
 
 test("limits become values of cgroup files, and a limit of zero isn't set", () => {
-  const r = (part: object) => LinuxContainerResources.create(part);
+  const r = (part: object) => ({ ...NO_LIMITS, ...part });
   for (const [v2, part, files] of [
     [false, {}, []],
     [false, { cpuShares: 1 }, [["cpu.shares", "2"]]],

@@ -1,6 +1,15 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { LinuxContainerResources } from "@flotilla/rpc/cri";
+
+/** A subset of CRI's LinuxContainerResources. 0 means "not set". The period and the quota are in microseconds. */
+export interface CgroupResources {
+  cpuShares: number;
+  cpuPeriod: number;
+  cpuQuota: number;
+  memoryLimitInBytes: number;
+}
+
+export const NO_LIMITS: CgroupResources = { cpuShares: 0, cpuPeriod: 0, cpuQuota: 0, memoryLimitInBytes: 0 };
 
 /**
  * Places where the cgroup file systems may be. `ip netns exec` mounts a new /sys that hides them, but they can still be reached
@@ -18,8 +27,8 @@ export interface Cgroups {
    * if cgroups aren't writable.
    * @param pod the folders of the pod's own cgroups, if it has any
    */
-  create(id: string, resources: LinuxContainerResources | undefined, pod?: readonly string[]): string[];
-  update(folders: string[], resources: LinuxContainerResources): void;
+  create(id: string, resources: CgroupResources | undefined, pod?: readonly string[]): string[];
+  update(folders: string[], resources: CgroupResources): void;
   usage(folders: string[]): { cpu_ns: number; memory_bytes: number } | undefined;
   /** Whether the kernel has killed one of the processes because the memory limit was reached. */
   outOfMemory(folders: string[]): boolean;
@@ -125,7 +134,7 @@ function removeEmpty(folder: string, levels: number): void {
 }
 
 /** Returns which value is written to which cgroup file. CRI uses 0 for "not set". */
-export function settings(v2: boolean, r: LinuxContainerResources): [string, string][] {
+export function settings(v2: boolean, r: CgroupResources): [string, string][] {
   const out: [string, string][] = [];
   const period = r.cpuPeriod || 100_000;
   if (v2) {
@@ -149,7 +158,7 @@ export function settings(v2: boolean, r: LinuxContainerResources): [string, stri
  * Writes the limits twice, because the kernel may refuse one until another is raised. Example (v1): the memory limit can't be
  * above the limit for memory and swap together.
  */
-function apply(v2: boolean, folders: string[], resources: LinuxContainerResources): void {
+function apply(v2: boolean, folders: string[], resources: CgroupResources): void {
   const files = settings(v2, resources).flatMap(([file, value]) => folders.map((folder) => [join(folder, file), value] as const));
   const writes = files.filter(([path]) => existsSync(path));
   for (const [path, value] of writes) {
