@@ -2,7 +2,7 @@ import { SpecError } from "@flotilla/cluster-spec";
 import { Code, type Replies, RpcError } from "@flotilla/rpc";
 import { HealedFaultError, NoSuchFaultError } from "./errors.ts";
 
-/** A gRPC failure: INVALID_ARGUMENT where no cluster could take the request, FAILED_PRECONDITION where this one can't. */
+/** Maps an error to a gRPC status: INVALID_ARGUMENT if no cluster could serve the request, FAILED_PRECONDITION if this one can't. */
 function toGrpc(error: unknown): RpcError {
   return new RpcError(codeOf(error), (error as Error).message);
 }
@@ -13,7 +13,7 @@ function codeOf(error: unknown): Code {
   return error instanceof NoSuchFaultError ? Code.NOT_FOUND : Code.FAILED_PRECONDITION;
 }
 
-/** Lets the errors of a handler reach the client with their code. */
+/** Wraps a unary handler so that its errors reach the client with a status code. */
 export const unaryHandler =
   <Q, R>(handle: (request: Q) => R | Promise<R>) =>
   async (request: Q): Promise<R> => {
@@ -24,7 +24,7 @@ export const unaryHandler =
     }
   };
 
-/** Does the same for a handler with several replies. Its signal aborts when the client has gone. */
+/** The same for a server-streaming handler. Its signal aborts when the client disconnects. */
 export const streamHandler =
   <Q, R>(handle: (request: Q, send: (message: R) => void, signal: AbortSignal) => Promise<void>) =>
   (request: Q, replies: Replies<R>): void => {

@@ -82,7 +82,7 @@ test("a fault is injected, listed and healed, and its owner can't renew it after
   await assert.rejects(channel.call(ControlService.renew, { ids: ["unknown"], leaseMs: 1000 }), { code: Code.NOT_FOUND });
 });
 
-test("invalid requests are refused before they reach the backend", async (t) => {
+test("invalid requests are rejected before they reach the backend", async (t) => {
   const { channel } = await serve(t, { up: () => assert.fail("not validated") });
   const refused = (message: RegExp) => ({ code: Code.FAILED_PRECONDITION, message });
   await assert.rejects(channel.call(ControlService.inject, InjectRequest.create({})), refused(/give a fault/));

@@ -4,7 +4,7 @@ import { type ControlBackend, healFaults, injectSimpleFault } from "./backend.ts
 import { UsageError } from "./errors.ts";
 import { streamHandler, unaryHandler } from "./grpc-errors.ts";
 import { Steps } from "./progress.ts";
-import { isLed } from "./targets.ts";
+import { hasLeaderElection } from "./targets.ts";
 
 type ControlHandlers = Handlers<typeof ControlService>;
 
@@ -24,7 +24,8 @@ function statusHandlers(backend: ControlBackend): ControlHandlers {
       return { ...reply, warnings: [...reply.warnings, ...backend.faults.leases.problems()] };
     }),
     leader: unaryHandler(async ({ component }) => {
-      if (!isLed(component)) throw new UsageError(`"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`);
+      if (!hasLeaderElection(component))
+        throw new UsageError(`"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`);
       return { identity: (await backend.leader(component)) ?? "" };
     }),
     logs:

@@ -2,13 +2,13 @@
 
 export { type ControlBackend, type FaultBackend, healFaults, injectSimpleFault } from "./backend.ts";
 export { ACTION_NAMES } from "./faults/action-names.ts";
-export type { Effect, Injected } from "./faults/injected.ts";
-export { FaultLeases, type FaultLeasesPorts, type SavedFault } from "./faults/leases.ts";
+export type { Effect, InjectedFault } from "./faults/injected.ts";
+export { FaultLeases, type FaultLeasesDeps, type SavedFault } from "./faults/leases.ts";
 export { droppedPackets, isLossOnly, networkRules, portMatches, tableOf, withoutRules } from "./faults/network-rules.ts";
-export { settleTarget } from "./faults/pin-target.ts";
+export { pinTarget } from "./faults/pin-target.ts";
 export { simpleFault } from "./faults/simple-fault.ts";
 export { streamHandler, unaryHandler } from "./grpc-errors.ts";
 export { controlHandlers } from "./handlers.ts";
 export { leaseHolder } from "./lease-holder.ts";
 export { Steps } from "./progress.ts";
-export { type Component, isLed, type Leaders, ledComponent, resolveTarget, type Target } from "./targets.ts";
+export { type Component, hasLeaderElection, type Leaders, parseLeaderAlias, resolveTarget, type Target } from "./targets.ts";

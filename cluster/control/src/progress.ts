@@ -3,7 +3,7 @@ import { type Progress, Progress_State } from "@flotilla/rpc/control";
 
 export type Report = (event: Progress) => void;
 
-/** Runs the steps of a command and reports how each begins, proceeds and ends, for the CLI to show. */
+/** Runs the steps of a command and reports their progress to the CLI. */
 export class Steps {
   private readonly clock: Clock;
   private readonly report: Report;
@@ -13,10 +13,10 @@ export class Steps {
     this.report = report;
   }
 
-  async step<T>(step: string, message: string, work: (say: (message: string) => void) => Promise<T>): Promise<T> {
-    const begun_ms = this.clock.monotonic();
+  async step<T>(step: string, message: string, work: (report: (message: string) => void) => Promise<T>): Promise<T> {
+    const start_ms = this.clock.monotonic();
     let last = message;
-    const event = (state: Progress_State) => ({ step, message: last, state, elapsedMs: Math.round(this.clock.monotonic() - begun_ms) });
+    const event = (state: Progress_State) => ({ step, message: last, state, elapsedMs: Math.round(this.clock.monotonic() - start_ms) });
     this.report(event(Progress_State.STARTED));
     try {
       const result = await work((text) => {

@@ -1,4 +1,4 @@
-/** A component on one machine, such as the etcd of cp1. */
+/** A component on one node, such as etcd on cp1. */
 export interface Component {
   /** "etcd-cp1" */
   name: string;
@@ -6,7 +6,7 @@ export interface Component {
   machine: string;
 }
 
-/** What the user means by `etcd@cp1`, `etcd-cp1`, `worker1` or `scheduler-leader`: a machine, or one or more components. */
+/** The result of resolving `etcd@cp1`, `etcd-cp1`, `worker1` or `scheduler-leader`: a node, or one or more components. */
 export type Target<C extends Component = Component> =
   | { kind: "machine"; name: string }
   | { kind: "components"; components: C[] }
@@ -18,8 +18,9 @@ export interface Leaders {
   "kube-controller-manager"?: string;
 }
 
-/** Whether one of the processes of a component leads the others. */
-export const isLed = (component: string): component is keyof Leaders => Object.values(LEADER_ALIASES).includes(component as keyof Leaders);
+/** Whether the component's replicas elect a leader. */
+export const hasLeaderElection = (component: string): component is keyof Leaders =>
+  Object.values(LEADER_ALIASES).includes(component as keyof Leaders);
 
 const LEADER_ALIASES: Record<string, keyof Leaders> = {
   etcd: "etcd",
@@ -29,13 +30,13 @@ const LEADER_ALIASES: Record<string, keyof Leaders> = {
   "kube-controller-manager": "kube-controller-manager",
 };
 
-/** Returns the component whose leader a text such as "etcd-leader" means, or undefined for any other text. */
-export function ledComponent(text: string): keyof Leaders | undefined {
+/** Returns the component of a leader alias such as "etcd-leader", or undefined for any other text. */
+export function parseLeaderAlias(text: string): keyof Leaders | undefined {
   const alias = /^(.+)-leader$/.exec(text)?.[1];
   return alias !== undefined && Object.hasOwn(LEADER_ALIASES, alias) ? LEADER_ALIASES[alias] : undefined;
 }
 
-/** Short names that users may write for components. */
+/** Short names for components. */
 const COMPONENT_ALIASES: Record<string, string> = {
   apiserver: "kube-apiserver",
   scheduler: "kube-scheduler",
@@ -53,14 +54,15 @@ export function resolveTarget<C extends Component>(
   leaders: Leaders,
 ): Target<C> {
   if (machines.includes(text)) return { kind: "machine", name: text };
-  const led = ledComponent(text);
-  if (led) return leaderTarget(led, components, leaders);
+  const elected = parseLeaderAlias(text);
+  if (elected) return leaderTarget(elected, components, leaders);
   const at = text.indexOf("@");
   const exact = components.filter((c) => c.name === text);
   if (exact.length > 0) return { kind: "components", components: exact };
-  const split = at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtMachine(text, machines);
+  const split: [string, string] | undefined = at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtMachine(text, machines);
   if (split) {
-    const [component, machine] = [COMPONENT_ALIASES[split[0]!] ?? split[0]!, split[1]!];
+    const [alias, machine] = split;
+    const component = COMPONENT_ALIASES[alias] ?? alias;
     if (!machines.includes(machine)) return { kind: "unknown", why: `there is no node "${machine}"; there are ${machines.join(", ")}` };
     const found = components.filter((c) => c.machine === machine && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };

@@ -4,25 +4,25 @@ import { join } from "node:path";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { UsageError } from "./errors.ts";
 
-interface InsideSocket {
+interface TunnelSocket {
   server: Server;
   path: string;
   listening: Promise<void>;
 }
 
-/** Unix sockets on the host that lead to addresses inside of the cluster's network, one for each address. */
-export class InsideSockets {
+/** Unix sockets on the host that forward to addresses in the cluster network, one per address. */
+export class TunnelSockets {
   private readonly folder: string;
   private readonly serverTo: (address: string) => Server;
-  private readonly sockets = new Map<string, InsideSocket>();
+  private readonly sockets = new Map<string, TunnelSocket>();
 
-  /** @param serverTo makes a server that passes its connections on to an address */
-  constructor(folder: string, serverTo: (address: string) => Server) {
-    this.folder = folder;
+  /** @param serverTo creates a server that forwards its connections to an address */
+  constructor(dir: string, serverTo: (address: string) => Server) {
+    this.folder = dir;
     this.serverTo = serverTo;
   }
 
-  /** Returns the path of the socket. @param address such as "172.30.0.11:2379" @throws UsageError if it is none */
+  /** Returns the socket's path. @param address such as "172.30.0.11:2379" @throws UsageError if the address is invalid */
   async open(address: string): Promise<string> {
     const [, host = "", port = ""] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
     if (!isIP(host) || Number(port) < 1 || Number(port) > 65535) {
@@ -41,7 +41,7 @@ export class InsideSockets {
     this.sockets.clear();
   }
 
-  private listen(address: string): InsideSocket {
+  private listen(address: string): TunnelSocket {
     const path = join(this.folder, `to-${address.replaceAll(":", "-")}.sock`);
     const server = this.serverTo(address);
     const socket = { server, path, listening: listenUnix(server, path) };

@@ -4,13 +4,13 @@ import { clusterLayout } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
 import type { BasePorts, Component } from "@flotilla/process";
 import { serveCluster } from "./control/index.ts";
-import { becomeSole, createWatchdog, removeCluster, soleName } from "./daemon/index.ts";
+import { acquireSingletonLock, createWatchdog, removeCluster, singletonLockName } from "./daemon/index.ts";
 import { HostLink, UserModeNetwork } from "./egress/index.ts";
 import { createDocker, NetnsDriver } from "./nodes/index.ts";
 import { followSwitches } from "./switches/index.ts";
 
 export interface FlotilladConfig {
-  /** Absolute path of the folder that holds everything of this cluster. */
+  /** Absolute path of the cluster's state directory. */
   stateDir: string;
   install: Install;
   cniBinDir: string;
@@ -18,58 +18,58 @@ export interface FlotilladConfig {
   /** Path of the file in which `docker login` keeps credentials for registries. */
   dockerConfig: string;
   proxies: Proxies;
-  /** The address at which the API and the live page listen. */
+  /** The address on which the API and the dashboard listen. */
   bindAddress: string;
   /** 0: the first free port. */
   pagePort: number;
-  /** Where browsers find the live page through a proxy, such as "https://cluster.example.com". Empty: there is no proxy. */
+  /** The dashboard's external URL behind a proxy, such as "https://cluster.example.com". Empty: there is no proxy. */
   pageUrl: string;
-  /** Opens the live page. Empty: a random token. */
+  /** The dashboard's access token. Empty: a random token. */
   pageToken: string;
-  /** The folder with the pipes of containers that switch machines on and off. Empty: there are none. */
+  /** The directory with the named pipes through which containers power nodes on and off. Empty: disabled. */
   switchesDir: string;
   isRoot: boolean;
-  /** The command line of this process. The watchdog uses it to start flotillad again after a crash. */
+  /** The command line of this process. The watchdog uses it to restart flotillad after a crash. */
   command: readonly string[];
 }
 
-export interface FlotilladPorts extends BasePorts {
+export interface FlotilladDeps extends BasePorts {
   exit: () => void;
 }
 
 /** Deletes the cluster in a state directory. @throws Error that says what remains */
-export function deleteCluster(ports: BasePorts, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
+export function deleteCluster(deps: BasePorts, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
   const layout = clusterLayout(config.stateDir);
   const hostLink = config.isRoot
-    ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, ports).outside().net, ports.log)
+    ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, deps).outside().net, deps.log)
     : undefined;
   const docker = (endpoint: string | undefined) => createDocker(endpoint?.startsWith("unix://") ? endpoint : config.dockerEndpoint);
-  return removeCluster(layout, { ...ports, hostLink, docker });
+  return removeCluster(layout, { ...deps, hostLink, docker });
 }
 
-export async function createFlotillad(ports: FlotilladPorts, config: FlotilladConfig): Promise<Component> {
+export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConfig): Promise<Component> {
   const { install, cniBinDir, isRoot, command, bindAddress } = config;
   const layout = clusterLayout(config.stateDir);
   mkdirSync(layout.run, { recursive: true, mode: 0o700 });
-  // Pods' files are in this folder, too. Other users could start programs among them that run as root.
+  // This directory also holds pods' files, which may include setuid root binaries that other users must not run.
   chmodSync(layout.state, 0o700);
-  if (!(await becomeSole(soleName(layout.state), layout.controlSocket, ports.clock))) {
-    ports.log.info("another flotillad serves this cluster");
-    ports.exit();
+  if (!(await acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, deps.clock))) {
+    deps.log.info("another flotillad serves this cluster");
+    deps.exit();
     return { stop: async () => {} };
   }
-  const driver = new NetnsDriver(layout.namespaces, isRoot, ports);
-  const wayOut = isRoot
-    ? new HostLink(layout.id, driver.outside().net, ports.log)
-    : new UserModeNetwork(layout, () => driver.outside(), { ...ports, driver, install });
-  const watchdog = createWatchdog(layout, install, command, ports);
+  const driver = new NetnsDriver(layout.namespaces, isRoot, deps);
+  const uplink = isRoot
+    ? new HostLink(layout.id, driver.outside().net, deps.log)
+    : new UserModeNetwork(layout, () => driver.outside(), { ...deps, driver, install });
+  const watchdog = createWatchdog(layout, install, command, deps);
   const tools = { install, cniBinDir, docker: createDocker(config.dockerEndpoint), registries: config, bindAddress };
   const flotillad = await serveCluster(
     layout,
-    { ...ports, ...tools, driver, wayOut, watchdog },
+    { ...deps, ...tools, driver, wayOut: uplink, watchdog },
     { host: bindAddress, port: config.pagePort, url: config.pageUrl, token: config.pageToken },
   );
-  const switches = config.switchesDir ? followSwitches(config.switchesDir, flotillad, ports) : undefined;
+  const switches = config.switchesDir ? followSwitches(config.switchesDir, flotillad, deps) : undefined;
   return {
     async stop() {
       switches?.close();

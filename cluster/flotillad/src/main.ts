@@ -7,7 +7,7 @@ import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { flagsFromEnvironment } from "@flotilla/process/env-flags.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { createFlotillad, deleteCluster } from "./assemble.ts";
-import { keptProxies } from "./config/index.ts";
+import { persistProxies } from "./config/index.ts";
 
 /** Delay before flotillad ends, so that the reply to the call that asked for the end still reaches the CLI. */
 const EXIT_DELAY_MS = 50;
@@ -76,7 +76,7 @@ await runMain(
         cniBinDir: flags["cni-bin-dir"],
         dockerEndpoint: flags["docker-endpoint"],
         dockerConfig: flags["docker-config"] || join(process.env.HOME ?? "/root", ".docker/config.json"),
-        proxies: keptProxies(join(stateDir, "proxies.json"), process.env),
+        proxies: persistProxies(join(stateDir, "proxies.json"), process.env),
         bindAddress: flags["bind-address"],
         pagePort: flags["page-port"],
         pageUrl: flags["page-url"],

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import type { Hosts } from "./hosts.ts";
 import type { Program } from "./remote-process.ts";
 
@@ -15,7 +15,7 @@ export interface Holding {
 }
 
 /** Runs the program, and runs it again if it ends too early, for example because its host has started anew. */
-export class HeldFault implements Injected {
+export class HeldFault implements InjectedFault {
   private readonly ports: { clock: Clock; hosts: Hosts };
   private readonly holding: Holding;
   private program: Program | undefined;
@@ -70,7 +70,7 @@ export class HeldFault implements Injected {
 }
 
 /** Several of these faults, which begin and end together. */
-export class HeldFaults implements Injected {
+export class HeldFaults implements InjectedFault {
   private readonly faults: readonly { host: string; fault: HeldFault }[];
 
   constructor(ports: { clock: Clock; hosts: Hosts }, holdings: readonly Holding[]) {

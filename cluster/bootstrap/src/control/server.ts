@@ -2,9 +2,9 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import { createClient, loadKubeconfig } from "@flotilla/client";
-import { type ControlBackend, controlHandlers, FaultLeases, settleTarget } from "@flotilla/control";
+import { type ControlBackend, controlHandlers, FaultLeases, pinTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { InsideSockets } from "@flotilla/control/tunnel-sockets.ts";
+import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { directServer } from "@flotilla/forwarding/tunnel.ts";
 import type { BasePorts, Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
@@ -44,7 +44,7 @@ export async function serveDesk(
   const desk = new Desk(ports, api, hosts);
   const faults = new FaultLeases({
     ...ports,
-    settle: (fault) => settleTarget(fault, desk.find),
+    settle: (fault) => pinTarget(fault, desk.find),
     prepare: async (id, { kind }) => new HeldFaults({ clock: ports.clock, hosts }, await desk.hold(id, kind)),
     // Every fault ends with this process, so the next one has none to heal.
     save: () => {},
@@ -52,7 +52,7 @@ export async function serveDesk(
   const actor = new HostActor(api, desk, faults);
   const dashboard = await openPage(actor);
   actor.page = dashboard;
-  const tunnels = new InsideSockets(dirname(socket), directServer);
+  const tunnels = new TunnelSockets(dirname(socket), directServer);
   rmSync(socket, { force: true });
   const server = await startServer({
     address: `unix:${socket}`,
@@ -70,7 +70,7 @@ export async function serveDesk(
 }
 
 /** The control backend of a multi-host cluster. It knows the hosts only through the Kubernetes API. */
-function controlBackend(desk: Desk, actor: HostActor, dashboard: DeskPage, tunnels: InsideSockets, server: string): ControlBackend {
+function controlBackend(desk: Desk, actor: HostActor, dashboard: DeskPage, tunnels: TunnelSockets, server: string): ControlBackend {
   const { clock } = desk;
   const { leases } = actor;
   return {

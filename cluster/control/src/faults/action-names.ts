@@ -1,7 +1,7 @@
 import type { Acted } from "@flotilla/recording";
 import { ActRequest_Action } from "@flotilla/rpc/control";
 
-/** What the commands are called that act on a part of the cluster. */
+/** The CLI command name of each action. */
 export const ACTION_NAMES = {
   [ActRequest_Action.KILL]: "kill",
   [ActRequest_Action.PAUSE]: "pause",

@@ -4,15 +4,15 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import type { Fault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { HealedFaultError, NoSuchFaultError } from "../errors.ts";
-import type { Effect, Injected } from "./injected.ts";
+import type { Effect, InjectedFault } from "./injected.ts";
 import { FaultLeases, type SavedFault } from "./leases.ts";
 
 const FAULT: Fault = { kind: { $case: "process", value: { target: "worker1", state: 0 } } };
 
-/** A target that counts its strikes. `heals` tells for each attempt to heal it whether it works. */
+/** A fake target that counts how often the fault is applied. `heals` is the outcome of each heal attempt. */
 function target(heals: boolean[] = []) {
   const seen = { strikes: 0, healed: false };
-  const injected: Injected = {
+  const injected: InjectedFault = {
     async strike() {
       seen.strikes += 1;
     },
@@ -25,10 +25,10 @@ function target(heals: boolean[] = []) {
   return { seen, injected };
 }
 
-function setup(injected: Injected, leftovers: readonly SavedFault[] = []) {
+function setup(injected: InjectedFault, orphans: readonly SavedFault[] = []) {
   const clock = new FakeClock();
-  const disk: { faults: readonly SavedFault[] } = { faults: leftovers };
-  const ports = {
+  const disk: { faults: readonly SavedFault[] } = { faults: orphans };
+  const deps = {
     clock,
     random: seededRandom(1),
     log: silentLogger,
@@ -38,11 +38,11 @@ function setup(injected: Injected, leftovers: readonly SavedFault[] = []) {
       disk.faults = faults;
     },
   };
-  const leases = new FaultLeases(ports, leftovers);
+  const leases = new FaultLeases(deps, orphans);
   return { clock, disk, leases };
 }
 
-test("a second fault of what only one can control is refused, and leaves the first alone", async () => {
+test("a second fault on an exclusive resource is rejected and doesn't affect the first", async () => {
   const { seen, injected } = target();
   const { disk, leases } = setup({ ...injected, exclusive: ["the disk of etcd@cp1"] });
   const { id } = await leases.inject(FAULT, "the first", 1000);
@@ -52,7 +52,7 @@ test("a second fault of what only one can control is refused, and leaves the fir
   await leases.inject(FAULT, "the second", 1000);
 });
 
-test("a fault is struck again while its lease is renewed, and ends when nobody renews it", async () => {
+test("a fault is reapplied while its lease is renewed, and healed when the lease expires", async () => {
   const { seen, injected } = target();
   const { clock, disk, leases } = setup(injected);
   const { id } = await leases.inject(FAULT, "a test", 1000);
@@ -68,7 +68,7 @@ test("a fault is struck again while its lease is renewed, and ends when nobody r
   await assert.rejects(leases.renew([id], 1000), NoSuchFaultError);
 });
 
-test("the owner of a fault learns that somebody has healed it, so that it doesn't inject it again", async () => {
+test("renewing a healed fault fails with HealedFaultError, so that its owner doesn't reinject it", async () => {
   const { leases } = setup(target().injected);
   const { id } = await leases.inject(FAULT, "a test", 1000);
   await leases.heal([id]);
@@ -86,7 +86,7 @@ test("a fault that can't be healed stays in the list until it is", async () => {
   assert.deepEqual(disk.faults, []);
 });
 
-test("the next flotillad heals what the one before has left", async () => {
+test("a new flotillad heals the faults orphaned by the previous one", async () => {
   const { seen, injected } = target();
   const { disk, leases } = setup(injected, [{ id: "abcde", fault: FAULT }]);
   await leases.healLeftovers();
@@ -95,10 +95,10 @@ test("the next flotillad heals what the one before has left", async () => {
   assert.deepEqual(disk.faults, []);
 });
 
-test("what an earlier flotillad has left stays on the disk and in the list until it is healed", async () => {
+test("an orphaned fault stays on disk and in the list until it is healed", async () => {
   const { seen, injected } = target([false, false, false]);
   const { clock, disk, leases } = setup(injected, [{ id: "abcde", fault: FAULT }]);
-  // A fault that begins earlier must not erase the old one.
+  // Saving a new fault must not erase the orphaned one.
   const { id } = await leases.inject(FAULT, "a test", 60_000);
   assert.deepEqual(
     disk.faults.map((saved) => saved.id),
@@ -117,7 +117,7 @@ test("what an earlier flotillad has left stays on the disk and in the list until
   );
 });
 
-test("the lease doesn't run out while the owner waits for an answer, which may take long on a busy machine", async () => {
+test("the lease doesn't expire while a request from the owner is in flight", async () => {
   const { seen, injected } = target();
   const answer = Promise.withResolvers<Effect>();
   const { clock, leases } = setup({ ...injected, effect: () => answer.promise });

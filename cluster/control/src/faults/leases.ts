@@ -1,30 +1,30 @@
 import { Backoff, type Clock, type Logger, type Random, randomName, type Timer } from "@flotilla/base";
 import type { ActiveFault, Fault } from "@flotilla/rpc/control";
 import { HealedFaultError, NoSuchFaultError, UsageError } from "../errors.ts";
-import type { Effect, Injected } from "./injected.ts";
-import { Leftover } from "./orphaned-fault.ts";
+import type { Effect, InjectedFault } from "./injected.ts";
+import { OrphanedFault } from "./orphaned-fault.ts";
 
-/** How often faults are renewed in targets that have started again, and leases are checked. */
+/** Interval at which faults are reapplied and leases are checked. */
 const PERIOD_MS = 200;
 const LEASE_MAX_MS = 3_600_000;
-/** The live page lists all faults several times a second. To count lost packets takes a process each time, so old effects will do. */
-const LISTED_MS = 2000;
-/** How many faults are remembered after somebody has healed them. Their owners ask for them within seconds. */
+/** How long `list` caches effects. The dashboard lists faults several times a second, and counting dropped packets spawns a process. */
+const EFFECT_CACHE_MS = 2000;
+/** Number of healed fault IDs to remember. Owners try to renew them within seconds. */
 const HEALED_MAX = 1000;
-/** The time between two attempts to heal a fault. It grows up to the maximum, since a target may be gone for long. */
+/** Backoff between heal attempts. A target may be unavailable for a long time. */
 const RETRY = { initial_ms: PERIOD_MS, max_ms: 10_000 };
-/** The end of the lease of a fault that is being healed. */
+/** The expiry time of a fault that is being healed. */
 const HEALING = Number.NEGATIVE_INFINITY;
 
-export interface FaultLeasesPorts {
+export interface FaultLeasesDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Finds the targets of a fault. @throws UsageError if there are none, or if this cluster can't have the fault */
-  prepare: (id: string, fault: Fault) => Promise<Injected>;
-  /** Names a target that may mean another one later, such as the leader. @throws UsageError if there is none */
+  /** Resolves the fault's targets. @throws UsageError if there are none, or if this cluster doesn't support the fault */
+  prepare: (id: string, fault: Fault) => Promise<InjectedFault>;
+  /** Replaces an alias that can change over time, such as the leader, with a fixed target. @throws UsageError if there is none */
   settle: (fault: Fault) => Promise<Fault>;
-  /** Writes the faults to the disk, for the next flotillad. */
+  /** Persists the faults for the next flotillad. */
   save: (faults: readonly SavedFault[]) => void;
 }
 
@@ -38,47 +38,47 @@ interface Entry extends SavedFault {
   since_ms: number;
   /** On the monotonic clock. */
   expires_ms: number;
-  /** How many requests of its owner are being answered. The lease can't expire meanwhile, since the owner only renews it afterwards. */
+  /** Number of the owner's requests in flight. The lease can't expire meanwhile, since the owner only renews after the response. */
   answers: number;
-  /** The effect that was last listed, and when. */
+  /** The effect that `list` has cached. */
   listed: { effect: Effect; at_ms: number } | undefined;
-  injected: Injected;
-  /** The strike that is running now. Only one runs at a time, and healing waits for it. */
+  injected: InjectedFault;
+  /** The `apply` call in flight. Calls are serialized, and healing waits for them. */
   striking: Promise<void> | undefined;
   /** Set while the fault is being healed. */
   ending: Promise<ActiveFault> | undefined;
-  /** If healing has failed: why, and the monotonic time of the next attempt. */
+  /** The last heal error, and the monotonic time of the next retry. */
   failure: { why: string; again_ms: number } | undefined;
 }
 
 /**
- * The faults of a cluster that last. Invariants:
- * 1. A fault is on the disk before it takes effect, so the next flotillad can heal it if this one dies.
- * 2. A fault stays on the disk and in the list until it is healed, also if it is left from an earlier flotillad.
- * 3. A fault whose lease isn't renewed ends by itself, so an experiment that dies leaves nothing behind.
+ * The active faults of a cluster. Invariants:
+ * 1. A fault is persisted before it takes effect, so the next flotillad can heal it if this one crashes.
+ * 2. A fault stays on disk and in the list until it is healed, even if a previous flotillad injected it.
+ * 3. A fault is healed when its lease expires, so a crashed experiment leaves nothing behind.
  */
 export class FaultLeases {
-  private readonly ports: FaultLeasesPorts;
+  private readonly ports: FaultLeasesDeps;
   private readonly entries = new Map<string, Entry>();
-  /** The last faults that somebody has healed, so that their owners don't inject them again. */
+  /** IDs of the faults most recently healed on request, so that their owners don't reinject them. */
   private readonly healed = new Set<string>();
   private readonly backoff: Backoff;
   private timer: Timer | undefined;
 
-  /** @param leftovers the faults of a flotillad that has died. They stay until `healLeftovers` */
-  constructor(ports: FaultLeasesPorts, leftovers: readonly SavedFault[] = []) {
-    this.ports = ports;
-    this.backoff = new Backoff(RETRY, ports.random);
-    for (const { id, fault } of leftovers) {
+  /** @param orphans the faults of a flotillad that crashed. They stay until `healOrphans` */
+  constructor(deps: FaultLeasesDeps, orphans: readonly SavedFault[] = []) {
+    this.ports = deps;
+    this.backoff = new Backoff(RETRY, deps.random);
+    for (const { id, fault } of orphans) {
       this.entries.set(id, {
         id,
         fault,
         owner: "an earlier flotillad",
-        since_ms: ports.clock.now(),
+        since_ms: deps.clock.now(),
         expires_ms: Number.POSITIVE_INFINITY,
         answers: 0,
         listed: undefined,
-        injected: new Leftover(() => ports.prepare(id, fault)),
+        injected: new OrphanedFault(() => deps.prepare(id, fault)),
         striking: undefined,
         ending: undefined,
         failure: undefined,
@@ -92,7 +92,8 @@ export class FaultLeases {
     const fault = await this.ports.settle(wanted);
     const injected = await this.ports.prepare(id, fault);
     this.refuseOverlap(injected);
-    const [since_ms, expires_ms] = [clock.now(), this.expiry(lease_ms)];
+    const since_ms = clock.now();
+    const expires_ms = this.expiry(lease_ms);
     const entry: Entry = {
       id,
       fault,
@@ -123,20 +124,20 @@ export class FaultLeases {
     return this.answer(entry, lease_ms);
   }
 
-  private refuseOverlap({ exclusive = [] }: Injected): void {
+  private refuseOverlap({ exclusive = [] }: InjectedFault): void {
     for (const { id, owner, injected } of this.entries.values()) {
       const taken = exclusive.find((name) => injected.exclusive?.includes(name));
       if (taken) throw new UsageError(`${taken} already has the fault ${id} of ${owner}, and can't have both at once`);
     }
   }
 
-  /** Makes leases begin anew. @throws HealedFaultError if somebody has healed a fault, NoSuchFaultError if it ended otherwise */
+  /** Renews leases. @throws HealedFaultError if a fault was healed on request, NoSuchFaultError if it is unknown or expired */
   async renew(ids: readonly string[], lease_ms: number): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
     return Promise.all(entries.map((entry) => this.answer(entry, lease_ms)));
   }
 
-  /** Ends these faults. @throws NoSuchFaultError if one of them has ended already */
+  /** Heals these faults. @throws NoSuchFaultError if one of them is no longer active */
   heal(ids: readonly string[]): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
     for (const { id } of entries) this.healed.add(id);
@@ -144,7 +145,7 @@ export class FaultLeases {
     return Promise.all(entries.map((entry) => this.end(entry)));
   }
 
-  /** Ends all faults. One that can't be healed yet doesn't hinder the others, and stays in the list until it is. */
+  /** Heals all faults. One that fails to heal doesn't block the others, and stays in the list until a retry succeeds. */
   async healAll(): Promise<{ faults: ActiveFault[]; problems: string[] }> {
     const ids = [...this.entries.keys()];
     const results = await Promise.allSettled(ids.map(async (id) => this.heal([id])));
@@ -156,7 +157,7 @@ export class FaultLeases {
     };
   }
 
-  /** Says for each fault that can't be healed why not. */
+  /** Returns one message for each fault that failed to heal. */
   problems(): string[] {
     return [...this.entries.values()].flatMap(({ id, owner, failure }) =>
       failure ? [`the fault ${id} of ${owner} could not be healed, and will be retried: ${failure.why}`] : [],
@@ -171,18 +172,19 @@ export class FaultLeases {
 
   private async recentEffect(entry: Entry): Promise<Effect> {
     const now_ms = this.ports.clock.monotonic();
-    if (!entry.listed || now_ms - entry.listed.at_ms > LISTED_MS) entry.listed = { effect: await entry.injected.effect(), at_ms: now_ms };
+    if (!entry.listed || now_ms - entry.listed.at_ms > EFFECT_CACHE_MS)
+      entry.listed = { effect: await entry.injected.effect(), at_ms: now_ms };
     return entry.listed.effect;
   }
 
-  /** Heals the faults of a flotillad that has died. What can't be healed yet is tried again until it works. */
+  /** Heals the faults of a flotillad that crashed. Failures are retried indefinitely. */
   async healLeftovers(): Promise<void> {
-    const leftovers = [...this.entries.values()].filter(({ injected }) => injected instanceof Leftover);
-    if (leftovers.length > 0) this.watch();
-    await Promise.allSettled(leftovers.map((entry) => this.end(entry)));
+    const orphans = [...this.entries.values()].filter(({ injected }) => injected instanceof OrphanedFault);
+    if (orphans.length > 0) this.watch();
+    await Promise.allSettled(orphans.map((entry) => this.end(entry)));
   }
 
-  /** Tells the owner what a fault does. The lease begins then, since a busy machine may need seconds to find that out. */
+  /** Builds the response to the owner, and only then starts the lease: reading the effect can take seconds on a loaded host. */
   private async answer(entry: Entry, lease_ms: number): Promise<ActiveFault> {
     entry.answers += 1;
     try {
@@ -212,26 +214,26 @@ export class FaultLeases {
       if (entry.ending || entry.striking) continue;
       if (clock.monotonic() >= entry.expires_ms && entry.answers === 0) {
         if (entry.failure && clock.monotonic() < entry.failure.again_ms) continue;
-        if (entry.expires_ms !== HEALING) log.warn("the lease of a fault ran out", { id, owner });
-        this.end(entry).catch(() => {}); // it was logged, and is tried again
+        if (entry.expires_ms !== HEALING) log.warn("fault lease expired", { id, owner });
+        this.end(entry).catch(() => {}); // already logged, and will be retried
         continue;
       }
       entry.striking = entry.injected
         .strike()
-        .catch((error) => log.warn("could not renew a fault", { id, error }))
+        .catch((error) => log.warn("could not reapply a fault", { id, error }))
         .finally(() => {
           entry.striking = undefined;
         });
     }
   }
 
-  /** Heals a fault. If that fails, its lease has run out, so `keep` tries again. */
+  /** Heals a fault. If that fails, the lease counts as expired, so `reconcile` retries. */
   private end(entry: Entry): Promise<ActiveFault> {
     entry.expires_ms = HEALING;
     entry.ending ??= this.healNow(entry)
       .catch((error) => {
         entry.failure = { why: (error as Error).message, again_ms: this.ports.clock.monotonic() + this.backoff.next(entry.id) };
-        this.ports.log.error("could not heal a fault, and will try again", { id: entry.id, error });
+        this.ports.log.error("could not heal a fault, will retry", { id: entry.id, error });
         throw error;
       })
       .finally(() => {

@@ -7,13 +7,13 @@ const LOSS = { rateBytes: 0, delayMs: 0, jitterMs: 0, podFlows: [], packets: und
 const rules = (text: string) =>
   text.split("\n").flatMap((line) => (line.startsWith("    ") && !line.includes("type filter") ? [line.trim()] : []));
 
-test("packets from one machine to another are dropped where the bridge forwards them", () => {
+test("packets between two nodes are dropped in the bridge's forward hook", () => {
   assert.deepEqual(rules(networkRules("x", { flows: [flow], ...LOSS, lossPermille: 1000 })), [
     'iifname "m-cp1" oifname "m-cp2" counter drop',
   ]);
 });
 
-test("a machine that is cut off from everything also loses the packets of the load balancer", () => {
+test("a fully isolated node also loses the load balancer's packets", () => {
   const flows = [
     { ...flow, to: "" },
     { ...flow, from: "", to: "cp1" },
@@ -26,7 +26,7 @@ test("a machine that is cut off from everything also loses the packets of the lo
   ]);
 });
 
-test("only connections to certain ports lose a share of their packets", () => {
+test("partial loss can be limited to certain ports", () => {
   const flows = [{ ...flow, toPorts: [2379, 2380], fromPorts: [6443] }];
   assert.deepEqual(rules(networkRules("x", { flows, ...LOSS, lossPermille: 300 })), [
     'iifname "m-cp1" oifname "m-cp2" tcp dport { 2379, 2380 } numgen random mod 1000 < 300 counter drop',
@@ -34,7 +34,7 @@ test("only connections to certain ports lose a share of their packets", () => {
   ]);
 });
 
-test("the packets of all rules are added up, and the table can be removed twice", () => {
+test("packet counters are summed over all rules, and deleting the table is idempotent", () => {
   const rule = (packets: number) => ({ rule: { expr: [{ match: {} }, { counter: { packets, bytes: 1 } }] } });
   assert.equal(droppedPackets(JSON.stringify({ nftables: [{ table: {} }, rule(2), rule(40)] })), 42);
   assert.equal(withoutRules("x"), "table bridge flotilla-fault-x\ndelete table bridge flotilla-fault-x\n");

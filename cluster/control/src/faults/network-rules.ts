@@ -1,20 +1,20 @@
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 
-/** Name of the fault's own table, so that faults can be added and removed one by one. */
+/** Each fault has its own nftables table, so that faults can be added and removed independently. */
 export const tableOf = (id: string): string => `flotilla-fault-${id}`;
 
 /**
- * The places on the bridge between the machines where packets are lost. Packets between two machines pass `forward`. Those to
- * and from the cluster's network outside of the machines (the load balancer, the host) pass `input` and `output`.
+ * The netfilter hooks of the node bridge. Packets between two nodes traverse `forward`. Packets to and from the outer namespace (the load
+ * balancer, the host) traverse `input` and `output`.
  */
 const HOOKS = ["forward", "input", "output"] as const;
 
 /**
- * Translates a fault into a batch for `nft`. Every rule counts the packets that it drops.
+ * Translates a fault into an `nft` batch. Every rule counts the packets that it drops.
  *
- *   machine cp1 ── card m-cp1 ┐
- *                             bridge  ── the relay, and the host
- *   machine cp2 ── card m-cp2 ┘
+ *   node cp1 ── veth m-cp1 ┐
+ *                          bridge  ── the relay, and the host
+ *   node cp2 ── veth m-cp2 ┘
  */
 export function networkRules(id: string, fault: NetworkFault): string {
   const chains = HOOKS.map((hook) => {
@@ -27,28 +27,28 @@ export function networkRules(id: string, fault: NetworkFault): string {
 /** Removes the table whether it exists or not. */
 export const withoutRules = (id: string): string => `table bridge ${tableOf(id)}\ndelete table bridge ${tableOf(id)}\n`;
 
-/** The conditions under which a packet belongs to a flow. A rule for each kind of port, because nft joins conditions by "and". */
+/** Returns the match expressions of a flow: one rule each for source and destination ports, because nft ANDs expressions. */
 function matches({ from, to, toPorts, fromPorts }: Flow, hook: (typeof HOOKS)[number]): string[] {
-  // `input` has no outgoing card and `output` no incoming one, so only flows without that end can pass there.
+  // `input` has no output interface and `output` no input interface, so they only apply to flows that leave that side unspecified.
   if ((hook === "input" && to !== "") || (hook === "output" && from !== "")) return [];
-  const cards = [from && `iifname "m-${from}"`, to && `oifname "m-${to}"`].filter(Boolean).join(" ");
+  const interfaces = [from && `iifname "m-${from}"`, to && `oifname "m-${to}"`].filter(Boolean).join(" ");
   const ports = portMatches({ toPorts, fromPorts });
-  return ports.length > 0 ? ports.map((port) => `${cards} ${port}`) : [cards];
+  return ports.length > 0 ? ports.map((port) => `${interfaces} ${port}`) : [interfaces];
 }
 
-/** One condition for each kind of port; none if all packets belong to the flow. */
+/** One match each for destination and source ports; none if the flow covers all ports. */
 export const portMatches = ({ toPorts, fromPorts }: Pick<Flow, "toPorts" | "fromPorts">): string[] => [
   ...(toPorts.length > 0 ? [`tcp dport { ${toPorts.join(", ")} }`] : []),
   ...(fromPorts.length > 0 ? [`tcp sport { ${fromPorts.join(", ")} }`] : []),
 ];
 
-/** Whether packets between machines are only lost, which the kernel can do alone. */
+/** Whether the fault only drops packets between nodes, which nftables can do without the fault agent. */
 export const isLossOnly = ({ podFlows, rateBytes, delayMs, jitterMs, packets }: NetworkFault): boolean =>
   podFlows.length === 0 && rateBytes === 0 && delayMs === 0 && jitterMs === 0 && !packets;
 
 const share = ({ lossPermille }: NetworkFault): string => (lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "");
 
-/** Adds up the packets in the output of `nft -j list table`. */
+/** Sums the packet counters in the output of `nft -j list table`. */
 export function droppedPackets(json: string): number {
   const { nftables } = JSON.parse(json) as { nftables: { rule?: { expr: { counter?: { packets: number } }[] } }[] };
   const counters = nftables.flatMap(({ rule }) => rule?.expr ?? []).map(({ counter }) => counter?.packets ?? 0);

@@ -1,14 +1,13 @@
 import { UsageError } from "../errors.ts";
-import type { Effect, Injected } from "./injected.ts";
+import type { Effect, InjectedFault } from "./injected.ts";
 
 /**
- * A fault that a flotillad has injected which has died. Its target may not answer yet, or not be found, so it is looked for at each
- * attempt to heal it.
+ * A fault injected by a flotillad that crashed. Its target may be unreachable or missing at first, so each heal attempt resolves it again.
  */
-export class Leftover implements Injected {
-  private readonly prepare: () => Promise<Injected>;
+export class OrphanedFault implements InjectedFault {
+  private readonly prepare: () => Promise<InjectedFault>;
 
-  constructor(prepare: () => Promise<Injected>) {
+  constructor(prepare: () => Promise<InjectedFault>) {
     this.prepare = prepare;
   }
 
@@ -23,7 +22,7 @@ export class Leftover implements Injected {
       await (await this.prepare()).heal();
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      // The target doesn't exist any more, such as a container that has ended.
+      // The target no longer exists, for example because the container has exited.
     }
   }
 }

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Fault } from "@flotilla/rpc/control";
 import { resolveTarget } from "../targets.ts";
-import { settleTarget } from "./pin-target.ts";
+import { pinTarget } from "./pin-target.ts";
 
 const components = ["cp1", "cp2"].map((machine) => ({ name: `etcd-${machine}`, component: "etcd", machine }));
 const find = (leader?: string) => async (text: string) =>
   resolveTarget(text, ["cp1", "cp2"], components, leader === undefined ? {} : { etcd: leader });
 const pause = (target: string): Fault => ({ kind: { $case: "process", value: { target, state: 0 } } });
 
-test("a fault of the leader keeps its target when another one leads", async () => {
-  assert.deepEqual(await settleTarget(pause("etcd-leader"), find("cp2")), pause("etcd@cp2"));
-  assert.deepEqual(await settleTarget(pause("cp1"), find("cp2")), pause("cp1"));
-  await assert.rejects(settleTarget(pause("etcd-leader"), find()), /no leader right now/);
+test("a fault on the leader keeps its target after a leader change", async () => {
+  assert.deepEqual(await pinTarget(pause("etcd-leader"), find("cp2")), pause("etcd@cp2"));
+  assert.deepEqual(await pinTarget(pause("cp1"), find("cp2")), pause("cp1"));
+  await assert.rejects(pinTarget(pause("etcd-leader"), find()), /no leader right now/);
 });

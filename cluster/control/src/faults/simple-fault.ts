@@ -6,7 +6,7 @@ const STATES: Record<string, ProcessFault_State> = { pause: ProcessFault_State.P
 
 const LINK_FAULTS = ["cut", "delay", "loss"];
 
-/** Translates what users ask for into a fault. @throws UsageError */
+/** Translates a `flotilla chaos inject` request into a fault. @throws UsageError */
 export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, durationMs }: Omit<BreakRequest, "owner">): Fault {
   if (durationMs <= 0) throw new UsageError("a fault requires a duration");
   const state = STATES[action];

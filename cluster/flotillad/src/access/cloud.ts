@@ -16,7 +16,7 @@ import { replaceFile } from "@flotilla/process";
 import { Supervised } from "@flotilla/supervisor";
 import type { Driver } from "../nodes/index.ts";
 
-/** Returns the token with which programs may use the cloud's API. It is made at the first call. */
+/** Returns the token for the cloud API, generating it on the first call. */
 export function cloudToken({ cloud }: Layout, random: Random): string {
   const file = join(cloud, "token");
   if (!existsSync(file)) {
@@ -26,13 +26,13 @@ export function cloudToken({ cloud }: Layout, random: Random): string {
   return readFileSync(file, "utf8");
 }
 
-/** Makes the process of the pretended cloud. It runs in the network between the machines, where pods reach it at the gateway's address. */
+/** Creates the simulated cloud's process. It runs in the node network, where pods reach it at the gateway address. */
 export function createCloud(
   layout: Layout,
   spec: () => ClusterSpec,
-  ports: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
+  deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
 ): Supervised {
-  const { driver, install } = ports;
+  const { driver, install } = deps;
   return new Supervised(
     {
       component: "cloud",
@@ -60,6 +60,6 @@ export function createCloud(
       logFile: join(layout.logs, "cloud.log"),
       recordFile: join(layout.run, "cloud.json"),
     },
-    ports,
+    deps,
   );
 }

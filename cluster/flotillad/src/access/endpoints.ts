@@ -3,9 +3,9 @@ import { joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
 /**
- * Returns where the ready endpoints of a Service answer for one of its ports.
- * @param port the port's name, or "" if it has none
- * @param hostname only the pod with this name in the DNS, such as "db-0" of a StatefulSet
+ * Returns the addresses (host:port) of a Service's ready endpoints for one port.
+ * @param port the port's name, or "" if it is unnamed
+ * @param hostname selects the endpoint with this hostname, such as "db-0" of a StatefulSet
  */
 export async function endpointsOf(
   client: ApiClient,

@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:net";
 import { ignoreErrorCodes } from "@flotilla/base";
 import type { InheritedDescriptor } from "@flotilla/supervisor";
 
-const TRIES = 200;
+const PORT_ATTEMPTS = 200;
 
 function listen(port: number, host: string): Promise<Server> {
   return new Promise((resolve, reject) => {
@@ -12,22 +12,21 @@ function listen(port: number, host: string): Promise<Server> {
   });
 }
 
-/** A socket that listens on a port of the host, to be handed to another process. */
+/** A listening socket on the host, to be inherited by another process. */
 export interface HeldPort extends InheritedDescriptor {
   port: number;
 }
 
 /**
- * Takes the first free port from `wanted` on. The port is held from now on, so that another cluster that starts at the same
- * moment chooses a different one.
- * @throws Error if 200 ports in a row are taken
+ * Binds the first free port starting at `wanted`. The port stays bound, so a cluster that starts concurrently picks another one.
+ * @throws Error if 200 consecutive ports are in use
  */
 export async function choosePort(wanted: number, host: string): Promise<HeldPort> {
-  for (let port = wanted; port < wanted + TRIES; port++) {
+  for (let port = wanted; port < wanted + PORT_ATTEMPTS; port++) {
     const held = await listeningDescriptor(port, host).catch(ignoreErrorCodes("EADDRINUSE", "EACCES"));
     if (held) return { ...held, port };
   }
-  throw new Error(`no free port on ${host} from ${wanted} to ${wanted + TRIES - 1}: give one with --api-port`);
+  throw new Error(`no free port on ${host} from ${wanted} to ${wanted + PORT_ATTEMPTS - 1}: give one with --api-port`);
 }
 
 /**
@@ -36,9 +35,9 @@ export async function choosePort(wanted: number, host: string): Promise<HeldPort
  */
 export async function listeningDescriptor(port: number, host: string): Promise<InheritedDescriptor> {
   const server = await listen(port, host);
-  // Connections that arrive before the other process has the socket are closed. Clients can try again.
+  // Connections that arrive before the other process inherits the socket are closed. Clients can retry.
   server.on("connection", (socket) => socket.destroy());
-  // Only a server's own handle knows its file descriptor, and Node's types do not name it.
+  // Only the server's internal handle exposes the file descriptor, and Node's types omit it.
   const handle = (server as unknown as { _handle: { fd: number } })._handle;
   return { fd: handle.fd, release: () => void server.close() };
 }

@@ -1,4 +1,4 @@
-/** The ways from outside into the cluster's network. All of them lead through the relay: start with `relay.ts`. */
+/** Access to the cluster network from the host. All of it goes through the relay: start with `relay.ts`. */
 export { cloudToken, createCloud } from "./cloud.ts";
 export { endpointsOf } from "./endpoints.ts";
 export { choosePort, type HeldPort, listeningDescriptor } from "./host-port.ts";

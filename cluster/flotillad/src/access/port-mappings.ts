@@ -3,7 +3,7 @@ import { joinHostPort } from "@flotilla/base";
 import { type ClusterSpec, nodeAddress, type PortMapping } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 
-/** Forwards ports of the host to ports of machines, as `extraPortMappings` in a cluster file asks for. */
+/** Forwards host ports to node ports, for `extraPortMappings` in a cluster file. */
 export class PortMappings {
   private readonly servers = new Map<string, Server>();
   private readonly forwardSocket: string;
@@ -12,7 +12,7 @@ export class PortMappings {
     this.forwardSocket = forwardSocket;
   }
 
-  /** Opens the ports that the cluster's machines ask for and closes all others. @throws Error that names a port that can't be opened */
+  /** Listens on the ports in the spec and closes all others. @throws Error that names a port that can't be bound */
   async set(spec: ClusterSpec): Promise<void> {
     const wanted = new Map(
       spec.machines.flatMap((machine) =>

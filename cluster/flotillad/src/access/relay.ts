@@ -6,16 +6,16 @@ import { type InheritedDescriptor, Supervised } from "@flotilla/supervisor";
 import { type Driver, mirrorOf } from "../nodes/index.ts";
 
 /**
- * Makes the relay's process: it balances connections to the API servers, and is the way from the host into the cluster's network.
- * @param listen opens the socket for the API's port on the host
+ * Creates the relay's process, which load balances the API servers and forwards connections from the host into the cluster network.
+ * @param listen opens the socket for the API port on the host
  */
 export function createRelay(
   layout: Layout,
   spec: () => ClusterSpec,
-  ports: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
+  deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
   listen: () => Promise<InheritedDescriptor>,
 ): Supervised {
-  const { driver, install } = ports;
+  const { driver, install } = deps;
   return new Supervised(
     {
       component: "relay",
@@ -40,6 +40,6 @@ export function createRelay(
       recordFile: join(layout.run, "relay.json"),
       inherit: listen,
     },
-    ports,
+    deps,
   );
 }

@@ -13,7 +13,7 @@ import { ServiceForwards } from "./service-forwards.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "flotilla-forwards-"));
 const socket = join(folder, "forward.sock");
-/** Stands for the relay. It answers with the address to which it should connect. */
+/** A fake relay. It responds with the address that it was asked to connect to. */
 const relay = createServer((client) => {
   client.once("data", (line) => client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`));
 });
@@ -34,7 +34,7 @@ const answers = async (name: string) => {
   return Promise.all(urls.map(async (url) => (await (await fetch(url.replace("https", "http"))).text()).trim()));
 };
 
-test("every TCP port of a Service gets a port on this machine", async () => {
+test("every TCP port of a Service gets a port on the host", async () => {
   api.seed(Nodes, {
     metadata: { name: "worker1" },
     status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }], conditions: [{ type: "Ready", status: "True" }] },
@@ -57,7 +57,7 @@ test("every TCP port of a Service gets a port on this machine", async () => {
   assert.deepEqual(await answers("headless"), ["10.244.1.5:8080"]);
 });
 
-test("a port keeps its number when flotillad starts again, and follows a Service that is created again", async () => {
+test("a port keeps its number when flotillad restarts, and follows a Service that is recreated", async () => {
   const [url] = await forwards.urls("d", "plain");
   const saved = forwards.list();
   forwards.close();
@@ -69,7 +69,7 @@ test("a port keeps its number when flotillad starts again, and follows a Service
   assert.deepEqual(await answers("plain"), ["10.96.0.9:80"]);
 });
 
-test("a Service that nobody in the cluster answers for is refused", async () => {
+test("a Service without a backend in the cluster is rejected", async () => {
   service("far", { type: "ExternalName", externalName: "example.com" });
   await assert.rejects(forwards.urls("d", "far"), /is an ExternalName for example\.com/);
   await assert.rejects(forwards.urls("d", "none"), /there is no service "none"/);

@@ -4,21 +4,21 @@ import { type Clock, hasErrorCode, joinHostPort, type Logger } from "@flotilla/b
 import type { ApiClient } from "@flotilla/client";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import type { Forward, ServicePort } from "../config/index.ts";
-import { InsideTargets } from "./service-targets.ts";
+import { ServiceTargets } from "./service-targets.ts";
 
 export class ServiceError extends Error {
   override name = "ServiceError";
 }
 
-/** Longest time for which the list of nodes is used. If it names a dead node, the connection is made to the next one. */
+/** How long the node list is cached. If it contains a dead node, the connection falls back to the next one. */
 const REFRESH_MS = 1000;
 
-/** Where a forwarded port leads to: a node port, or a port of a Service without one. */
+/** The target of a forwarded port: a node port, or the port of a Service that has none. */
 type Target = { nodePort: number } | { inside: ServicePort };
 
 /**
- * Forwards ports of the host to Services, for `flotilla service NAME --url`. They lead to node ports where there are some, because every
- * node answers there. The ports stay open as long as the cluster runs, and are opened again when it starts again.
+ * Forwards host ports to Services, for `flotilla service NAME --url`. Node ports are preferred, because every node serves them. The ports
+ * stay open while the cluster runs, and are reopened when it restarts.
  */
 export class ServiceForwards {
   private readonly servers = new Map<string, { server: Server; forward: Forward }>();
@@ -29,14 +29,14 @@ export class ServiceForwards {
   private readonly clock: Clock;
   private refreshed_ms = Number.NEGATIVE_INFINITY;
 
-  constructor(forwardSocket: string, client: () => ApiClient, ports: { log: Logger; clock: Clock }) {
+  constructor(forwardSocket: string, client: () => ApiClient, deps: { log: Logger; clock: Clock }) {
     this.forwardSocket = forwardSocket;
     this.client = client;
-    this.log = ports.log;
-    this.clock = ports.clock;
+    this.log = deps.log;
+    this.clock = deps.clock;
   }
 
-  /** Returns a URL on the host for each TCP port of a service. Port 443 is taken for https. @throws ServiceError */
+  /** Returns a URL on the host for each TCP port of a Service. Port 443 is assumed to be https. @throws ServiceError */
   async urls(namespace: string, name: string): Promise<string[]> {
     const service = await this.client()
       .get(Services, name, { namespace })
@@ -55,7 +55,7 @@ export class ServiceForwards {
 
   async restore(forwards: readonly Forward[]): Promise<void> {
     for (const { port, ...target } of forwards) {
-      await this.open(target as Target, port).catch((error) => this.log.warn("could not listen again", { port, error }));
+      await this.open(target as Target, port).catch((error) => this.log.warn("could not reopen a forwarded port", { port, error }));
     }
   }
 
@@ -64,7 +64,7 @@ export class ServiceForwards {
     this.servers.clear();
   }
 
-  /** Opens a port on the host: the wanted one, or any other if that is taken. It has the number of the node port if there is one. */
+  /** Listens on a host port: `wanted` (by default the node port's number), or an ephemeral port if that is in use. */
   private async open(target: Target, wanted = "nodePort" in target ? target.nodePort : 0): Promise<number> {
     const key = JSON.stringify(target);
     const existing = this.servers.get(key);
@@ -80,11 +80,11 @@ export class ServiceForwards {
 
   private targetsOf(target: Target): () => Promise<readonly string[]> {
     if ("nodePort" in target) return async () => this.targets(target.nodePort);
-    const inside = new InsideTargets(target.inside, this.client, this.clock);
+    const inside = new ServiceTargets(target.inside, this.client, this.clock);
     return () => inside.list();
   }
 
-  /** Addresses to try for a connection. Each connection begins with another node; the others follow in case it doesn't answer. */
+  /** Returns the addresses to try for a connection, round-robin. The remaining nodes are fallbacks. */
   private targets(nodePort: number): string[] {
     this.nodes.push(...this.nodes.splice(0, 1));
     if (this.clock.monotonic() - this.refreshed_ms > REFRESH_MS) {
@@ -103,7 +103,7 @@ export class ServiceForwards {
   }
 }
 
-/** Returns the TCP ports of a Service, and how to get to each. @throws ServiceError if there are none */
+/** Returns the TCP ports of a Service with their targets. @throws ServiceError if there are none */
 function portsOf({ metadata, spec }: Service): { port: number; target: Target }[] {
   const { name = "", namespace = "" } = metadata;
   if (spec?.type === "ExternalName") {

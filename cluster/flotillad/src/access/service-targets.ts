@@ -4,11 +4,11 @@ import type { ApiClient } from "@flotilla/client";
 import type { ServicePort } from "../config/index.ts";
 import { endpointsOf } from "./endpoints.ts";
 
-/** Longest time for which addresses are used. A Service that was created again has another one. */
-const FRESH_MS = 1000;
+/** How long addresses are cached. A recreated Service gets a new cluster IP. */
+const CACHE_TTL_MS = 1000;
 
-/** Finds the addresses at which a port of a Service answers inside of the cluster: its cluster IP, or its endpoints if it is headless. */
-export class InsideTargets {
+/** Resolves a Service port to addresses in the cluster: its cluster IP, or its endpoints if it is headless. */
+export class ServiceTargets {
   private readonly service: ServicePort;
   private readonly client: () => ApiClient;
   private readonly clock: Clock;
@@ -21,9 +21,9 @@ export class InsideTargets {
     this.clock = clock;
   }
 
-  /** If the API doesn't answer, these are the last known addresses. */
+  /** Returns the last known addresses if the API is unavailable. */
   async list(): Promise<readonly string[]> {
-    if (this.clock.monotonic() - this.asked_ms < FRESH_MS) return this.known;
+    if (this.clock.monotonic() - this.asked_ms < CACHE_TTL_MS) return this.known;
     this.known = await this.ask().catch(() => this.known);
     this.asked_ms = this.clock.monotonic();
     return this.known;

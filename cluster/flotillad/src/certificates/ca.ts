@@ -6,28 +6,28 @@ import { type ClusterAuthorities, createAuthority, createClusterAuthorities, typ
 import { syncDirectory } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
-/** Reads the cluster's certificate authorities from `<state>/pki`. The first call creates them. */
+/** Reads the cluster's CAs from `<state>/pki`. The first call creates them. */
 export function loadAuthorities(layout: Layout, env: IssueEnv): ClusterAuthorities {
   const file = (name: string) => join(layout.pki, name);
-  const known = madeOnce(file("authorities.json"), env, () => createClusterAuthorities(env));
+  const known = loadOrCreate(file("authorities.json"), env, () => createClusterAuthorities(env));
   if (known.frontProxyCa) return known;
-  // Clusters made by early versions lack the authority for the front proxy. It is added here.
-  return { ...known, frontProxyCa: madeOnce(file("front-proxy-ca.json"), env, () => createAuthority("front-proxy-ca", env)) };
+  // Clusters created by early versions lack the front proxy CA, so it is added here.
+  return { ...known, frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () => createAuthority("front-proxy-ca", env)) };
 }
 
-function madeOnce<T>(file: string, env: IssueEnv, make: () => T): T {
+function loadOrCreate<T>(file: string, env: IssueEnv, make: () => T): T {
   if (!existsSync(file)) {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    const own = `${file}.${Buffer.from(env.random.bytes(8)).toString("hex")}`;
+    const tempFile = `${file}.${Buffer.from(env.random.bytes(8)).toString("hex")}`;
     try {
-      writeFileSync(own, JSON.stringify(make()), { mode: 0o600, flush: true });
-      // Containers that share the folder may run this at the same time. Only the first link succeeds; the others read its file.
-      linkSync(own, file);
+      writeFileSync(tempFile, JSON.stringify(make()), { mode: 0o600, flush: true });
+      // Containers that share the directory may race here. Only the first link succeeds; the others read its file.
+      linkSync(tempFile, file);
       syncDirectory(dirname(file));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
     } finally {
-      rmSync(own, { force: true });
+      rmSync(tempFile, { force: true });
     }
   }
   const text = readFileSync(file, "utf8");
@@ -38,15 +38,15 @@ function madeOnce<T>(file: string, env: IssueEnv, make: () => T): T {
   }
 }
 
-/** What a client of the store needs: the authority of its members, and a certificate of its own. */
-export interface StoreAccess {
+/** Client credentials for etcd: the CA certificate, and a client certificate with its key. */
+export interface EtcdCredentials {
   ca: string;
   cert: string;
   key: string;
 }
 
-/** A certificate with which flotillad can call the members of the store, both as a client and as a peer. */
-export function storeAccess(authorities: ClusterAuthorities, clock: Clock, random: Random): StoreAccess {
+/** Issues a certificate with which flotillad can call etcd members on both their client and peer ports. */
+export function etcdCredentials(authorities: ClusterAuthorities, clock: Clock, random: Random): EtcdCredentials {
   const pair = issue(authorities.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { now_ms: clock.now(), random });
   return { ca: authorities.etcdCa.cert, cert: pair.cert, key: pair.key };
 }

@@ -7,11 +7,11 @@ import { seededRandom } from "@flotilla/base";
 import type { Layout, MachineLayout } from "@flotilla/cluster-spec";
 import { createClusterAuthorities } from "@flotilla/pki";
 import { loadAuthorities } from "./ca.ts";
-import { writeMachineAccess } from "./node-files.ts";
+import { writeNodeCredentials } from "./node-files.ts";
 
 const env = { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) };
 
-test("a cluster made before there was aggregation gets what it lacks, and keeps what it has", (t) => {
+test("a cluster created before API aggregation gets the missing certificates and keeps the existing ones", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(root, { recursive: true }));
   const layout = { pki: join(root, "pki") } as Layout;
@@ -26,7 +26,7 @@ test("a cluster made before there was aggregation gets what it lacks, and keeps 
   mkdirSync(machine.pki, { recursive: true });
   writeFileSync(join(machine.kubernetes, "kubelet.conf"), "as it was");
   const spec = { name: "cp1", role: "control-plane" } as never;
-  writeMachineAccess({ spec: {} as never, machine: spec, layout: machine, authorities, env });
+  writeNodeCredentials({ spec: {} as never, machine: spec, layout: machine, authorities, env });
   assert.ok(existsSync(join(machine.pki, "front-proxy-client.key")));
   assert.equal(readFileSync(join(machine.kubernetes, "kubelet.conf"), "utf8"), "as it was");
 });

@@ -1,4 +1,4 @@
-/** The cluster's certificate authorities, and the certificates and kubeconfigs of all its parts and users. */
+/** The cluster's CAs, and the certificates and kubeconfigs of its components and users. */
 export { adminKubeconfig, contextName } from "./admin-kubeconfig.ts";
-export { loadAuthorities, type StoreAccess, storeAccess } from "./ca.ts";
-export { namesOf, writeMachineAccess } from "./node-files.ts";
+export { type EtcdCredentials, etcdCredentials, loadAuthorities } from "./ca.ts";
+export { namesOf, writeNodeCredentials } from "./node-files.ts";

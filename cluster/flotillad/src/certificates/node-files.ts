@@ -18,11 +18,11 @@ import {
 } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
-const SECRET = 0o600;
+const SECRET_MODE = 0o600;
 const CLOUD_MANAGER = "system:cloud-controller-manager";
 const FEDERATION = "system:federation";
 
-export interface MachineAccess {
+export interface NodeCredentialsInput {
   spec: ClusterSpec;
   machine: MachineSpec;
   layout: MachineLayout;
@@ -30,8 +30,8 @@ export interface MachineAccess {
   env: IssueEnv;
 }
 
-/** Writes a machine's certificates and kubeconfigs, with the same names as kubeadm. Files that exist already are kept. */
-export function writeMachineAccess(access: MachineAccess): void {
+/** Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are kept. */
+export function writeNodeCredentials(access: NodeCredentialsInput): void {
   const { machine, layout, authorities, env } = access;
   const pki = (name: string) => join(layout.pki, name);
   if (existsSync(join(layout.kubernetes, "kubelet.conf"))) {
@@ -47,19 +47,19 @@ export function writeMachineAccess(access: MachineAccess): void {
   writeConf(access, "kube-proxy.conf", "system:kube-proxy", proxy);
   writeConf(access, "dns.conf", "system:kube-dns", dns);
   if (machine.role === "control-plane") writeControlPlane(access);
-  // This file must come last: it tells the next start that all others are complete.
+  // This file must be written last: it marks the set as complete for the next start.
   writeConf(access, "kubelet.conf", `system:node:${machine.name}`, kubelet.client);
 }
 
-function writeControlPlane(access: MachineAccess): void {
+function writeControlPlane(access: NodeCredentialsInput): void {
   const { machine, layout, authorities, env } = access;
   const pki = (name: string) => join(layout.pki, name);
   const certs = issueControlPlane(authorities, namesOf(access.spec, machine), env);
-  replaceFile(pki("ca.key"), authorities.ca.key, SECRET);
+  replaceFile(pki("ca.key"), authorities.ca.key, SECRET_MODE);
   replaceFile(pki("etcd/ca.crt"), authorities.etcdCa.cert);
-  replaceFile(pki("etcd/ca.key"), authorities.etcdCa.key, SECRET);
+  replaceFile(pki("etcd/ca.key"), authorities.etcdCa.key, SECRET_MODE);
   replaceFile(pki("sa.pub"), authorities.serviceAccount.publicPem);
-  replaceFile(pki("sa.key"), authorities.serviceAccount.privatePem, SECRET);
+  replaceFile(pki("sa.key"), authorities.serviceAccount.privatePem, SECRET_MODE);
   writePair(pki("apiserver"), certs.apiserver);
   writePair(pki("apiserver-kubelet-client"), certs.apiserverKubeletClient);
   writePair(pki("apiserver-etcd-client"), certs.apiserverEtcdClient);
@@ -74,27 +74,27 @@ function writeControlPlane(access: MachineAccess): void {
   writeConf(access, "admin.conf", "kubernetes-admin", issueAdmin(authorities, env));
 }
 
-/** Returns the names and addresses for the certificates of a control plane's servers. */
+/** Returns the subject alternative names for a control plane node's serving certificates. */
 export function namesOf(spec: ClusterSpec, { name, address }: MachineSpec): ControlPlaneNames {
   const others = addressesOf(spec.network, address).filter((other) => other !== address);
   return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
 }
 
-function writeFrontProxy({ layout, authorities, env }: MachineAccess): void {
+function writeFrontProxy({ layout, authorities, env }: NodeCredentialsInput): void {
   replaceFile(join(layout.pki, "front-proxy-ca.crt"), authorities.frontProxyCa.cert);
   writePair(join(layout.pki, "front-proxy-client"), issueFrontProxy(authorities, env));
 }
 
-function user(access: MachineAccess, commonName: string): KeyPair {
+function user(access: NodeCredentialsInput, commonName: string): KeyPair {
   return issue(access.authorities.ca, { subject: { commonName }, usages: ["client"] }, access.env);
 }
 
 function writePair(base: string, pair: KeyPair): void {
   replaceFile(`${base}.crt`, pair.cert);
-  replaceFile(`${base}.key`, pair.key, SECRET);
+  replaceFile(`${base}.key`, pair.key, SECRET_MODE);
 }
 
-function writeConf(access: MachineAccess, name: string, userName: string, pair: KeyPair): void {
+function writeConf(access: NodeCredentialsInput, name: string, userName: string, pair: KeyPair): void {
   const { spec, machine, layout, authorities } = access;
   const server = machine.role === "control-plane" ? nodeAddress(spec, machine) : spec.loadBalancer;
   const options: KubeconfigOptions = {
@@ -105,13 +105,16 @@ function writeConf(access: MachineAccess, name: string, userName: string, pair: 
     credentials: pair,
     grpcServers: grpcServers(spec, machine),
   };
-  replaceFile(join(layout.kubernetes, name), kubeconfigYaml(options), SECRET);
+  replaceFile(join(layout.kubernetes, name), kubeconfigYaml(options), SECRET_MODE);
 }
 
-/** Orders the API servers for a machine's clients. Control planes use their own first. Workers begin with different ones, which spreads the load. */
+/**
+ * Orders the API servers for a node's clients. Control plane nodes prefer the local one. Workers start at different offsets to spread the
+ * load.
+ */
 function grpcServers(spec: ClusterSpec, machine: MachineSpec): string[] {
   const all = controlPlanesOf(spec);
-  const own = all.findIndex((m) => m.name === machine.name);
-  const first = own >= 0 ? own : Number(machine.address.split(".")[3]) % all.length;
+  const localIndex = all.findIndex((m) => m.name === machine.name);
+  const first = localIndex >= 0 ? localIndex : Number(machine.address.split(".")[3]) % all.length;
   return [...all.slice(first), ...all.slice(0, first)].map((m) => joinHostPort(nodeAddress(spec, m), 6444));
 }

@@ -4,7 +4,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, controlPlanesOf, describeSpec, machinesOf } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
-import { InsideSockets } from "@flotilla/control/tunnel-sockets.ts";
+import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { CRI_PREFIX, type Supervised, unmountAll, unmountSecrets } from "@flotilla/supervisor";
 import {
@@ -17,7 +17,7 @@ import {
   PortMappings,
   ServiceForwards,
 } from "../access/index.ts";
-import { adminKubeconfig, storeAccess } from "../certificates/index.ts";
+import { adminKubeconfig, etcdCredentials } from "../certificates/index.ts";
 import { type ClusterState, writeState } from "../config/index.ts";
 import { HostServices, openAnyway, type WayOut } from "../egress/index.ts";
 import {
@@ -34,9 +34,9 @@ import {
   removeContainers,
 } from "../nodes/index.ts";
 import { ServicesPort } from "../service-proxy/index.ts";
-import { StoreLeader } from "./leaders.ts";
+import { EtcdLeaderFinder } from "./leaders.ts";
 
-export interface ClusterPorts extends Omit<MakerPorts, "hosts"> {
+export interface ClusterDeps extends Omit<MakerPorts, "hosts"> {
   driver: Driver;
   wayOut: WayOut;
   /** The address at which the API and the port for Services listen on the host. */
@@ -44,58 +44,58 @@ export interface ClusterPorts extends Omit<MakerPorts, "hosts"> {
 }
 
 /**
- * A cluster: its machines, the relay in front of its API servers, and its ways in and out.
+ * A cluster: its nodes, the relay in front of its API servers, and its ingress and egress paths.
  *
- * Owns the folder `<state>`. Invariants:
- * 1. Everything is written to the state folder before it runs. If flotillad dies at any point, the next one can continue.
- * 2. Every step of a start first looks at what exists already, so a start can be repeated without harm.
+ * Owns the `<state>` directory. Invariants:
+ * 1. Everything is persisted before it runs. If flotillad crashes at any point, the next one can continue.
+ * 2. Every startup step checks what already exists, so starting is idempotent.
  */
 export class Cluster {
   readonly layout: Layout;
   readonly state: ClusterState;
-  private readonly ports: ClusterPorts;
+  private readonly ports: ClusterDeps;
   private readonly maker: MachineMaker;
   private readonly machines = new Map<string, Machine>();
   private readonly relay: Supervised;
-  /** The pretended cloud. It only runs if the cluster has one. */
+  /** The simulated cloud provider. It only runs if the spec enables it. */
   private readonly cloud: Supervised;
-  private readonly storeLeader: StoreLeader;
+  private readonly storeLeader: EtcdLeaderFinder;
   readonly forwards: ServiceForwards;
-  readonly inside: InsideSockets;
+  readonly inside: TunnelSockets;
   private readonly mappings: PortMappings;
   readonly servicesPort: ServicesPort;
   /** The API's port on the host, held from the moment it is chosen until the relay listens on it. */
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
   private client: ApiClient | undefined;
-  /** The port to which `client` connects. The API moves if another program has taken its port while the cluster was down. */
+  /** The port that `client` connects to. The API port changes if another process took it while the cluster was down. */
   private clientPort: number | undefined;
   /** False until the first launch has tried to choose the API's port. Until then, the admin kubeconfig may be missing or out of date. */
   isPrepared = false;
 
-  constructor(layout: Layout, state: ClusterState, ports: ClusterPorts) {
+  constructor(layout: Layout, state: ClusterState, deps: ClusterDeps) {
     this.layout = layout;
     this.state = state;
-    this.ports = ports;
-    this.maker = new MachineMaker(layout, () => this.spec, { ...ports, hosts: ports.driver });
+    this.ports = deps;
+    this.maker = new MachineMaker(layout, () => this.spec, { ...deps, hosts: deps.driver });
     this.relay = createRelay(
       layout,
       () => this.spec,
-      ports,
+      deps,
       async () => {
-        const held = this.heldPort ?? (await listeningDescriptor(this.spec.apiPort, ports.bindAddress));
+        const held = this.heldPort ?? (await listeningDescriptor(this.spec.apiPort, deps.bindAddress));
         this.heldPort = undefined;
         return held;
       },
     );
-    this.cloud = createCloud(layout, () => this.spec, ports);
-    this.storeLeader = new StoreLeader(ports.clock);
-    this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), ports);
-    this.inside = new InsideSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
+    this.cloud = createCloud(layout, () => this.spec, deps);
+    this.storeLeader = new EtcdLeaderFinder(deps.clock);
+    this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), deps);
+    this.inside = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
     this.mappings = new PortMappings(layout.forwardSocket);
     const { forwardSocket } = layout;
-    this.servicesPort = new ServicesPort({ ...ports, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
-    this.hostServices = new HostServices(layout, ports);
+    this.servicesPort = new ServicesPort({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
+    this.hostServices = new HostServices(layout, deps);
     for (const { name } of machinesOf(this.spec)) this.machines.set(name, this.maker.make(name));
   }
 
@@ -111,12 +111,12 @@ export class Cluster {
     return this.machines.get(name);
   }
 
-  /** Remembers that a user has stopped or killed a machine (`down`) or started it. A machine that is down stays so until it is started. */
+  /** Records that the user stopped or killed a node (`down`), or started it. A node stays down until it is explicitly started. */
   setDown(name: string, down: boolean): void {
     const others = this.state.down.filter((other) => other !== name);
     this.state.down = down ? [...others, name] : others;
     this.save();
-    this.routeIn().catch((error) => this.ports.log.debug("could not change the way in", { error }));
+    this.routeIn().catch((error) => this.ports.log.debug("could not update the routes into the cluster", { error }));
   }
 
   save(): void {
@@ -141,13 +141,13 @@ export class Cluster {
   }
 
   /**
-   * Prepares files, networks and machines, and starts their processes. It doesn't wait until the cluster answers. The same
-   * happens when flotillad starts again after a crash.
-   * @param restore names of machines on which manifests are written again that the user has removed
+   * Prepares files, networks and nodes, and starts their processes, without waiting for readiness. Also runs when flotillad restarts after
+   * a crash.
+   * @param restore names of the nodes on which to rewrite manifests that the user has removed
    */
   async launch(steps: Steps, restore: readonly string[]): Promise<void> {
-    const { clock, random, driver, wayOut, log } = this.ports;
-    // Other programs create the machines' networks. Meanwhile this process makes the certificates.
+    const { clock, random, driver, wayOut: uplink, log } = this.ports;
+    // Child processes create the node networks while this process issues the certificates.
     const hosts = driver.ensure(machinesOf(this.spec), this.spec.network);
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
@@ -158,7 +158,7 @@ export class Cluster {
       adminKubeconfig(this.layout, this.spec, this.maker.authorities(), { now_ms: clock.now(), random });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
-    await Promise.allSettled([preparing, hosts]); // after an error, nothing may go on creating networks
+    await Promise.allSettled([preparing, hosts]); // don't return an error while networks are still being created
     this.isPrepared = true;
     await preparing;
     await steps.step("machines", `Starting ${describeSpec(this.spec)}`, async () => {
@@ -167,7 +167,7 @@ export class Cluster {
       this.relay.start();
       if (this.spec.cloud) this.cloud.start();
       await this.startMachines();
-      const missing = await openAnyway(wayOut, this.spec.network, log);
+      const missing = await openAnyway(uplink, this.spec.network, log);
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
     await this.openStore();
@@ -181,23 +181,23 @@ export class Cluster {
   }
 
   private async openStore(): Promise<void> {
-    const access = storeAccess(this.maker.authorities(), this.ports.clock, this.ports.random);
+    const access = etcdCredentials(this.maker.authorities(), this.ports.clock, this.ports.random);
     this.storeLeader.close();
     await this.storeLeader.open(controlPlanesOf(this.spec), this.layout.run, this.layout.forwardSocket, access);
   }
 
-  /** Leads connections from outside through the first machine that the user hasn't stopped or killed. */
+  /** Routes external traffic through the first node that isn't down. */
   private async routeIn(): Promise<void> {
     const through = machinesOf(this.spec).find(({ name }) => !this.state.down.includes(name));
     if (through) await this.ports.driver.routeThrough(through, this.spec.network);
   }
 
-  /** Writes a machine's files according to the current spec, as `MachineMaker.prepare` does. */
+  /** Writes a node's files according to the current spec. See `NodeProvisioner.prepare`. */
   prepare(name: string, restore: boolean): Prepared {
     return this.maker.prepare(name, restore);
   }
 
-  /** Opens the ports of the host that lead to Services and to ports of machines. @throws Error if one can't be had */
+  /** Opens the host ports for the Service proxy and the port mappings. @throws Error if one can't be bound */
   async openPorts(): Promise<void> {
     const port = await this.servicesPort.open(this.ports.bindAddress, this.spec.servicesPort);
     if (port !== this.spec.servicesPort) {
@@ -207,13 +207,13 @@ export class Cluster {
     await this.mappings.set(this.spec);
   }
 
-  /** Returns the components of all machines, or of those that `wanted` accepts. */
+  /** Returns the components of all nodes, or of those that `wanted` accepts. */
   async components(wanted: (machine: Machine) => boolean = () => true): Promise<ComponentStatus[]> {
     const machines = this.all().filter(wanted);
     return (await Promise.all(machines.map((machine) => machine.components()))).flat();
   }
 
-  /** Begins to watch for components that end again and again. The returned function throws once there is one. */
+  /** Starts watching for crash loops. The returned function rejects once a component is in one. */
   watchFailures(): () => Promise<void> {
     const ours = () => this.components(({ state }) => state === "running");
     return new FailureWatch(this.ports.clock, ours, (component) => this.lastWords(component)).check;
@@ -233,12 +233,12 @@ export class Cluster {
     return this.maker.authorities().ca.cert;
   }
 
-  /** Identifies who leads a component now, by the machine and a part that differs each time: "cp1_7". */
+  /** Returns the identity of a component's leader: its node, and a suffix that changes with each election, such as "cp1_7". */
   leader(component: keyof Leaders): Promise<string | undefined> {
     return component === "etcd" ? this.storeLeader.find() : leaseHolder(this.ports.clock, this.apiClient(), component);
   }
 
-  /** The machines on which the leaders run. */
+  /** Returns the node of each leader. */
   async leaders(): Promise<Leaders> {
     const names = ["etcd", "kube-scheduler", "kube-controller-manager"] as const;
     const found = await Promise.all(names.map(async (name) => [name, (await this.leader(name))?.split("_")[0]]));
@@ -253,7 +253,7 @@ export class Cluster {
     await this.ports.wayOut.close(this.spec.network);
     await this.ports.driver.destroy();
     await unmountSecrets(this.layout.state, this.ports.log);
-    // If flotillad runs in a container, that may be removed next. Nobody else would know what belongs to the pods.
+    // If flotillad runs in a container, that container may be removed next, and the pods' containers would be leaked.
     if (this.spec.runtime !== "docker" || !ownContainer(readFileSync("/proc/self/mountinfo", "utf8"))) return;
     await this.removeContainers();
     await unmountAll(this.layout.state, this.ports.log);
@@ -263,7 +263,7 @@ export class Cluster {
     if (await this.ports.docker.answers()) await removeContainers(this.ports, clusterLabels(this.spec.name, this.layout));
   }
 
-  /** Closes what this process itself has open, before flotillad ends. The cluster goes on running. */
+  /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
     for (const machine of this.all()) machine.release();
     this.hostServices.close();
@@ -277,7 +277,7 @@ export class Cluster {
     this.closeClient();
   }
 
-  /** Replaces the spec. Machines that are new in it are started by the next `launch`. */
+  /** Replaces the spec. New nodes are started by the next `launch`. */
   change(spec: ClusterSpec): void {
     this.state.spec = spec;
     for (const name of this.machines.keys()) if (!machinesOf(spec).some((machine) => machine.name === name)) this.machines.delete(name);
@@ -285,7 +285,7 @@ export class Cluster {
     this.save();
   }
 
-  /** Removes a machine with everything that belongs to it. */
+  /** Removes a node and its data. */
   async remove(name: string): Promise<void> {
     const machine = this.machines.get(name)!;
     await machine.power.kill();
@@ -297,7 +297,7 @@ export class Cluster {
     this.save();
   }
 
-  /** Chooses the API's port on the host. The port of the first `up` stays, unless another program has taken it meanwhile. */
+  /** Reserves the API port on the host. The port from the first `up` is kept unless another process has taken it. */
   private async settlePort(): Promise<void> {
     if (this.relay.process || this.relay.adoptable() || this.heldPort) return;
     this.heldPort = await choosePort(this.spec.apiPort, this.ports.bindAddress);

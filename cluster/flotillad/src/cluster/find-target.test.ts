@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import type { ComponentStatus } from "../nodes/index.ts";
-import { findTarget, type Searched } from "./find-target.ts";
+import { findTarget, type TargetSource } from "./find-target.ts";
 
 const MACHINES = ["cp1", "cp2"];
 const member = (machine: string): ComponentStatus => ({
@@ -14,10 +14,10 @@ const member = (machine: string): ComponentStatus => ({
   restarts: 0,
 });
 
-/** Looks for a target in a cluster whose store has no leader until `elected_ms`. Returns what was found, and when. */
+/** Resolves a target in a cluster whose etcd has no leader until `elected_ms`. Returns the result and the time. */
 async function search(text: string, elected_ms: number): Promise<[string, number]> {
   const clock = new FakeClock();
-  const cluster: Searched = {
+  const cluster: TargetSource = {
     all: () => MACHINES.map((name) => ({ name })),
     components: async () => MACHINES.map(member),
     leader: async (component) => (component === "etcd" && clock.monotonic() >= elected_ms ? "cp2_7" : undefined),
@@ -35,11 +35,11 @@ test("the leader is found at once if there is one, and else as soon as it is ele
   assert.deepEqual(await search("etcd-leader", 3000), ["etcd-cp2", 3000]);
 });
 
-test("a leader is waited for ten seconds at most", async () => {
+test("waiting for a leader times out after ten seconds", async () => {
   assert.deepEqual(await search("etcd-leader", 60_000), ["etcd has no leader right now", 10_000]);
 });
 
-test("other targets don't wait for a leader, also if they don't exist", async () => {
+test("other targets don't wait for a leader, even if they don't exist", async () => {
   assert.deepEqual(await search("cp1", 60_000), ["cp1", 0]);
   assert.deepEqual(await search("etcd@cp1", 60_000), ["etcd-cp1", 0]);
   assert.deepEqual(await search("band-leader", 60_000), ['there is no node or component "band-leader"; `flotilla status` lists them', 0]);

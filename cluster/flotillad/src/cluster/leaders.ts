@@ -7,32 +7,33 @@ import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import { MaintenanceService } from "@flotilla/rpc/etcd";
-import type { StoreAccess } from "../certificates/index.ts";
+import type { EtcdCredentials } from "../certificates/index.ts";
 
 const TIMEOUT_MS = 800;
 
-/** What a member of the store says about who leads. */
-export interface Vote {
+/** An etcd member's view of the leadership. */
+export interface MemberStatus {
   machine: string;
   term: number;
-  /** The member itself, and the one that it follows. */
+  /** The member's own ID, and that of its leader. */
   id: string;
   leader: string;
 }
 
-/** Returns the leader that a majority follows, as soon as the leader and enough others have said so. */
-export function certainLeader(votes: readonly Vote[], members: number): Vote | undefined {
-  return votes.find(
-    ({ id, leader, term }) => id === leader && votes.filter((vote) => vote.leader === id && vote.term === term).length > members / 2,
+/** Returns the leader if it and a quorum of members agree on it in the same term. */
+export function quorumLeader(statuses: readonly MemberStatus[], members: number): MemberStatus | undefined {
+  return statuses.find(
+    ({ id, leader, term }) =>
+      id === leader && statuses.filter((status) => status.leader === id && status.term === term).length > members / 2,
   );
 }
 
-/** Returns the member that believes to lead. One that was cut off may still believe so, and the others have a higher term then. */
-export const claimedLeader = (votes: readonly Vote[]): Vote | undefined =>
-  votes.filter(({ id, leader }) => id === leader).sort((a, b) => b.term - a.term)[0];
+/** Returns the member that claims to be leader in the highest term. A partitioned leader may still claim an older term. */
+export const claimedLeader = (statuses: readonly MemberStatus[]): MemberStatus | undefined =>
+  statuses.filter(({ id, leader }) => id === leader).sort((a, b) => b.term - a.term)[0];
 
-/** Finds the leader of the store by asking each member. It doesn't wait for members that hang, unless the others know no leader. */
-export class StoreLeader {
+/** Finds the etcd leader by calling Status on each member. It only waits for unresponsive members if the others have no quorum. */
+export class EtcdLeaderFinder {
   private readonly members: { machine: MachineSpec; channel: Channel; server: Server; path: string }[] = [];
   private readonly clock: Clock;
 
@@ -40,7 +41,7 @@ export class StoreLeader {
     this.clock = clock;
   }
 
-  async open(machines: readonly MachineSpec[], folder: string, forwardSocket: string, access: StoreAccess): Promise<void> {
+  async open(machines: readonly MachineSpec[], folder: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
     for (const machine of machines) {
       const path = join(folder, `etcd-${machine.name}.sock`);
       const server = forwardServer(forwardSocket, () => [`${machine.address}:2379`]);
@@ -50,19 +51,19 @@ export class StoreLeader {
     }
   }
 
-  /** The leader's machine and term, such as "cp1_7"; undefined while there is no leader. */
+  /** Returns the leader's node and term, such as "cp1_7", or undefined while there is no leader. */
   async find(): Promise<string | undefined> {
-    const votes: Vote[] = [];
-    const certain = Promise.withResolvers<Vote>();
+    const statuses: MemberStatus[] = [];
+    const confirmed = Promise.withResolvers<MemberStatus>();
     const all = this.members.map(async ({ machine, channel }) => {
-      // A member that fails in any way has no vote. That is normal while faults are injected.
+      // Members that fail are ignored. That is expected while faults are injected.
       const reply = await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
       if (!reply?.header) return;
-      votes.push({ machine: machine.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
-      const leader = certainLeader(votes, this.members.length);
-      if (leader) certain.resolve(leader);
+      statuses.push({ machine: machine.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
+      const leader = quorumLeader(statuses, this.members.length);
+      if (leader) confirmed.resolve(leader);
     });
-    const leader = await Promise.race([certain.promise, Promise.all(all).then(() => claimedLeader(votes))]);
+    const leader = await Promise.race([confirmed.promise, Promise.all(all).then(() => claimedLeader(statuses))]);
     return leader && `${leader.machine}_${leader.term}`;
   }
 

@@ -8,7 +8,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import type { Docker } from "../nodes/index.ts";
 import { claimSharedImages, removeSharedImages } from "./shared-images.ts";
 
-test("images stay as long as another cluster may use them, also those in Docker", async (t) => {
+test("images, including those in Docker, are kept while another cluster may use them", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "flotilla-shared-images-"));
   t.after(() => rmSync(home, { recursive: true }));
   const layout = { state: join(home, "a"), imageStore: join(home, ".images") } as Layout;

@@ -6,10 +6,10 @@ import { claimDirectory, type DirectoryKind, ownershipOf, removeOwnedDirectory }
 import type { Docker } from "../nodes/index.ts";
 
 /**
- * Labs have made images with this label in the user's Docker engine. The tiny image that holds pods' networks stays there, because a
- * cluster of another user may be about to start with it.
+ * Label of the images that labs build in the user's Docker engine. The pause image is never pruned, because another user's cluster may be
+ * about to start with it.
  */
-const MADE_BY_LABS = "flotilla.lab";
+const LAB_IMAGE_LABEL = "flotilla.lab";
 
 const IMAGE_STORE: DirectoryKind = {
   description: "Flotilla's image store",
@@ -38,5 +38,5 @@ export async function removeSharedImages(layout: Layout, log: Logger, docker?: D
   } catch (error) {
     log.warn("could not remove the image store", { error });
   }
-  await docker?.pruneImages(MADE_BY_LABS).catch((error) => log.warn("could not remove images from Docker", { error }));
+  await docker?.pruneImages(LAB_IMAGE_LABEL).catch((error) => log.warn("could not remove images from Docker", { error }));
 }

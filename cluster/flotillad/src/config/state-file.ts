@@ -3,7 +3,7 @@ import { type ClusterSpec, readSpec } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
-/** A port of the host that leads to a node port, or to a port of a Service that has none. */
+/** A host port that forwards to a node port, or to the port of a Service that has none. */
 export type Forward = { port: number; nodePort: number } | { port: number; inside: ServicePort };
 
 export interface ServicePort {
@@ -12,16 +12,16 @@ export interface ServicePort {
   port: number;
 }
 
-/** Contents of `<state>/cluster.json`: what a new flotillad must know to continue the work of the one before. */
+/** Contents of `<state>/cluster.json`: what a new flotillad needs to take over from the previous one. */
 export interface ClusterState {
   spec: ClusterSpec;
-  /** Whether the user last started or stopped the whole cluster. */
+  /** The desired state: whether the user last started or stopped the whole cluster. */
   wanted: "running" | "stopped";
-  /** Machines that the user has stopped or killed one by one and not started again. */
+  /** Nodes that the user has stopped or killed individually. */
   down: string[];
-  /** Ports of the host that are forwarded to Services. */
+  /** Host ports that are forwarded to Services. */
   forwards: Forward[];
-  /** Whether the controller for the kinds of Chaos Mesh runs. */
+  /** Whether the Chaos Mesh controller is installed. */
   chaos?: boolean;
 }
 

@@ -28,8 +28,8 @@ import type { ClusterConfig } from "@flotilla/rpc/control";
 const DEFAULT_COUNT = 3;
 const DEFAULT_API_PORT = 6443;
 
-/** Translates the message of a `flotilla up`, with the cluster file in it, to what it asks for. @throws SpecError */
-export function askedOf(config: ClusterConfig): Asked {
+/** Merges the flags and the cluster file of a `flotilla up` request. @throws SpecError */
+export function parseUpRequest(config: ClusterConfig): Asked {
   const file = config.configFile ? parseClusterFile(config.configFile, config.folder || "/") : undefined;
   return {
     file,
@@ -50,22 +50,22 @@ export function askedOf(config: ClusterConfig): Asked {
 }
 
 /**
- * The spec of a new cluster: what the user asked for, completed with defaults.
- * @param taken ranges of addresses that the host or other clusters use
+ * Builds the spec of a new cluster from the request and the defaults.
+ * @param taken CIDRs in use by the host or other clusters
  * @throws SpecError
  */
-export function firstSpec(
+export function initialSpec(
   config: Pick<ClusterConfig, "name" | "dockerEndpoint">,
-  asked: Asked,
+  requested: Asked,
   runtime: ClusterSpec["runtime"],
   taken: readonly string[] = [],
 ): ClusterSpec {
-  const { file } = asked;
-  if (file?.machines && asked.controlPlanes !== undefined)
+  const { file } = requested;
+  if (file?.machines && requested.controlPlanes !== undefined)
     throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
-  const given = file?.machines ?? plainMachines(...countsOf(asked));
-  const sized = asked.workers === undefined ? { machines: given, leaving: [] } : resize(given, asked.workers);
-  if (asked.federation && sized.machines.some(({ role }) => role === "worker")) {
+  const given = file?.machines ?? plainMachines(...countsOf(requested));
+  const sized = requested.workers === undefined ? { machines: given, leaving: [] } : resize(given, requested.workers);
+  if (requested.federation && sized.machines.some(({ role }) => role === "worker")) {
     throw new SpecError("--federation: a federation runs no pods itself, so it has no workers");
   }
   const network = chooseNetwork(file?.network ?? {}, taken);
@@ -74,15 +74,15 @@ export function firstSpec(
     name: config.name,
     machines: inSubnet(staying, network.machineSubnet),
     runtime,
-    failover: asked.failover ?? file?.failover ?? "default",
-    apiPort: asked.apiPort ?? DEFAULT_API_PORT,
-    ...(asked.servicesPort && { servicesPort: asked.servicesPort }),
-    ...(asked.cloud ? { cloud: asked.cloud } : {}),
-    ...(asked.federation ? { federation: true } : {}),
+    failover: requested.failover ?? file?.failover ?? "default",
+    apiPort: requested.apiPort ?? DEFAULT_API_PORT,
+    ...(requested.servicesPort && { servicesPort: requested.servicesPort }),
+    ...(requested.cloud ? { cloud: requested.cloud } : {}),
+    ...(requested.federation ? { federation: true } : {}),
     loadBalancer: gatewayOf(network),
     dockerEndpoint: config.dockerEndpoint,
     network,
-    flags: changeFlags(file?.flags ?? {}, asked.flags),
+    flags: changeFlags(file?.flags ?? {}, requested.flags),
   };
 }
 
@@ -91,8 +91,8 @@ const countsOf = ({ controlPlanes, workers, federation }: Asked): [number, numbe
   federation ? [controlPlanes ?? 1, workers ?? 0] : [controlPlanes ?? DEFAULT_COUNT, workers ?? DEFAULT_COUNT];
 
 /**
- * Has each component check the flags that are new or changed since `before`, so that a wrong flag is reported at once
- * and not by a component that ends again and again.
+ * Has each component validate the flags that changed since `before`, so that an invalid flag is reported immediately instead of causing a
+ * crash loop.
  * @throws SpecError with the component's own message
  */
 export async function checkFlags(spec: ClusterSpec, install: Install, before?: ClusterSpec): Promise<void> {
@@ -104,16 +104,16 @@ export async function checkFlags(spec: ClusterSpec, install: Install, before?: C
   const known = before
     ? Object.values(before.flags).concat(machinesOf(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
     : [];
-  const fresh = [...all, ...machines].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
+  const changed = [...all, ...machines].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
   await Promise.all(
-    fresh.map(async ({ where, component, flags }) => {
+    changed.map(async ({ where, component, flags }) => {
       const problem = await flagProblem(component, flags, check);
       if (problem) throw new SpecError(`${where} rejected these flags (--${COMPONENTS[component].option}): ${problem}`);
     }),
   );
 }
 
-/** Runs the component with these flags and --help: it then reads and checks all flags, and ends without doing anything else. */
+/** Runs the component with these flags and --help, which makes it parse and validate them and then exit. */
 function componentCheck(install: Install, spec: ClusterSpec): FlagCheck {
   return async (component: ComponentName, flags: FlagValues) => {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);

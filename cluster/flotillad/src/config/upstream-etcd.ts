@@ -2,14 +2,13 @@ import type { UpstreamEtcd } from "@flotilla/cluster-spec";
 import { SpecError } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 
-/** Asks a program for its version. @throws SpecError if it isn't etcd */
+/** Runs a binary with --version. @throws SpecError if it isn't etcd */
 export async function upstreamEtcd(program: string): Promise<UpstreamEtcd> {
   const text = await run([program, "--version"]).catch((error: Error) => {
     throw new SpecError(`--etcd-program ${program}: ${error.message}`, { cause: error });
   });
   const version = versionIn(text);
-  if (!version)
-    throw new SpecError(`--etcd-program ${program}: this is not etcd, since it answers --version with "${text.split("\n")[0]}"`);
+  if (!version) throw new SpecError(`--etcd-program ${program}: this is not etcd, since --version prints "${text.split("\n")[0]}"`);
   return { program, version };
 }
 

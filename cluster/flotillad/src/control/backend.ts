@@ -5,12 +5,12 @@ import type { ServiceUrlRequest } from "@flotilla/rpc/control";
 import { previousContainerLog, readLog } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
-import type { LivePage } from "../dashboard/index.ts";
-import { accessToStore } from "./etcd-access.ts";
+import type { Dashboard } from "../dashboard/index.ts";
+import { etcdAccess } from "./etcd-access.ts";
 import { status } from "./status.ts";
 
 /** The control backend of a cluster whose nodes all run on this host. Actions go through the dashboard, which records them. */
-export function controlBackend(daemon: Daemon, dashboard: Pick<LivePage, "url" | "act" | "beforeFault">): ControlBackend {
+export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" | "act" | "beforeFault">): ControlBackend {
   const { clock } = daemon.ports;
   return {
     clock,
@@ -27,7 +27,7 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<LivePage, "url" |
       yield* readLog(await logFile(daemon, target, previous), tailLines, follow, clock, signal);
     },
     kubeconfig: () => daemon.kubeconfig(),
-    etcdAccess: () => accessToStore(daemon.cluster(), daemon.ports),
+    etcdAccess: () => etcdAccess(daemon.cluster(), daemon.ports),
     nodeShell: (node) => daemon.enter(node),
     dashboard(once) {
       const port = daemon.running()?.servicesPort.port;
@@ -47,24 +47,24 @@ async function serviceUrls(cluster: Cluster, { namespace, name, beside }: Servic
 }
 
 /** Returns the log of a component. @throws UsageError if the target is no component, or has no log */
-async function logFile(daemon: Daemon, asked: string, previous: boolean): Promise<string> {
+async function logFile(daemon: Daemon, targetName: string, previous: boolean): Promise<string> {
   const cluster = daemon.cluster();
   const components = await cluster.components();
   const names = cluster.all().map((machine) => machine.name);
-  const leaders = /-leader$/.test(asked) ? await cluster.leaders() : {};
-  const target = resolveTarget(asked, names, components, leaders);
+  const leaders = /-leader$/.test(targetName) ? await cluster.leaders() : {};
+  const target = resolveTarget(targetName, names, components, leaders);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind !== "components") throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
   const { component, machine: name } = target.components[0]!;
   const machine = cluster.machine(name);
   if (previous) {
     if (machine?.find(component))
-      throw new UsageError(`${asked} does not run in a container, and its log includes all previous runs; omit --previous`);
+      throw new UsageError(`${targetName} does not run in a container, and its log includes all previous runs; omit --previous`);
     const earlier = previousContainerLog(cluster.layout.machine(name).podLogs, component);
-    if (!earlier) throw new UsageError(`previous terminated container of ${asked} not found`);
+    if (!earlier) throw new UsageError(`previous terminated container of ${targetName} not found`);
     return earlier;
   }
   const file = machine?.logFile(component);
-  if (!file) throw new UsageError(`${asked} has not written a log yet`);
+  if (!file) throw new UsageError(`${targetName} has not written a log yet`);
   return file;
 }

@@ -7,32 +7,32 @@ import type { Image, PruneImagesReply } from "@flotilla/rpc/control";
 import { type Image as CriImage, ImageServiceService, ImageSpec, RuntimeServiceService } from "@flotilla/rpc/cri";
 import { findProgram, PAUSE } from "../nodes/index.ts";
 
-const CALL_LIMIT_MS = 30_000;
-const PULL_LIMIT_MS = 3_600_000;
+const CALL_TIMEOUT_MS = 30_000;
+const PULL_TIMEOUT_MS = 3_600_000;
 
-/** Does the work of `flotilla image` for clusters with containerd, where each machine has images of its own. */
+/** Implements `flotilla image` for clusters with containerd, where each node has its own images. */
 export class ContainerdImages {
   private readonly sockets: readonly string[];
   private readonly ports: { clock: Clock; path: string };
 
-  /** @param sockets the sockets of the machines' containerds */
-  constructor(sockets: readonly string[], ports: { clock: Clock; path: string }) {
+  /** @param sockets the containerd socket of each node */
+  constructor(sockets: readonly string[], deps: { clock: Clock; path: string }) {
     this.sockets = sockets;
-    this.ports = ports;
+    this.ports = deps;
   }
 
-  /** Returns every image once, although several machines have it. */
+  /** Lists images, deduplicated across nodes. */
   async list(): Promise<Image[]> {
     const images = (await this.each((channel) => imagesOf(channel))).flat();
     return [...new Map(images.flatMap(toMessages).map((image) => [image.name, image])).values()];
   }
 
-  /** Removes an image from all machines. Returns false if none has it. */
+  /** Removes an image from all nodes. Returns false if none has it. */
   async remove(name: string): Promise<boolean> {
     const image = ImageSpec.create({ image: name });
     const removed = await this.each(async (channel) => {
-      const found = await channel.call(ImageServiceService.imageStatus, { image, verbose: false }, { timeout_ms: CALL_LIMIT_MS });
-      if (found.image) await channel.call(ImageServiceService.removeImage, { image }, { timeout_ms: CALL_LIMIT_MS });
+      const found = await channel.call(ImageServiceService.imageStatus, { image, verbose: false }, { timeout_ms: CALL_TIMEOUT_MS });
+      if (found.image) await channel.call(ImageServiceService.removeImage, { image }, { timeout_ms: CALL_TIMEOUT_MS });
       return found.image !== undefined;
     });
     return removed.includes(true);
@@ -41,12 +41,12 @@ export class ContainerdImages {
   async pull(name: string): Promise<Image> {
     const image = ImageSpec.create({ image: name });
     await this.each((channel) =>
-      channel.call(ImageServiceService.pullImage, { image, auth: undefined, sandboxConfig: undefined }, { timeout_ms: PULL_LIMIT_MS }),
+      channel.call(ImageServiceService.pullImage, { image, auth: undefined, sandboxConfig: undefined }, { timeout_ms: PULL_TIMEOUT_MS }),
     );
     return this.named([name]).then(([found]) => found!);
   }
 
-  /** Loads an archive into all machines. */
+  /** Imports an archive on all nodes. */
   async load(path: string): Promise<Image[]> {
     const ctr = findProgram("ctr", this.ports.path) ?? "ctr";
     const outputs = await Promise.all(
@@ -57,14 +57,18 @@ export class ContainerdImages {
     return this.named([...(outputs[0] ?? "").matchAll(/^unpacking (\S+) /gm)].map(([, name]) => name!));
   }
 
-  /** Removes images that no container of their machine uses. */
+  /** Removes from each node the images that none of its containers uses. */
   async prune(): Promise<PruneImagesReply> {
     const removed = await this.each(async (channel) => {
-      const { containers } = await channel.call(RuntimeServiceService.listContainers, { filter: undefined }, { timeout_ms: CALL_LIMIT_MS });
+      const { containers } = await channel.call(
+        RuntimeServiceService.listContainers,
+        { filter: undefined },
+        { timeout_ms: CALL_TIMEOUT_MS },
+      );
       const used = new Set(containers.flatMap(({ image, imageRef }) => [image?.image, imageRef]));
       const unused = (await imagesOf(channel)).filter(({ id }) => !used.has(id));
       for (const { id } of unused) {
-        await channel.call(ImageServiceService.removeImage, { image: ImageSpec.create({ image: id }) }, { timeout_ms: CALL_LIMIT_MS });
+        await channel.call(ImageServiceService.removeImage, { image: ImageSpec.create({ image: id }) }, { timeout_ms: CALL_TIMEOUT_MS });
       }
       return unused;
     });
@@ -92,7 +96,7 @@ export class ContainerdImages {
 }
 
 async function imagesOf(channel: Channel): Promise<CriImage[]> {
-  const { images } = await channel.call(ImageServiceService.listImages, { filter: undefined }, { timeout_ms: CALL_LIMIT_MS });
+  const { images } = await channel.call(ImageServiceService.listImages, { filter: undefined }, { timeout_ms: CALL_TIMEOUT_MS });
   return images.filter(({ repoTags }) => !repoTags.some((tag) => tag.startsWith(PAUSE.repository)));
 }
 

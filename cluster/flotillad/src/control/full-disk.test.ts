@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { statfs } from "node:fs/promises";
 import { test } from "node:test";
-import { fullDisk } from "./full-disk.ts";
+import { fullDiskWarnings } from "./full-disk.ts";
 
-test("a full disk is told, with the folder and the space that is left", async () => {
+test("a full disk is reported with the directory and the free space", async () => {
   const disk = (bavail: number) => (async () => ({ bavail, bsize: 4096 })) as unknown as typeof statfs;
-  assert.deepEqual(await fullDisk("/home/me/.flotilla/a", disk(1_000_000)), []);
-  const [warning] = await fullDisk("/home/me/.flotilla/a", disk(1000));
+  assert.deepEqual(await fullDiskWarnings("/home/me/.flotilla/a", disk(1_000_000)), []);
+  const [warning] = await fullDiskWarnings("/home/me/.flotilla/a", disk(1000));
   assert.match(warning!, /^the disk with \/home\/me\/\.flotilla\/a is full \(4 MB left\)/);
 });

@@ -8,8 +8,8 @@ import { Images } from "./images.ts";
 
 const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
 
-/** Brings images into the cluster, lists and removes them. */
-export function imageCalls(daemon: Daemon): Handlers<typeof ControlService> {
+/** Handlers of the image RPCs. */
+export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.ports;
   const images = () => {
     const cluster = daemon.cluster();
@@ -27,9 +27,9 @@ export function imageCalls(daemon: Daemon): Handlers<typeof ControlService> {
     }),
     pullImage: streamHandler(async ({ name }, send) => {
       const steps = new Steps(clock, send);
-      const image = await steps.step("pull", `Pulling ${name}`, (say) =>
+      const image = await steps.step("pull", `Pulling ${name}`, (report) =>
         images().pull(name, ({ done_bytes, total_bytes }) => {
-          if (total_bytes > 0) say(`Pulling ${name}: ${megabytes(done_bytes)} of ${megabytes(total_bytes)} MB`);
+          if (total_bytes > 0) report(`Pulling ${name}: ${megabytes(done_bytes)} of ${megabytes(total_bytes)} MB`);
         }),
       );
       steps.info(image.digest);

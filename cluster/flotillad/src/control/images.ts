@@ -10,8 +10,8 @@ import type { RegistryAccess } from "../config/index.ts";
 import type { ContainerdImages } from "./containerd-images.ts";
 
 /**
- * Does the work of `flotilla image`: manages the images registered with this cluster, and the pulled images. These belong to all
- * clusters with the process runtime, or to the machines' containerds.
+ * Implements `flotilla image`: manages the images registered with this cluster, and pulled images. Pulled images are shared by all clusters
+ * with the process runtime, or live in each node's containerd.
  */
 export class Images {
   private readonly layout: Layout;
@@ -19,14 +19,14 @@ export class Images {
   private readonly store: ImageStore;
   private readonly containerd: ContainerdImages | undefined;
 
-  constructor(layout: Layout, ports: { clock: Clock; registries: RegistryAccess }, containerd: ContainerdImages | undefined) {
+  constructor(layout: Layout, deps: { clock: Clock; registries: RegistryAccess }, containerd: ContainerdImages | undefined) {
     this.containerd = containerd;
     this.layout = layout;
-    this.ports = ports;
-    this.store = new ImageStore(layout.imageStore, ports.clock);
+    this.ports = deps;
+    this.store = new ImageStore(layout.imageStore, deps.clock);
   }
 
-  /** Registers a folder or the contents of a tar archive as an image. @throws UsageError */
+  /** Registers a directory or the contents of a tar archive as an image. @throws UsageError */
   async add({ image, path }: AddImageRequest): Promise<Image> {
     const folder = this.layout.images;
     if (!image?.name) throw new UsageError("give the image a name, such as web:1");
@@ -58,8 +58,8 @@ export class Images {
     if (this.containerd) return this.containerd.pull(name);
     const { registries, clock } = this.ports;
     const config = { registriesFile: this.layout.registriesFile, dockerConfigFile: registries.dockerConfig, arch: process.arch };
-    const ports = { clock, dial: dialDirectly(registries.proxies) };
-    return fromStore(await pullImage(this.store, ports, config, name, undefined, onProgress));
+    const deps = { clock, dial: dialDirectly(registries.proxies) };
+    return fromStore(await pullImage(this.store, deps, config, name, undefined, onProgress));
   }
 
   async load(path: string): Promise<Image[]> {

@@ -1,2 +1,2 @@
-/** What `flotilla` and other programs can ask of flotillad: the gRPC service flotilla.control.v1. Start with `service.ts`. */
+/** flotillad's gRPC service, flotilla.control.v1. Start with `service.ts`. */
 export { serveCluster } from "./server.ts";

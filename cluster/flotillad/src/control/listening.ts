@@ -3,8 +3,8 @@ import type { ListeningPod, PodPlace } from "@flotilla/rpc/control";
 import { holderOf, listeningIn } from "../faults/index.ts";
 
 /**
- * Looks into the networks of pods for the TCP ports on which their programs listen. Pods that have ended meanwhile are left out, and those
- * whose container runtime doesn't answer.
+ * Returns the listening TCP ports in each pod's network namespace. Omits pods that have terminated or whose container runtime is
+ * unresponsive.
  */
 export async function listeningPods(
   runtime: (machine: string) => Pick<Channel, "call">,

@@ -4,32 +4,32 @@ import type { LivePageOptions } from "@flotilla/dashboard-server";
 import type { Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
-import { Daemon, type DaemonPorts } from "../daemon/index.ts";
-import { LivePage } from "../dashboard/index.ts";
+import { Daemon, type DaemonDeps } from "../daemon/index.ts";
+import { Dashboard } from "../dashboard/index.ts";
 import { flotilladHandlers } from "./service.ts";
 
 export interface Flotillad extends Component {
   daemon: Daemon;
-  page: LivePage;
+  page: Dashboard;
 }
 
-/** Brings back the cluster that is described in its folder, if there is one, and serves its commands and its live page. */
-export async function serveCluster(layout: Layout, ports: DaemonPorts, pageOptions?: LivePageOptions): Promise<Flotillad> {
-  rmSync(layout.controlSocket, { force: true }); // left behind by a flotillad that has died
-  const daemon = new Daemon(layout, ports);
-  const page = new LivePage(layout, daemon, ports.install, ports, pageOptions);
-  await page.open();
+/** Resumes the cluster in the state directory, if there is one, and serves its control API and dashboard. */
+export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOptions?: LivePageOptions): Promise<Flotillad> {
+  rmSync(layout.controlSocket, { force: true }); // left behind by a flotillad that crashed
+  const daemon = new Daemon(layout, deps);
+  const dashboard = new Dashboard(layout, daemon, deps.install, deps, dashboardOptions);
+  await dashboard.open();
   const resumed = daemon.resume();
   const server = await startServer({
     address: `unix:${layout.controlSocket}`,
-    services: [bind(ControlService, flotilladHandlers(daemon, page))],
+    services: [bind(ControlService, flotilladHandlers(daemon, dashboard))],
   });
-  ports.log.info("serving", { socket: layout.controlSocket });
+  deps.log.info("serving", { socket: layout.controlSocket });
   return {
     daemon,
-    page,
+    page: dashboard,
     async stop() {
-      page.close();
+      dashboard.close();
       daemon.release();
       await resumed;
       await server.stop(500);

@@ -3,16 +3,16 @@ import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/control";
 import { cloudAccess } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
-import type { LivePage } from "../dashboard/index.ts";
+import type { Dashboard } from "../dashboard/index.ts";
 import { controlBackend } from "./backend.ts";
-import { imageCalls } from "./image-handlers.ts";
+import { imageHandlers } from "./image-handlers.ts";
 import { listeningPods } from "./listening.ts";
 import { cloudMachines } from "./status.ts";
 
 /** Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that only flotillad has. */
-export const flotilladHandlers = (daemon: Daemon, dashboard: LivePage): Handlers<typeof ControlService> => ({
+export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handlers<typeof ControlService> => ({
   ...controlHandlers(controlBackend(daemon, dashboard)),
-  ...imageCalls(daemon),
+  ...imageHandlers(daemon),
   ...cloudHandlers(daemon),
   installChaos: unaryHandler(() => {
     daemon.installChaos();

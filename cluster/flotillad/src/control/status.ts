@@ -5,14 +5,14 @@ import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
 import type { CloudMachine, StatusReply } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
-import { fullDisk } from "./full-disk.ts";
+import { fullDiskWarnings } from "./full-disk.ts";
 
 const rank = (component: string) => {
   const at = COMPONENT_ORDER.indexOf(component);
   return at < 0 ? COMPONENT_ORDER.length : at;
 };
 
-/** Longest time to wait for the API server. `flotilla status` must answer even if no API server does. */
+/** Timeout for API requests. `flotilla status` must work even if all API servers are down. */
 const TIMEOUT_MS = 800;
 
 export async function status(cluster: Cluster): Promise<StatusReply> {
@@ -21,7 +21,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     cluster.leaders(),
     unreadyPods(client),
     unenforcedPolicies(client),
-    fullDisk(cluster.layout.state),
+    fullDiskWarnings(cluster.layout.state),
     cluster.components(),
   ]);
   const components = found
@@ -45,7 +45,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
   };
 }
 
-/** The machines as the pretended cloud needs them. */
+/** Describes the nodes as instances for the simulated cloud provider. */
 export const cloudMachines = (cluster: Cluster): CloudMachine[] =>
   cluster.all().map(({ name, state, facts }) => {
     const { role, address, labels = {} } = facts.machine;
@@ -56,7 +56,8 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
   const etcdProgram = spec.etcd?.program ?? "";
   const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint } = spec;
-  const [controlPlanes, workers] = [controlPlanesOf(spec).length, workersOf(spec).length];
+  const controlPlanes = controlPlanesOf(spec).length;
+  const workers = workersOf(spec).length;
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
@@ -65,7 +66,7 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
   return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, ...given };
 }
 
-/** What kube-proxy reports about NetworkPolicies that a node can't enforce. It repeats the events as long as that is so. */
+/** Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them while the problem persists. */
 async function unenforcedPolicies(client: ApiClient): Promise<string[]> {
   const options = { fieldSelector: "reason=NotEnforced,involvedObject.kind=NetworkPolicy", resourceVersion: "0" };
   // `status` must work while the API is down in any way. It then reports the processes only.

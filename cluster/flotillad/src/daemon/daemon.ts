@@ -8,53 +8,53 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { type ClusterConfig, type EnterReply, type KubeconfigReply, Progress_State } from "@flotilla/rpc/control";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
-import { Cluster, type ClusterPorts, claimSharedImages } from "../cluster/index.ts";
-import { askedOf, checkFlags, firstSpec, readState, upstreamEtcd } from "../config/index.ts";
+import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
+import { checkFlags, initialSpec, parseUpRequest, readState, upstreamEtcd } from "../config/index.ts";
 import { clusterRanges, routedRanges } from "../egress/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
 import { containerdProblem, dockerProblem, ownManifests } from "../nodes/index.ts";
 import { etcdctlEnv } from "./etcdctl-env.ts";
 import { rollOut } from "./up/rollout.ts";
-import { settle, settleMachine } from "./up/wait-ready.ts";
+import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
 
-export interface DaemonPorts extends ClusterPorts {
-  /** The process that starts flotillad again when it dies. It runs as long as the cluster is supposed to run. */
+export interface DaemonDeps extends ClusterDeps {
+  /** The process that restarts flotillad after a crash. It runs while the cluster's desired state is "running". */
   watchdog?: Supervised;
-  /** Ends this process, after the running call was answered. */
+  /** Exits this process after the current RPC has been responded to. */
   exit: () => void;
 }
 
 const TIMEOUT_MS = 120_000;
-/** Time that the chaos controller gets to heal its faults. */
+/** Grace period in which the chaos controller heals its faults. */
 const STOP_GRACE_MS = 3000;
 const RESUME_RETRY = { initial_ms: 200, max_ms: 5000 };
 
-/** Carries out the calls of control.v1 for one cluster. Calls that change the cluster run one after another. */
+/** Manages the lifecycle of one cluster for the control API. */
 export class Daemon {
-  readonly ports: DaemonPorts;
+  readonly ports: DaemonDeps;
   private readonly layout: Layout;
   private current: Cluster | undefined;
-  /** Operations that change the cluster run one at a time. */
+  /** Serializes operations that change the cluster. */
   private readonly mutex = new Mutex();
   private readonly released = new AbortController();
-  /** Aborted and replaced when the cluster is to be stopped. All starts that were requested until then give up waiting. */
+  /** Aborted and replaced when the cluster is stopped, which cancels all pending starts. */
   private starting = new AbortController();
   readonly faults: ClusterFaults;
 
-  constructor(layout: Layout, ports: DaemonPorts) {
+  constructor(layout: Layout, deps: DaemonDeps) {
     this.layout = layout;
-    this.ports = ports;
+    this.ports = deps;
     const state = readState(layout.clusterFile);
-    if (state) this.current = new Cluster(layout, state, ports);
+    if (state) this.current = new Cluster(layout, state, deps);
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
     else if (existsSync(join(layout.state, "machines"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
-    this.faults = clusterFaults(layout, () => this.cluster(), ports);
+    this.faults = clusterFaults(layout, () => this.cluster(), deps);
   }
 
   /**
-   * Runs when flotillad has started: adopts the cluster's processes that run, and starts those that don't but should. It is
-   * repeated until it works, because it can fail for reasons that pass, such as a full disk.
+   * Runs at startup: adopts the cluster's running processes and starts the missing ones. Retries with backoff, because errors such as a
+   * full disk are transient.
    */
   async resume(): Promise<void> {
     const { clock, random, log } = this.ports;
@@ -65,11 +65,11 @@ export class Daemon {
         if (cluster?.state.wanted !== "running") return true;
         await this.launch(cluster, silentSteps(this.ports), []);
         await this.faults.healLeftovers();
-        await cluster.openPorts().catch((error) => log.warn("could not open the machines' ports", { error }));
+        await cluster.openPorts().catch((error) => log.warn("could not open the host ports", { error }));
         return true;
       });
     while (!this.released.signal.aborted) {
-      if (await launched().catch((error) => void log.error("could not bring the cluster back", { error }))) return;
+      if (await launched().catch((error) => void log.error("could not resume the cluster", { error }))) return;
       await sleep(clock, backoff.next(""), this.released.signal);
     }
   }
@@ -80,7 +80,7 @@ export class Daemon {
     return this.current;
   }
 
-  /** The cluster, if there is one that is supposed to run and the address of its API is known. */
+  /** Returns the cluster if its desired state is "running" and its API address is known. */
   running(): Cluster | undefined {
     return this.current?.state.wanted === "running" && this.current.isPrepared ? this.current : undefined;
   }
@@ -88,13 +88,15 @@ export class Daemon {
   async up(config: ClusterConfig, timeout_ms: number, steps: Steps): Promise<void> {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
-      const limit_ms = timeout_ms || TIMEOUT_MS;
+      const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
       try {
-        const asked = askedOf(config);
-        const leaving = this.current ? await this.change(this.current, asked, limit_ms, steps) : await this.create(config, asked, steps);
-        await this.bringUp([], leaving, limit_ms, steps, signal);
+        const requested = parseUpRequest(config);
+        const leaving = this.current
+          ? await this.change(this.current, requested, waitTimeout_ms, steps)
+          : await this.create(config, requested, steps);
+        await this.bringUp([], leaving, waitTimeout_ms, steps, signal);
       } finally {
-        // This flotillad was started for a cluster that can't be made, for example because of a wrong flag.
+        // This flotillad was started for a cluster that couldn't be created, for example because of an invalid flag.
         if (!this.current) this.ports.exit();
       }
     });
@@ -104,21 +106,21 @@ export class Daemon {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      const limit_ms = timeout_ms || TIMEOUT_MS;
+      const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
       if (!machine) {
         cluster.state.down = [];
         const all = cluster.all().map(({ name }) => name);
-        return this.bringUp(all, [], limit_ms, steps, signal);
+        return this.bringUp(all, [], waitTimeout_ms, steps, signal);
       }
       this.machine(machine);
       cluster.setDown(machine, false);
       cluster.state.wanted = "running";
       cluster.save();
-      const aside = new Steps(this.ports.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
+      const infoOnly = new Steps(this.ports.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
       return steps.step("start", `Starting ${machine}`, async () => {
-        await cluster.launch(aside, [machine]);
-        await this.machine(machine).power.start(); // says why, if the machine can't start
-        await settleMachine(cluster, this.ports.clock, machine, limit_ms, signal);
+        await cluster.launch(infoOnly, [machine]);
+        await this.machine(machine).power.start(); // throws the reason if the node can't start
+        await waitForNode(cluster, this.ports.clock, machine, waitTimeout_ms, signal);
       });
     });
   }
@@ -132,8 +134,8 @@ export class Daemon {
   }
 
   /**
-   * Makes a worker for the pretended cloud, and resolves when it is switched on.
-   * @param capacity resources that its node offers in place of the host's
+   * Creates a worker for the simulated cloud provider. Resolves when it is powered on.
+   * @param capacity the resources that the node reports instead of the host's
    */
   addMachine(name: string, capacity: Readonly<Record<string, string>>): Promise<void> {
     return this.mutex.runExclusive(async () => {
@@ -160,7 +162,7 @@ export class Daemon {
     });
   }
 
-  /** Starts the controller for the kinds of Chaos Mesh. It then belongs to the cluster, and runs whenever the cluster does. */
+  /** Starts the Chaos Mesh controller. From then on it runs whenever the cluster does. */
   installChaos(): void {
     const cluster = this.cluster();
     cluster.state.chaos = true;
@@ -195,7 +197,7 @@ export class Daemon {
     };
   }
 
-  /** Closes what this process has open, before flotillad ends. The cluster goes on running. */
+  /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
     this.released.abort();
     this.current?.release();
@@ -236,32 +238,32 @@ export class Daemon {
   private async bringUp(
     restore: readonly string[],
     leaving: readonly string[],
-    limit_ms: number,
+    waitTimeout_ms: number,
     steps: Steps,
-    ended: AbortSignal,
+    signal: AbortSignal,
   ): Promise<void> {
     const cluster = this.cluster();
     cluster.state.wanted = "running";
     cluster.save();
     await this.launch(cluster, steps, restore);
     await cluster.openPorts();
-    await settle(cluster, { ...this.ports, ended }, steps, limit_ms, leaving);
+    await waitUntilReady(cluster, { ...this.ports, ended: signal }, steps, waitTimeout_ms, leaving);
   }
 
-  private async create(config: ClusterConfig, asked: Asked, steps: Steps): Promise<string[]> {
-    const wanted = asked.runtime ?? asked.file?.runtime;
+  private async create(config: ClusterConfig, requested: Asked, steps: Steps): Promise<string[]> {
+    const wanted = requested.runtime ?? requested.file?.runtime;
     const problem = wanted === "containerd" && containerdProblem(this.ports.install.path, process.getuid?.() === 0);
     if (problem) throw new UsageError(`--runtime containerd: ${problem}`);
     const noDocker = wanted === "process" || wanted === "containerd" ? "" : await this.whyNoDocker(config.dockerEndpoint);
     if (wanted === "docker" && noDocker) throw new UsageError(`--runtime docker: ${noDocker}. Or use --runtime process`);
     const taken = [...(await routedRanges()), ...clusterRanges(dirname(this.layout.state))];
-    const first = firstSpec(config, asked, wanted ?? (noDocker ? "process" : "docker"), taken);
-    const spec = asked.etcdProgram ? { ...first, etcd: await upstreamEtcd(asked.etcdProgram) } : first;
+    const first = initialSpec(config, requested, wanted ?? (noDocker ? "process" : "docker"), taken);
+    const spec = requested.etcdProgram ? { ...first, etcd: await upstreamEtcd(requested.etcdProgram) } : first;
     validateSpec(spec);
     await checkFlags(spec, this.ports.install);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.program})`);
-    steps.info(wanted ? `Runtime: ${wanted}` : runtimeSentence(spec, noDocker));
+    steps.info(wanted ? `Runtime: ${wanted}` : describeRuntime(spec, noDocker));
     this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.ports);
     this.current.save();
     return [];
@@ -273,13 +275,13 @@ export class Daemon {
     return dockerProblem(docker, readFileSync("/proc/self/mountinfo", "utf8"), this.layout.state);
   }
 
-  /** Applies what a later `flotilla up` changes. Resolves to the names of machines that must leave the cluster. */
-  private async change(cluster: Cluster, asked: Asked, limit_ms: number, steps: Steps): Promise<string[]> {
-    const { spec, leaving, flagged, refused } = planChange(cluster.spec, asked);
+  /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
+  private async change(cluster: Cluster, requested: Asked, waitTimeout_ms: number, steps: Steps): Promise<string[]> {
+    const { spec, leaving, flagged, refused } = planChange(cluster.spec, requested);
     const edited = controlPlanesOf(cluster.spec).flatMap(({ name }) => {
-      const folder = this.layout.machine(name);
+      const paths = this.layout.machine(name);
       return flagged.flatMap((component) =>
-        ownManifests(folder).isEdited(`${component}.yaml`) ? [join(folder.manifests, `${component}.yaml`)] : [],
+        ownManifests(paths).isEdited(`${component}.yaml`) ? [join(paths.manifests, `${component}.yaml`)] : [],
       );
     });
     if (edited.length > 0) {
@@ -292,16 +294,16 @@ export class Daemon {
       throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. Remove it first with: flotilla down --name ${name}`);
     }
     validateSpec(spec);
-    if ((asked.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
+    if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
     await checkFlags(spec, this.ports.install, cluster.spec);
     const joining = spec.machines.length - cluster.spec.machines.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
-    await rollOut(cluster, this.ports.clock, spec, steps, limit_ms);
+    await rollOut(cluster, this.ports.clock, spec, steps, waitTimeout_ms);
     return leaving;
   }
 }
 
-const silentSteps = (ports: DaemonPorts): Steps => new Steps(ports.clock, () => {});
+const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
 
-const runtimeSentence = ({ runtime, dockerEndpoint }: ClusterSpec, noDocker = ""): string =>
-  `Runtime: ${runtime} (${runtime === "docker" ? `answers at ${dockerEndpoint}` : noDocker})`;
+const describeRuntime = ({ runtime, dockerEndpoint }: ClusterSpec, noDocker = ""): string =>
+  `Runtime: ${runtime} (${runtime === "docker" ? `at ${dockerEndpoint}` : noDocker})`;

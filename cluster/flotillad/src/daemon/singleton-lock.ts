@@ -5,27 +5,26 @@ import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 const RETRY_MS = 50;
 
 /**
- * Name of the abstract unix socket on which a cluster's flotillad listens as long as it lives. Only one process can hold
- * the name, and the kernel frees it when that process ends, however it ends.
+ * Name of the abstract Unix socket that serves as the cluster's singleton lock. Only one process can bind it, and the kernel releases it
+ * when that process exits for any reason.
  */
-export const soleName = (stateDir: string): string => `flotillad ${stateDir}`;
+export const singletonLockName = (stateDir: string): string => `flotillad ${stateDir}`;
 
 /**
- * Makes sure that a cluster has only one flotillad, since two would both restart the same kubelets. Resolves to true if
- * this process is the only one, and to false if another one already answers calls. If another one holds the name but
- * doesn't answer, it is just starting or ending: this function waits until that is decided.
+ * Ensures that a cluster has only one flotillad, since two would both restart the same kubelets. Resolves to true if this process got the
+ * lock, and to false if another flotillad is serving. If the holder isn't serving, it is starting up or shutting down, so this waits.
  */
-export async function becomeSole(name: string, controlSocket: string, clock: Clock): Promise<boolean> {
+export async function acquireSingletonLock(name: string, controlSocket: string, clock: Clock): Promise<boolean> {
   for (;;) {
-    if (await hold(name)) return true;
+    if (await tryLock(name)) return true;
     if (await acceptsConnections(controlSocket)) return false;
     await sleep(clock, RETRY_MS);
   }
 }
 
-function hold(name: string): Promise<boolean> {
+function tryLock(name: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
-    // The watchdog connects to this socket: the end of the connection tells it that flotillad has died.
+    // The watchdog connects to this socket, and detects that flotillad has exited when the connection closes.
     const server = createServer((socket) => socket.on("error", () => {}).unref());
     server.once("error", (error: NodeJS.ErrnoException) => (error.code === "EADDRINUSE" ? resolve(false) : reject(error)));
     server.listen({ path: `\0${name}` }, () => resolve(true));

@@ -3,16 +3,16 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { componentEnv, type Install, nodeCommand } from "@flotilla/cluster-spec";
 import type { BasePorts } from "@flotilla/process";
 import { Supervised } from "@flotilla/supervisor";
-import { soleName } from "./singleton-lock.ts";
+import { singletonLockName } from "./singleton-lock.ts";
 
-/** Makes the process that starts flotillad again when it dies. @param command the command line that started this flotillad */
-export function createWatchdog(layout: Layout, install: Install, command: readonly string[], ports: BasePorts): Supervised {
+/** Creates the process that restarts flotillad after a crash. @param command the command line that started this flotillad */
+export function createWatchdog(layout: Layout, install: Install, command: readonly string[], deps: BasePorts): Supervised {
   return new Supervised(
     {
       component: "watchdog",
       argv: () => [
         ...nodeCommand(install, "watchdog"),
-        `--name=${soleName(layout.state)}`,
+        `--name=${singletonLockName(layout.state)}`,
         `--command=${JSON.stringify(command)}`,
         `--log-file=${join(layout.logs, "flotillad.log")}`,
       ],
@@ -20,6 +20,6 @@ export function createWatchdog(layout: Layout, install: Install, command: readon
       logFile: join(layout.logs, "watchdog.log"),
       recordFile: join(layout.run, "watchdog.json"),
     },
-    ports,
+    deps,
   );
 }

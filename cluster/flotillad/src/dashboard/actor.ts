@@ -5,24 +5,24 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
 import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { act } from "../faults/index.ts";
-import type { Site } from "./daemon.ts";
+import type { DashboardDaemon } from "./daemon.ts";
 import { actOnPod } from "./pod-actions.ts";
 
-export interface ActorPorts {
+export interface ActorDeps {
   clock: Clock;
-  daemon: Site;
+  daemon: DashboardDaemon;
   live: LiveTable;
   recording: Recording;
-  /** Called before anything is broken, so that the effect is seen from the first moment on. */
+  /** Called before each action, so that its first effects are recorded. */
   stir(): void;
 }
 
-/** Breaks and mends parts of the cluster, for the command line and the page alike, and notes that on the page's time axis. */
+/** Kills, pauses, resumes and restarts targets for both the CLI and the dashboard, and records that on the dashboard's timeline. */
 export class Actor {
-  private readonly ports: ActorPorts;
+  private readonly ports: ActorDeps;
 
-  constructor(ports: ActorPorts) {
-    this.ports = ports;
+  constructor(deps: ActorDeps) {
+    this.ports = deps;
   }
 
   /** @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1" @throws UsageError */
@@ -36,8 +36,8 @@ export class Actor {
       return { components: [], message, atMs };
     }
     const reply = await act(daemon.cluster(), clock, action, target);
-    const parts = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
-    this.note(reply.atMs, action, parts.length > 0 ? parts : [`machine/${target}`]);
+    const processKeys = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
+    this.note(reply.atMs, action, processKeys.length > 0 ? processKeys : [`machine/${target}`]);
     return reply;
   }
 
@@ -48,9 +48,9 @@ export class Actor {
   private async actOnPod(action: ActRequest_Action, key: Key<"pod">): Promise<string> {
     const { clock, daemon, live, recording } = this.ports;
     const machine = daemon.cluster().machine(live.get(key)?.machine ?? "");
-    // The recording knows the pod even if no API server answers.
+    // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
-    if (!machine || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any machine; see: kubectl get pods -A`);
+    if (!machine || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);
     return actOnPod(clock, machine, daemon.faults.runtime(machine.name), pod.metadata.uid!, key, action);
   }
 }

@@ -9,10 +9,10 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 
 const API_PORT = 6443;
 const TIMEOUT_MS = 1000;
-const ANSWER_BYTES_MAX = 8 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Reads pages of one particular API server through the relay, over a connection that stays open. */
-export class ApiServerPages {
+/** Sends GET requests to one API server through the relay, over a keep-alive connection. */
+export class ApiServerReader {
   private readonly server: Server;
   private readonly socket: string;
   private readonly agent: https.Agent;
@@ -26,7 +26,7 @@ export class ApiServerPages {
     this.agent = new https.Agent({ keepAlive: true, maxSockets: 1, ca: tls.ca, cert: tls.cert, key: tls.key, servername: name });
   }
 
-  /** @throws Error if there is no good answer within a second */
+  /** @throws Error unless the server responds with 200 within a second */
   async read(path: string): Promise<string> {
     await this.listening;
     return new Promise((resolve, reject) => {
@@ -34,14 +34,14 @@ export class ApiServerPages {
         let text = "";
         response.setEncoding("utf8").on("data", (chunk: string) => {
           text += chunk;
-          if (text.length > ANSWER_BYTES_MAX) request.destroy(new Error(`${path}: the answer is too long`));
+          if (text.length > RESPONSE_BYTES_MAX) request.destroy(new Error(`${path}: response too large`));
         });
         response.on("end", () =>
-          response.statusCode === 200 ? resolve(text) : reject(new Error(`${path} answers ${response.statusCode}`)),
+          response.statusCode === 200 ? resolve(text) : reject(new Error(`${path} returned ${response.statusCode}`)),
         );
         response.on("error", reject);
       });
-      request.on("timeout", () => request.destroy(new Error(`${path}: no answer within ${TIMEOUT_MS} ms`)));
+      request.on("timeout", () => request.destroy(new Error(`${path}: no response within ${TIMEOUT_MS} ms`)));
       request.on("error", reject);
     });
   }

@@ -14,20 +14,20 @@ import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
 import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";
-import type { Site } from "./daemon.ts";
-import { logAnswers } from "./logs.ts";
+import type { DashboardDaemon } from "./daemon.ts";
+import { logHandlers } from "./logs.ts";
 
 /**
  * The live page of a cluster. It belongs to flotillad and not to the API server, because it must work while everything else is down.
  */
-export class LivePage {
+export class Dashboard {
   private readonly frame: PageFrame;
   private readonly actor: Actor;
-  private readonly content: PageContent<ReturnType<Site["cluster"]>>;
+  private readonly content: PageContent<ReturnType<DashboardDaemon["cluster"]>>;
 
-  constructor(layout: Layout, daemon: Site, install: Install, ports: LivePagePorts, options: LivePageOptions = {}) {
-    const { clock } = ports;
-    this.frame = new PageFrame(layout.state, ports, options);
+  constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: LivePagePorts, options: LivePageOptions = {}) {
+    const { clock } = deps;
+    this.frame = new PageFrame(layout.state, deps, options);
     const { observation } = this.frame;
     const { live, recording } = observation;
     this.actor = new Actor({ clock, daemon, live, recording, stir: () => observation.stir() });
@@ -44,7 +44,7 @@ export class LivePage {
       assets: assetsOf(install),
       answers: {
         ...sharedAnswers({ clock, layout, install, observation, backend, cluster: () => daemon.cluster().spec.name }),
-        ...logAnswers(daemon, live),
+        ...logHandlers(daemon, live),
       },
       sockets: {
         labs: (socket, query) => followLabs({ layout, install }, socket, query),

@@ -1,2 +1,2 @@
 /** Connects the dashboard's server to the nodes on this host. Start with `dashboard.ts`; `collectors/index.ts` lists what is observed. */
-export { LivePage } from "./dashboard.ts";
+export { Dashboard } from "./dashboard.ts";

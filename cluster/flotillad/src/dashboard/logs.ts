@@ -5,7 +5,7 @@ import { linesUntil } from "@flotilla/dashboard-server";
 import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
 import type { Key, LiveTable } from "@flotilla/recording";
 import { CRI_PREFIX } from "@flotilla/supervisor";
-import type { Site } from "./daemon.ts";
+import type { DashboardDaemon } from "./daemon.ts";
 
 const LINES = 200;
 const LINES_MAX = 10_000;
@@ -14,7 +14,7 @@ const READ_BYTES_MAX = 1024 * 1024;
 const PAST_BYTES_MAX = 12 * 1024 * 1024;
 
 /** Returns the last lines of the log of a process or a pod. They are files on this host, so no API server is needed. */
-export function logAnswers(daemon: Site, live: LiveTable): Record<"GET logs" | "GET lines", Answer> {
+export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", Answer> {
   const fileOf = (query: URLSearchParams): string => {
     const key = query.get("key") ?? "";
     const [type, first = "", second = ""] = key.split("/");
@@ -27,7 +27,7 @@ export function logAnswers(daemon: Site, live: LiveTable): Record<"GET logs" | "
     "GET logs": async (query) => {
       const lines = Number(query.get("lines") ?? LINES);
       if (!Number.isInteger(lines) || lines < 1 || lines > LINES_MAX) throw new UsageError(`lines: use a number from 1 to ${LINES_MAX}`);
-      const text = readEnd(fileOf(query), READ_BYTES_MAX).replace(CRI_PREFIX, "");
+      const text = readTail(fileOf(query), READ_BYTES_MAX).replace(CRI_PREFIX, "");
       return text
         .split("\n")
         .slice(-lines - 1)
@@ -36,13 +36,13 @@ export function logAnswers(daemon: Site, live: LiveTable): Record<"GET logs" | "
     "GET lines": async (query) => {
       const until = Number(query.get("until") ?? Number.POSITIVE_INFINITY);
       if (Number.isNaN(until)) throw new UsageError("until: use a time in Unix milliseconds");
-      return linesUntil(readEnd(fileOf(query), query.has("until") ? PAST_BYTES_MAX : READ_BYTES_MAX), until, LINES);
+      return linesUntil(readTail(fileOf(query), query.has("until") ? PAST_BYTES_MAX : READ_BYTES_MAX), until, LINES);
     },
   };
 }
 
 /** The kubelet's folders are named NAMESPACE_NAME_UID, with a folder for each container and a file for each of its runs. */
-function podLog(daemon: Site, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
+function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
   const key: Key<"pod"> = `pod/${namespace}/${name}`;
   const machine = live.get(key)?.machine;
   const folder = machine && daemon.cluster().layout.machine(machine).podLogs;
@@ -60,7 +60,7 @@ function podLog(daemon: Site, live: LiveTable, namespace: string, name: string, 
   return dated.sort((a, b) => b.mtime_ms - a.mtime_ms)[0]?.path;
 }
 
-function readEnd(file: string, bytesMax: number): string {
+function readTail(file: string, bytesMax: number): string {
   const fd = openSync(file, "r");
   try {
     const { size } = fstatSync(fd);

@@ -19,20 +19,20 @@ export async function actOnPod(
   action: ActRequest_Action,
 ): Promise<string> {
   const containers = await podContainers(runtime, uid, []);
-  if (containers.length === 0) throw new UsageError(`no container of ${name} runs just now`);
-  const everything = containers.flatMap((container) => processesOf(container, host.processNamespace));
+  if (containers.length === 0) throw new UsageError(`no container of ${name} is running`);
+  const processes = containers.flatMap((container) => processesOf(container, host.processNamespace));
   switch (action) {
     case ActRequest_Action.KILL:
       for (const { main } of containers) signal(main, "SIGKILL");
       return `killed ${containers.map((container) => `${container.name} (pid ${container.main.pid})`).join(", ")} of ${name}`;
     case ActRequest_Action.PAUSE:
-      for (const id of everything) signal(id, "SIGSTOP");
+      for (const id of processes) signal(id, "SIGSTOP");
       return `paused ${name}`;
     case ActRequest_Action.RESUME:
-      for (const id of everything) signal(id, "SIGCONT");
+      for (const id of processes) signal(id, "SIGCONT");
       return `resumed ${name}`;
     case ActRequest_Action.RESTART:
       await Promise.all(containers.map(({ main }) => endProcess(clock, main, GRACE_MS)));
-      return `ended the containers of ${name}, which start again now`;
+      return `stopped the containers of ${name}, which will now restart`;
   }
 }

@@ -4,7 +4,7 @@ import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
 import { dialDirectly, serveDial } from "@flotilla/oci";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { publishLoadBalancers } from "../access/index.ts";
-import { exceptFor, type RegistryAccess } from "../config/index.ts";
+import { type RegistryAccess, withClusterNoProxy } from "../config/index.ts";
 import { serveHostDns } from "./host-dns.ts";
 import { openMirror } from "./registry-mirror.ts";
 
@@ -38,7 +38,7 @@ export class HostServices {
     const { layout, ports } = this;
     try {
       this.running.push(await serveHostDns(layout.dnsSocket, ports.clock, hostAddress));
-      const dial = serveDial(dialDirectly(exceptFor(network, ports.registries.proxies)));
+      const dial = serveDial(dialDirectly(withClusterNoProxy(network, ports.registries.proxies)));
       this.running.push(dial);
       await listenUnix(dial, layout.registrySocket);
       if (runtime === "containerd") this.running.push(await openMirror(layout, ports.registries));

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import type { AgentTask } from "@flotilla/rpc/control/agent";
 import type { CarriedFault, FaultAgent } from "./fault-agent.ts";
 
@@ -21,7 +21,7 @@ export interface AgentPorts {
 const LOOK_MS = 1000;
 
 /** A fault that the fault agent carries out. */
-export class AgentFault implements Injected {
+export class AgentFault implements InjectedFault {
   private readonly id: string;
   private readonly find: () => Promise<AgentPlan>;
   private readonly ports: AgentPorts;

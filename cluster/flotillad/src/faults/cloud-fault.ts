@@ -1,10 +1,10 @@
 import { CloudClient, type FaultDescription, type CloudFault as FaultInCloud } from "@flotilla/cloud-api";
-import type { Injected } from "@flotilla/control";
+import type { InjectedFault } from "@flotilla/control";
 import { type CloudFault, CloudFault_Kind } from "@flotilla/rpc/control";
 import { type Cluster, cloudAccess } from "../cluster/index.ts";
 
 /** Lets the pretended cloud fail. The cloud itself carries that out. @throws UsageError if the cluster has no cloud */
-export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault): Promise<Injected> {
+export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault): Promise<InjectedFault> {
   const { socket: socketPath, token } = await cloudAccess(cluster);
   const client = new CloudClient({ socketPath, token });
   const isThrottled = fault.kind === CloudFault_Kind.THROTTLED;

@@ -2,13 +2,13 @@ import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { componentEnv, controlPlanesOf, type Install, nodeCommand } from "@flotilla/cluster-spec";
-import { FaultLeases, type FaultLeasesPorts, type SavedFault, settleTarget } from "@flotilla/control";
+import { FaultLeases, type FaultLeasesDeps, pinTarget, type SavedFault } from "@flotilla/control";
 import { replaceVolatileFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { Channel } from "@flotilla/rpc";
 import type { HealReply } from "@flotilla/rpc/control";
 import { Supervised } from "@flotilla/supervisor";
-import { loadAuthorities, storeAccess } from "../certificates/index.ts";
+import { etcdCredentials, loadAuthorities } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import { FaultAgent } from "./fault-agent.ts";
@@ -47,7 +47,7 @@ export function clusterFaults(
   const openMember = (port: "peer" | "client") => (name: string) => {
     const machine = controlPlanesOf(cluster().spec).find((machine) => machine.name === name)!;
     const authorities = loadAuthorities(layout, { now_ms: clock.now(), random });
-    return openMemberChannel(layout, machine, port, storeAccess(authorities, clock, random), clock);
+    return openMemberChannel(layout, machine, port, etcdCredentials(authorities, clock, random), clock);
   };
   // Several faults may hit the same machine. They share its channels, which stay open as long as flotillad runs.
   const member = once(openMember("peer"));
@@ -58,11 +58,11 @@ export function clusterFaults(
     command: () => [...driver.enter(undefined), ...nodeCommand(ports.install, "fault-agent"), `--work-dir=${layout.run}`],
     env: componentEnv(ports.install),
   });
-  const leasePorts: FaultLeasesPorts = {
+  const leasePorts: FaultLeasesDeps = {
     clock,
     random,
     log,
-    settle: (fault) => settleTarget(fault, (text) => findTarget(cluster(), clock, text)),
+    settle: (fault) => pinTarget(fault, (text) => findTarget(cluster(), clock, text)),
     prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, member, store, runtime }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };

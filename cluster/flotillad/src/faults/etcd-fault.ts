@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import type { Channel } from "@flotilla/rpc";
 import { type FaultSet, FaultsService } from "@flotilla/rpc/control/faults";
 
@@ -23,7 +23,7 @@ const HEALTHY: FaultSet = {
 };
 
 /** Faults that a member of the store injects into its own disk, network and clock. */
-export class MemberFault implements Injected {
+export class MemberFault implements InjectedFault {
   private readonly faults: FaultSet;
   private readonly channel: Pick<Channel, "call">;
   private readonly clock: Clock;

@@ -4,7 +4,7 @@ import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
@@ -29,7 +29,7 @@ const SERVERS: Record<string, { port: number; files: readonly ("apiserver" | "et
  * Lets a component serve with a certificate that has expired. Components read their certificates again when the files change, so
  * nothing restarts. As in reality, connections that are open go on, and clients refuse new ones.
  */
-export class ExpiredCertificate implements Injected {
+export class ExpiredCertificate implements InjectedFault {
   private readonly layout: Layout;
   private readonly spec: ClusterSpec;
   private readonly machine: MachineSpec;

@@ -4,7 +4,7 @@ import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
-import type { StoreAccess } from "../certificates/index.ts";
+import type { EtcdCredentials } from "../certificates/index.ts";
 
 /** On the first port a member serves its peers and its faults, and on the second one its clients. */
 const PORTS = { peer: 2380, client: 2379 } as const;
@@ -14,7 +14,7 @@ export async function openMemberChannel(
   layout: Layout,
   machine: MachineSpec,
   port: keyof typeof PORTS,
-  access: StoreAccess,
+  access: EtcdCredentials,
   clock: Clock,
 ): Promise<Channel> {
   const path = join(layout.run, `${port}-${machine.name}.sock`);

@@ -1,11 +1,11 @@
 import type { Clock } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import { droppedPackets, networkRules, tableOf, withoutRules } from "@flotilla/control";
 import { run } from "@flotilla/process/command.ts";
 import type { NetworkFault } from "@flotilla/rpc/control";
 
 /** Loses packets on the bridge that joins the machines. The kernel goes on with it while no process of ours runs. */
-export class PacketLoss implements Injected {
+export class PacketLoss implements InjectedFault {
   private readonly id: string;
   private readonly fault: NetworkFault;
   private readonly enter: readonly string[];

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import { controlPlanesOf } from "@flotilla/cluster-spec";
-import type { Injected } from "@flotilla/control";
+import type { InjectedFault } from "@flotilla/control";
 import { isLossOnly } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, readStat } from "@flotilla/process/proc.ts";
@@ -22,7 +22,7 @@ import { StaleReads } from "./stale-reads.ts";
 import { StoppedContainers } from "./stopped-containers.ts";
 
 /** Finds the targets of a fault. @throws UsageError if there are none */
-export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: string, { kind }: Fault): Promise<Injected> {
+export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: string, { kind }: Fault): Promise<InjectedFault> {
   switch (kind?.$case) {
     case "process":
       return processFault(cluster, ports.clock, kind.value);
@@ -81,9 +81,9 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
   }
 }
 
-const exclusively = (injected: Injected, exclusive: readonly string[]): Injected => Object.assign(injected, { exclusive });
+const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault => Object.assign(injected, { exclusive });
 
-async function processFault(cluster: Cluster, clock: Clock, { target: text, state }: ProcessFault): Promise<Injected> {
+async function processFault(cluster: Cluster, clock: Clock, { target: text, state }: ProcessFault): Promise<InjectedFault> {
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "machine") {
@@ -110,7 +110,7 @@ async function processFault(cluster: Cluster, clock: Clock, { target: text, stat
 /** The containers are looked for again after this time, because the kubelet may have started them again. */
 const CONTAINERS_MS = 1000;
 
-async function containerFault(cluster: Cluster, ports: FaultPorts, id: string, fault: ContainerFault): Promise<Injected> {
+async function containerFault(cluster: Cluster, ports: FaultPorts, id: string, fault: ContainerFault): Promise<InjectedFault> {
   const { machine, podUid, containers, state } = fault;
   const host = cluster.machine(machine);
   if (!host) throw new UsageError(`there is no node "${machine}"`);

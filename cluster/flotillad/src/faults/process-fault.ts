@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
@@ -15,7 +15,7 @@ export interface NamedProcess {
 }
 
 /** Keeps components or containers paused, or kills them each time they come back. */
-export class ProcessesFault implements Injected {
+export class ProcessesFault implements InjectedFault {
   private readonly processes: () => Promise<NamedProcess[]>;
   private readonly state: ProcessFault_State;
   private readonly clock: Clock;
@@ -66,7 +66,7 @@ export class ProcessesFault implements Injected {
 }
 
 /** Keeps a whole machine paused or switched off. */
-export class MachineFault implements Injected {
+export class MachineFault implements InjectedFault {
   private readonly cluster: Cluster;
   private readonly machine: Machine;
   private readonly state: ProcessFault_State;

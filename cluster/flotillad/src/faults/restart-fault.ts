@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 
 /** The kubelet reads this file in its root directory (services/kubelet/src/actions/restart-delays.ts). */
 const FILE = "restart-at-once";
@@ -9,7 +9,7 @@ const FILE = "restart-at-once";
 const LEASE_MS = 10_000;
 
 /** Lets the kubelet of a machine start containers again at once. */
-export class RestartFault implements Injected {
+export class RestartFault implements InjectedFault {
   private readonly file: string;
   private readonly machine: string;
   private readonly clock: Clock;

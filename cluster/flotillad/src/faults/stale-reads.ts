@@ -1,5 +1,5 @@
 import { errorMessage } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 
 /** The revisions that prove the fault. */
 export interface Revisions {
@@ -10,12 +10,12 @@ export interface Revisions {
 }
 
 /** Proves that an API server answers with old data while `holding` keeps the store's changes from it. */
-export class StaleReads implements Injected {
-  private readonly holding: Injected;
+export class StaleReads implements InjectedFault {
+  private readonly holding: InjectedFault;
   private readonly revisions: Revisions;
   private last: Effect = { struck: 0, text: "nothing has changed in etcd yet" };
 
-  constructor(holding: Injected, revisions: Revisions) {
+  constructor(holding: InjectedFault, revisions: Revisions) {
     this.holding = holding;
     this.revisions = revisions;
   }

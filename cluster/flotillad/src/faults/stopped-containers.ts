@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { replaceFile } from "@flotilla/process";
 import type { ContainerFault } from "@flotilla/rpc/control";
@@ -14,15 +14,15 @@ const RENEW_MS = 5000;
  * Kills containers, and keeps their kubelet from restarting them. The pod keeps its sandbox and address, so connections to it are
  * refused. services/kubelet/src/actions/container-holds.ts describes the file that the kubelet reads.
  */
-export class StoppedContainers implements Injected {
+export class StoppedContainers implements InjectedFault {
   private readonly file: string;
   private readonly fault: ContainerFault;
-  private readonly killing: Injected;
+  private readonly killing: InjectedFault;
   private readonly clock: Clock;
   private renewed_ms = Number.NEGATIVE_INFINITY;
 
   /** @param kubelet the kubelet's root directory @param killing kills the containers that run @throws UsageError */
-  constructor(id: string, fault: ContainerFault, kubelet: string, killing: Injected, clock: Clock) {
+  constructor(id: string, fault: ContainerFault, kubelet: string, killing: InjectedFault, clock: Clock) {
     if (!/^[\w-]+$/.test(fault.podUid)) throw new UsageError(`"${fault.podUid}" is not the UID of a pod`);
     this.file = join(kubelet, `keep-stopped.${fault.podUid}.${id}`);
     this.fault = fault;

@@ -12,7 +12,7 @@ import {
 import type { ClusterAuthorities, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { parseDocument } from "yaml";
-import { writeMachineAccess } from "../certificates/index.ts";
+import { writeNodeCredentials } from "../certificates/index.ts";
 import { OwnManifests } from "./manifest-writer.ts";
 
 export interface Preparation {
@@ -44,7 +44,7 @@ export function prepareMachine(preparation: Preparation): Prepared {
   const prepared: Prepared = { kept: [], written: [] };
   const { spec, machine, layout, authorities, env, restore, installFolders } = preparation;
   for (const folder of machineFolders(layout)) mkdirSync(folder, { recursive: true });
-  writeMachineAccess({ spec, machine, layout, authorities, env });
+  writeNodeCredentials({ spec, machine, layout, authorities, env });
   if (machine.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   if (spec.cloud)

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import { ActRequest_Action } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
-import type { LivePage } from "../dashboard/index.ts";
+import type { Dashboard } from "../dashboard/index.ts";
 import { Pipe } from "./pipe.ts";
 import { LOOK_MS, Switch, type Wish } from "./switch.ts";
 
@@ -19,7 +19,7 @@ interface Followed {
 /** The part of flotillad that is used here. */
 export interface Switched {
   daemon: { running(): Pick<Cluster, "state" | "machine" | "setDown"> | undefined };
-  page: Pick<LivePage, "act">;
+  page: Pick<Dashboard, "act">;
 }
 
 /**

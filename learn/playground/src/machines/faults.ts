@@ -1,4 +1,4 @@
-import type { Effect, Injected } from "@flotilla/control";
+import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { LiveTable } from "@flotilla/recording";
 import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
@@ -7,7 +7,7 @@ import type { BrowserCluster } from "./cluster.ts";
 import { findTarget, partsOf } from "./targets.ts";
 
 /** Finds the targets of a fault. @throws UsageError if there are none, or if only a real machine can have the fault */
-export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): Injected {
+export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): InjectedFault {
   if (kind?.$case === "process") return processFault(cluster, live, kind.value);
   if (kind?.$case === "network") return cut(cluster, kind.value);
   if (kind?.$case === "store") {
@@ -17,7 +17,7 @@ export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }:
   throw onlyAtHome("This fault");
 }
 
-function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, state }: ProcessFault): Injected {
+function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, state }: ProcessFault): InjectedFault {
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
@@ -62,7 +62,7 @@ const effectOf = (struck: ReadonlySet<string>, did: string): Effect => ({
 });
 
 /** Cuts the network between machines. */
-function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: NetworkFault): Injected {
+function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: NetworkFault): InjectedFault {
   if (lossPermille < 1000 || podFlows.length > 0) throw onlyAtHome("A network that is only slow or loses some packets");
   const urlsOf = (name: string): readonly string[] => {
     const machine = cluster.machine(name);
@@ -83,7 +83,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
 }
 
 /** A good disk needs about a millisecond for a sync. */
-function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): Injected {
+function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): InjectedFault {
   const disk = cluster.members.get(machine)?.disk;
   if (!disk) throw new UsageError(`${machine} has no etcd member`);
   return {

@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Random, silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { FaultLeases, settleTarget } from "@flotilla/control";
+import { FaultLeases, pinTarget } from "@flotilla/control";
 import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 import { Observation } from "@flotilla/dashboard-server/core.ts";
 import { BrowserCluster } from "../machines/cluster.ts";
@@ -71,7 +71,7 @@ export class Site implements AnyCluster {
       leases: new FaultLeases({
         ...ports,
         prepare: async (_id, fault) => prepareFault(this.cluster, live, fault),
-        settle: (fault) => settleTarget(fault, async (text) => findTarget(this.cluster, live, text)),
+        settle: (fault) => pinTarget(fault, async (text) => findTarget(this.cluster, live, text)),
         save() {},
       }),
     };

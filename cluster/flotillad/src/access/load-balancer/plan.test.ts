@@ -48,13 +48,13 @@ test("affinity, source ranges and the health check port are those of the service
   assert.deepEqual([rule!.affinity_ms, rule!.sources, rule!.healthPort], [60_000, ["10.0.0.0/8"], 31000]);
 });
 
-test("endpoints see the host's address if connections stay on the node that gets them", () => {
+test("endpoints see the host's address with externalTrafficPolicy: Local", () => {
   const visible = (externalTrafficPolicy: string) =>
     planLoadBalancers([service("172.30.0.200", { externalTrafficPolicy })], nodes, ours, "172.30.0.254")[0]!.visible;
   assert.deepEqual([visible("Local"), visible("Cluster")], [["172.30.0.254/32"], undefined]);
 });
 
-test("addresses that another load balancer has given are left to it", () => {
+test("addresses assigned by another load balancer are ignored", () => {
   assert.deepEqual(planLoadBalancers([service("172.30.0.100")], nodes, ours, "172.30.0.254"), []);
 });
 

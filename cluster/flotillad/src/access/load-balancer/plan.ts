@@ -31,7 +31,7 @@ function rulesOf(service: Service, address: string, targets: readonly string[], 
   const { metadata, spec = {} } = service;
   const sources = sourceRangesOf(service);
   const seconds = spec.sessionAffinity === "ClientIP" ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined;
-  // Machines of the cluster would answer each other directly, and not through the load balancer.
+  // Only the host's address is preserved: nodes would reply to each other directly and bypass the load balancer.
   const visible =
     spec.externalTrafficPolicy === "Local" ? { visible: [familyOf(address) === "IPv6" ? `${ipv6Of(host)}/128` : `${host}/32`] } : {};
   return (spec.ports ?? []).flatMap(({ name, port = 0, protocol = "TCP", nodePort }) => {

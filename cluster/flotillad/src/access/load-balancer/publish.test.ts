@@ -13,7 +13,7 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { publishLoadBalancers } from "./publish.ts";
 
-/** Takes the place of the relay, and keeps the lines that it gets. */
+/** A fake relay that records the lines it receives. */
 async function relay(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-balancers-"));
   const path = join(folder, "services.sock");

@@ -5,18 +5,17 @@ import { hostAddressOf, loadBalancerAddresses, type Network } from "@flotilla/cl
 import { RuleChannel } from "@flotilla/forwarding";
 import { planLoadBalancers } from "./plan.ts";
 
-interface Ports {
+interface PublisherDeps {
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
 /**
- * Tells the relay, which has no access to the API, for which Services it is the load balancer. If this process ends, the relay goes on
- * with the last rules.
+ * Sends the rules for LoadBalancer Services to the relay, which has no API access. If this process exits, the relay keeps the last rules.
  */
 export function publishLoadBalancers(
-  { clock, random, log }: Ports,
+  { clock, random, log }: PublisherDeps,
   client: ApiClient,
   relaySocket: string,
   network: Network,
@@ -30,7 +29,7 @@ export function publishLoadBalancers(
 
   const send = () => relay.send(planLoadBalancers(services.lister.list(), nodes.lister.list(), ours, hostAddressOf(network, "IPv4")));
   informers.start(stopped.signal);
-  // The relay must not get any rules before all lists have arrived. Otherwise it would close ports that are in use.
+  // Wait for the informers to sync: incomplete rules would make the relay close ports that are in use.
   void informers.synced().then(() => {
     if (stopped.signal.aborted) return;
     services.subscribe({ add: send, update: send, delete: send });

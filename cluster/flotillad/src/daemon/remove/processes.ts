@@ -22,7 +22,7 @@ const EXIT_TIMEOUT_MS = 120_000;
 export const entriesIn = (directory: string): string[] => inspect(() => readdirSync(directory)) ?? [];
 export const machineNames = (layout: Layout): string[] => entriesIn(join(layout.state, "machines"));
 
-/** Kills what `find` returns, until it returns nothing: a process may start another before it is killed. @throws Error if one stays */
+/** Kills what `find` returns until it returns nothing, since a process may fork before it is killed. @throws Error if one survives */
 export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<void> {
   const deadline_ms = clock.monotonic() + EXIT_TIMEOUT_MS;
   const findOthers = () => find().filter((id) => id.pid !== process.pid && isAlive(id));
@@ -55,7 +55,7 @@ function isDaemon(pid: number, state: string): boolean {
   return path !== undefined && seesDirectory(pid, path, state);
 }
 
-/** Finds the processes that flotillad has started, by their records and by their labels. Either suffices. */
+/** Finds the processes that flotillad started, by their record files or their owner labels. */
 export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
   const initDirectory = join(layout.namespaces, "processes");
   const directories = [layout.run, layout.namespaces, initDirectory, ...machineNames(layout).map((name) => layout.machine(name).run)];
@@ -92,7 +92,7 @@ export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[
   const networks = new Set(roots.flatMap((root) => files.flatMap((name) => networkAt(root + join(layout.namespaces, name)) ?? [])));
   for (const pid of ["self", 1] as const) networks.delete(namespaceOf(pid, "net") ?? "");
   const inNetworks = () => allPids().flatMap((pid) => (networks.has(namespaceOf(pid, "net") ?? "") && readStat(pid)) || []);
-  // The kernel reuses the number of a namespace that is gone, so these numbers must not be kept for later.
+  // The kernel reuses the inode numbers of deleted namespaces, so these must not be cached.
   const found = [...pods, ...inNetworks()];
   return () => [
     ...found,

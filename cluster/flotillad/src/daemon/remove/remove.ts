@@ -11,10 +11,10 @@ import { removeSharedImages } from "../../cluster/index.ts";
 import { readState } from "../../config/index.ts";
 import type { WayOut } from "../../egress/index.ts";
 import { clusterLabels, type Docker, removeContainerdTraces, removeContainers } from "../../nodes/index.ts";
-import { becomeSole, soleName } from "../singleton-lock.ts";
+import { acquireSingletonLock, singletonLockName } from "../singleton-lock.ts";
 import { findDaemon, findInNamespaces, findSupervised, killAll, machineNames } from "./processes.ts";
 
-export interface RemovalDependencies {
+export interface RemovalDeps {
   clock: Clock;
   log: Logger;
   /** @param endpoint the one that the cluster was created with, if that is still known */
@@ -29,15 +29,15 @@ const LOCK_ATTEMPTS = 5;
 const ANY_NETWORK: Network = { ...DEFAULT_NETWORK, ipv6: { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" } };
 
 /**
- * Deletes a cluster: its processes, containers, link and firewall rules, mounts, cgroups and files.
+ * Deletes a cluster: its processes, containers, host link and firewall rules, mounts, cgroups and files.
  *
  * Invariants:
- * 1. It needs neither a working flotillad nor the content of any file. Whatever belongs to the cluster carries its path or its ID.
- * 2. Nothing happens unless the state directory has the marker, and no file is deleted while something is mounted inside of it.
- * 3. The marker goes last, so a removal that failed or was interrupted can be repeated.
- * @throws ForeignDirectoryError if the directory is no cluster, or Error if something can't be removed
+ * 1. It needs neither a working flotillad nor the content of any file. Every resource is tagged with the cluster's path or ID.
+ * 2. Nothing happens unless the state directory has the marker, and no file is deleted while something is mounted inside it.
+ * 3. The marker is deleted last, so a failed or interrupted removal can be retried.
+ * @throws ForeignDirectoryError if the directory isn't a cluster, or Error if something can't be removed
  */
-export async function removeCluster(layout: Layout, deps: RemovalDependencies): Promise<void> {
+export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<void> {
   const { clock, log } = deps;
   if (ownershipOf(layout.state, CLUSTER_DIRECTORY) === "unused") return;
   // This marks the directory of an earlier version, which can't be recognized any more once some of its files are gone.
@@ -48,7 +48,7 @@ export async function removeCluster(layout: Layout, deps: RemovalDependencies): 
   await killAll(clock, supervised);
   await lockOutDaemons(layout, deps);
   const docker = await removeDockerContainers(layout, spec, deps);
-  // From here on, no other command takes the directory for a cluster and starts a flotillad for it.
+  // From here on, no other command treats the directory as a cluster and starts a flotillad for it.
   await removeTree(layout.clusterFile);
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
   await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
@@ -60,9 +60,10 @@ export async function removeCluster(layout: Layout, deps: RemovalDependencies): 
 }
 
 /** Takes the cluster's singleton lock, so that no flotillad runs until this process exits. */
-async function lockOutDaemons(layout: Layout, { clock, log }: RemovalDependencies): Promise<void> {
+async function lockOutDaemons(layout: Layout, { clock, log }: RemovalDeps): Promise<void> {
   // If the path is too long for the lock, it is too long for any flotillad.
-  const lock = () => becomeSole(soleName(layout.state), layout.controlSocket, clock).catch(ignoreErrorCodes("EINVAL", "ENAMETOOLONG"));
+  const lock = () =>
+    acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, clock).catch(ignoreErrorCodes("EINVAL", "ENAMETOOLONG"));
   for (let attempts = 0; attempts < LOCK_ATTEMPTS; attempts++) {
     // Another command may have started a flotillad meanwhile.
     await killAll(clock, () => findDaemon(layout, log));
@@ -81,11 +82,7 @@ function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined 
 }
 
 /** Resolves to the Docker engine that ran the cluster's pods, if that is known. */
-async function removeDockerContainers(
-  layout: Layout,
-  spec: ClusterSpec | undefined,
-  deps: RemovalDependencies,
-): Promise<Docker | undefined> {
+async function removeDockerContainers(layout: Layout, spec: ClusterSpec | undefined, deps: RemovalDeps): Promise<Docker | undefined> {
   if (spec && spec.runtime !== "docker") return undefined;
   const docker = deps.docker(spec?.dockerEndpoint);
   const labels = clusterLabels(basename(layout.state), layout);

@@ -3,15 +3,15 @@ import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { ComponentFailure, type Machine } from "../../nodes/index.ts";
-import { readyInside, until } from "./wait.ts";
+import { pollUntil, readyzOnNode } from "./wait.ts";
 
 const KUBELET_GRACE_MS = 5000;
-/** Time to wait after a kubelet has started. One that can't use its flags ends within it. */
-const KUBELET_PROOF_MS = 1500;
+/** How long a restarted kubelet must stay up. One with invalid flags exits within this time. */
+const KUBELET_MIN_UPTIME_MS = 1500;
 
 /**
- * Applies a new spec to a running cluster. Control planes are restarted one after another, so that the others go on
- * answering, and then the kubelets. If a component doesn't come back, everything is changed back to the old spec.
+ * Applies a new spec to a running cluster. Control plane nodes are restarted one at a time, so that the API stays available, and then the
+ * kubelets. If a component doesn't come back, the spec is rolled back.
  * @throws Error that names the component and the reason
  */
 export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec, steps: Steps, timeout_ms: number): Promise<void> {
@@ -42,21 +42,21 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
   }
 }
 
-/** Writes the manifests of a control plane and waits until the components whose manifests have changed run again. */
+/** Writes a control plane node's manifests and waits until the changed components have restarted. */
 async function restartPods(cluster: Cluster, clock: Clock, machine: Machine, steps: Steps, timeout_ms: number): Promise<void> {
   const pids = new Map((await machine.components()).map(({ component, pid }) => [component, pid]));
-  const hopeless = cluster.watchFailures();
+  const checkAbort = cluster.watchFailures();
   const { written } = cluster.prepare(machine.name, false);
   if (written.length === 0) return;
   const { address } = machine.facts.machine;
   const attempt = async () => {
     const now = (await machine.components()).filter(({ component }) => written.includes(component));
-    const late = now.find(({ component, pid, state }) => state !== "running" || pid === pids.get(component));
-    if (late) throw new Error(`${late.component} on ${machine.name} is not running yet`);
-    return readyInside(cluster.layout.forwardSocket, address, cluster.ca);
+    const pending = now.find(({ component, pid, state }) => state !== "running" || pid === pids.get(component));
+    if (pending) throw new Error(`${pending.component} on ${machine.name} is not running yet`);
+    return readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
   };
   await steps.step("roll-out", `Restarting ${written.join(", ")} on ${machine.name}`, () =>
-    until(clock, clock.monotonic() + timeout_ms, 200, attempt, hopeless),
+    pollUntil(clock, clock.monotonic() + timeout_ms, 200, attempt, checkAbort),
   );
 }
 
@@ -64,7 +64,7 @@ async function restartKubelet(cluster: Cluster, clock: Clock, machine: Machine):
   const kubelet = machine.find("kubelet")!;
   await kubelet.restart(KUBELET_GRACE_MS);
   const restarts = kubelet.restartCount;
-  await sleep(clock, KUBELET_PROOF_MS);
+  await sleep(clock, KUBELET_MIN_UPTIME_MS);
   if (kubelet.restartCount === restarts) return;
   const status = (await machine.components()).find(({ component }) => component === "kubelet");
   const why = cluster.lastWords(status!);

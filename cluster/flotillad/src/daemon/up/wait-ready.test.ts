@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { withMachine } from "@flotilla/cluster-spec";
 import { FakeClock } from "@flotilla/testing";
 import type { Cluster } from "../../cluster/index.ts";
-import { Interrupted } from "./wait.ts";
-import { settleMachine } from "./wait-ready.ts";
+import { StartupAbortedError } from "./wait.ts";
+import { waitForNode } from "./wait-ready.ts";
 
-test("waiting for one node is given up when the cluster is stopped", async () => {
+test("waiting for a node is canceled when the cluster is stopped", async () => {
   const clock = new FakeClock();
   const cluster = {
     spec: { machines: withMachine(withMachine([], "control-plane"), "worker") },
@@ -15,7 +15,7 @@ test("waiting for one node is given up when the cluster is stopped", async () =>
     apiClient: () => ({ list: async () => ({ items: [] }) }),
   } as unknown as Cluster;
   const stopping = new AbortController();
-  const waiting = assert.rejects(settleMachine(cluster, clock, "worker1", 120_000, stopping.signal), Interrupted);
+  const waiting = assert.rejects(waitForNode(cluster, clock, "worker1", 120_000, stopping.signal), StartupAbortedError);
   await clock.advanceAsync(1000);
   stopping.abort();
   await clock.advanceAsync(120_000);

@@ -7,7 +7,7 @@ import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { drain, removeNode } from "../../nodes/index.ts";
-import { answered, askDns, Interrupted, nodesReady, readyInside, readyz, until } from "./wait.ts";
+import { nodesReady, pollUntil, queryDns, readyz, readyzOnNode, retryUnavailable, StartupAbortedError } from "./wait.ts";
 
 /** Whether the cluster's own DNS is supposed to run. Users may have deleted it or scaled it to 0, to install another one. */
 async function hasDns(client: ApiClient): Promise<boolean> {
@@ -18,49 +18,49 @@ async function hasDns(client: ApiClient): Promise<boolean> {
 }
 
 /** Returns a function that rejects once the cluster is being stopped, or a component keeps crashing. */
-function abortCheck(cluster: Cluster, ended: AbortSignal): () => Promise<void> {
+function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> {
   const failures = cluster.watchFailures();
   return async () => {
-    if (ended.aborted) throw new Interrupted();
+    if (signal.aborted) throw new StartupAbortedError();
     await failures();
   };
 }
 
-/** Waits until a machine that has just been started belongs to the cluster again. */
-export async function settleMachine(cluster: Cluster, clock: Clock, name: string, timeout_ms: number, ended: AbortSignal): Promise<void> {
+/** Waits until a node that was just started is Ready. */
+export async function waitForNode(cluster: Cluster, clock: Clock, name: string, timeout_ms: number, signal: AbortSignal): Promise<void> {
   const { spec, state, layout, ca } = cluster;
-  // Without any control plane there is no API to ask.
+  // Without a running control plane node there is no API to query.
   if (controlPlanesOf(spec).every((machine) => state.down.includes(machine.name))) return;
   const deadline_ms = clock.monotonic() + timeout_ms;
-  const hopeless = abortCheck(cluster, ended);
+  const checkAbort = abortCheck(cluster, signal);
   const { role, address } = machinesOf(spec).find((machine) => machine.name === name)!;
-  if (role === "control-plane") await until(clock, deadline_ms, 100, () => readyInside(layout.forwardSocket, address, ca), hopeless);
-  await nodesReady(cluster.apiClient(), clock, [name], deadline_ms, () => {}, hopeless);
+  if (role === "control-plane") await pollUntil(clock, deadline_ms, 100, () => readyzOnNode(layout.forwardSocket, address, ca), checkAbort);
+  await nodesReady(cluster.apiClient(), clock, [name], deadline_ms, () => {}, checkAbort);
 }
 
-interface SettlePorts {
+interface WaitDeps {
   clock: Clock;
   install: Install;
-  /** Aborted when there is no use in waiting any longer. */
+  /** Cancels the wait. */
   ended: AbortSignal;
 }
 
 /**
- * Completes a start of the cluster and waits until it can be used: the API answers, add-ons are installed, machines that
- * leave are removed, all nodes are Ready and DNS answers.
+ * Completes startup and waits until the cluster is usable: the API is ready, addons are installed, removed nodes are drained and deleted,
+ * all nodes are Ready, and DNS resolves.
  */
-export async function settle(
+export async function waitUntilReady(
   cluster: Cluster,
-  ports: SettlePorts,
+  deps: WaitDeps,
   steps: Steps,
   timeout_ms: number,
   leaving: readonly string[] = [],
 ): Promise<void> {
-  const { clock, install, ended } = ports;
+  const { clock, install, ended: signal } = deps;
   const { spec, layout, state } = cluster;
   const deadline_ms = clock.monotonic() + timeout_ms;
   const { ca } = cluster;
-  const hopeless = abortCheck(cluster, ended);
+  const checkAbort = abortCheck(cluster, signal);
   const isDown = (name: string) => state.down.includes(name);
   if (controlPlanesOf(spec).every(({ name }) => isDown(name))) {
     const [first] = controlPlanesOf(spec);
@@ -69,12 +69,12 @@ export async function settle(
     );
   }
   await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
-    until(clock, deadline_ms, 50, () => readyz("127.0.0.1", spec.apiPort, ca), hopeless),
+    pollUntil(clock, deadline_ms, 50, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
   );
   const client = cluster.apiClient();
   const what = spec.federation ? "Applying the federation's API types" : "Applying kube-proxy, DNS and runtime classes";
   const kept = await steps.step("addons", what, () =>
-    answered(clock, deadline_ms, () => installAddons(client, clock, spec, layout, install), hopeless),
+    retryUnavailable(clock, deadline_ms, () => installAddons(client, clock, spec, layout, install), checkAbort),
   );
   for (const message of kept) steps.info(message);
   if (kept.length > 0) steps.info(`To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`);
@@ -83,15 +83,17 @@ export async function settle(
       if (!isDown(name)) await drain(client, clock, name, deadline_ms);
       await removeNode(client, name);
       await cluster.remove(name);
-      await removeNode(client, name); // its kubelet may have registered it again before it ended
+      await removeNode(client, name); // its kubelet may have registered it again before exiting
     });
   }
   const names = machinesOf(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
-  await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (say) => nodesReady(client, clock, names, deadline_ms, say, hopeless));
+  await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
+    nodesReady(client, clock, names, deadline_ms, report, checkAbort),
+  );
   if (state.down.length > 0) {
     steps.info(`Stopped or killed on purpose, and left so: ${state.down.join(", ")}; start with: flotilla start ${state.down[0]}`);
   }
-  if (!(await answered(clock, deadline_ms, () => hasDns(client), hopeless))) return;
-  const ask = () => askDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
-  await steps.step("dns", "Waiting for cluster DNS", () => until(clock, deadline_ms, 100, ask, hopeless));
+  if (!(await retryUnavailable(clock, deadline_ms, () => hasDns(client), checkAbort))) return;
+  const lookup = () => queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
+  await steps.step("dns", "Waiting for cluster DNS", () => pollUntil(clock, deadline_ms, 100, lookup, checkAbort));
 }

@@ -10,25 +10,25 @@ import { ComponentFailure } from "../../nodes/index.ts";
 
 const API_PORT = 6443;
 
-/** Somebody stops or removes the cluster while it is still being started. */
-export class Interrupted extends Error {
+/** The cluster was stopped or removed during startup. */
+export class StartupAbortedError extends Error {
   constructor() {
     super("startup was aborted, because the cluster is being stopped or removed");
   }
 }
 
-/** Repeats `attempt` until it returns something. @throws Error at the deadline, with the last attempt's error */
-export async function until<T>(
+/** Polls `attempt` until it returns a value. @throws Error at the deadline, with the last attempt's error */
+export async function pollUntil<T>(
   clock: Clock,
   deadline_ms: number,
-  pause_ms: number,
+  interval_ms: number,
   attempt: () => Promise<T | undefined>,
-  /** Called before each attempt. It rejects if there is no use in waiting any longer. */
-  hopeless: () => Promise<void> = async () => {},
+  /** Called before each attempt. It rejects to abort the wait. */
+  checkAbort: () => Promise<void> = async () => {},
 ): Promise<T> {
-  let why = "no answer";
+  let why = "no response";
   for (;;) {
-    await hopeless();
+    await checkAbort();
     try {
       const result = await attempt();
       if (result !== undefined) return result;
@@ -36,29 +36,34 @@ export async function until<T>(
       why = (error as Error).message;
     }
     if (clock.monotonic() >= deadline_ms) throw new Error(`timed out; last error: ${why}`);
-    await sleep(clock, pause_ms);
+    await sleep(clock, interval_ms);
   }
 }
 
 /**
- * Repeats requests to the API while its servers are too busy for them, or have just ended. Other errors are passed on at once.
- * @param ask may be called several times, also if an earlier call has had an effect
+ * Retries API requests while the servers are overloaded or unavailable. Other errors are thrown immediately.
+ * @param send must be idempotent: it may be retried even if an earlier call took effect
  */
-export async function answered<T>(clock: Clock, deadline_ms: number, ask: () => Promise<T>, hopeless?: () => Promise<void>): Promise<T> {
+export async function retryUnavailable<T>(
+  clock: Clock,
+  deadline_ms: number,
+  send: () => Promise<T>,
+  checkAbort?: () => Promise<void>,
+): Promise<T> {
   const attempt = async () => {
     try {
-      return { value: await ask() };
+      return { value: await send() };
     } catch (error) {
       if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests")) throw error;
       return { error };
     }
   };
-  const result = await until(clock, deadline_ms, 500, attempt, hopeless);
+  const result = await pollUntil(clock, deadline_ms, 500, attempt, checkAbort);
   if ("error" in result) throw result.error;
   return result.value;
 }
 
-/** Asks an API server whether it is ready, over `socket` if one is given. Rejects with the reason if it isn't. */
+/** Calls an API server's /readyz, over `socket` if given. Rejects with the reason if it isn't ready. */
 export function readyz(host: string, port: number, ca: string, socket?: Socket): Promise<true | undefined> {
   return new Promise((resolve, reject) => {
     const through = socket && { createConnection: () => connectTls({ socket, host, ca }) };
@@ -73,54 +78,54 @@ export function readyz(host: string, port: number, ca: string, socket?: Socket):
   });
 }
 
-/** Asks the API server of one particular control plane whether it is ready. */
-export async function readyInside(forwardSocket: string, address: string, ca: string): Promise<true | undefined> {
+/** Calls /readyz on one control plane node's API server, bypassing the load balancer. */
+export async function readyzOnNode(forwardSocket: string, address: string, ca: string): Promise<true | undefined> {
   const socket = await connectInside(forwardSocket, `${address}:${API_PORT}`);
   return readyz(address, API_PORT, ca, socket);
 }
 
 const isReady = (node: KubeNode): boolean => isConditionTrue(node.status?.conditions, "Ready");
 
-/** Waits until the nodes with these names are Ready. Reports the progress through `say`. */
+/** Waits until these nodes are Ready, and reports progress through `report`. */
 export async function nodesReady(
   client: ApiClient,
   clock: Clock,
   names: readonly string[],
   deadline_ms: number,
-  say: (message: string) => void,
-  hopeless: () => Promise<void>,
+  report: (message: string) => void,
+  checkAbort: () => Promise<void>,
 ): Promise<void> {
   let missing: string[] = [...names];
-  const look = async () => {
+  const poll = async () => {
     const { items } = await client.list(Nodes, { resourceVersion: "0" });
     const ready = new Set(items.filter(isReady).map((node) => node.metadata.name));
     missing = names.filter((name) => !ready.has(name));
-    say(`Nodes Ready: ${names.length - missing.length} of ${names.length}`);
+    report(`Nodes Ready: ${names.length - missing.length} of ${names.length}`);
     return missing.length === 0 ? true : undefined;
   };
-  await until(clock, deadline_ms, 150, look, hopeless).catch((error) => {
-    if (error instanceof ComponentFailure || error instanceof Interrupted) throw error;
+  await pollUntil(clock, deadline_ms, 150, poll, checkAbort).catch((error) => {
+    if (error instanceof ComponentFailure || error instanceof StartupAbortedError) throw error;
     throw new Error(`${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``, {
       cause: error,
     });
   });
 }
 
-/** Asks a DNS server inside the cluster, over TCP (RFC 1035, section 4.2.2), for the addresses of a name in the server's IP family. */
-export async function askDns(forwardSocket: string, server: string, name: string): Promise<string[] | undefined> {
+/** Resolves a name with a DNS server in the cluster, over TCP (RFC 1035, section 4.2.2), in the server's IP family. */
+export async function queryDns(forwardSocket: string, server: string, name: string): Promise<string[] | undefined> {
   const socket = await connectInside(forwardSocket, joinHostPort(server, 53));
   const type = familyOf(server) === "IPv6" ? "AAAA" : "A";
   try {
-    const question = encode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
+    const query = encode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
     const size = Buffer.alloc(2);
-    size.writeUInt16BE(question.length);
-    socket.write(Buffer.concat([size, question]));
+    size.writeUInt16BE(query.length);
+    socket.write(Buffer.concat([size, query]));
     socket.setTimeout(1000, () => socket.destroy(new Error("DNS: no response in 1 s")));
-    let seen = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     for await (const chunk of socket) {
-      seen = Buffer.concat([seen, chunk as Buffer]);
-      if (seen.length < 2 || seen.length < 2 + seen.readUInt16BE(0)) continue;
-      const answers = decode(seen.subarray(2)).answers ?? [];
+      received = Buffer.concat([received, chunk as Buffer]);
+      if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) continue;
+      const answers = decode(received.subarray(2)).answers ?? [];
       const found = answers.flatMap((a) => (a.type === type ? [a.data as string] : []));
       return found.length > 0 ? found : undefined;
     }

@@ -10,9 +10,8 @@ import { traffic } from "./traffic.ts";
 type MakeCollector = (sources: Sources & { faults: ClusterFaults }) => Collector<Cluster>;
 
 /**
- * Everything that observes the cluster for the live page. Most collectors also look while nobody watches, but less often, so that
- * the recording shows what has happened before the page was opened. Those that are a load for the cluster then rest: traffic,
- * usage and the probe that writes.
+ * The dashboard's collectors. Most also poll while no browser is connected, at a lower rate, so that the recording covers the time before
+ * the dashboard was opened. Those that put load on the cluster pause instead: traffic, usage and the write probe.
  */
 export const COLLECTORS: readonly MakeCollector[] = [
   clusterState,

@@ -2,8 +2,10 @@ import type { Sources } from "@flotilla/dashboard-server/core.ts";
 import { entriesOf, type Key, type MachineEntry } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
 
-/** Notes the state of each machine, and of nodes that have no machine of ours: simulated ones, and those that users have joined. */
-export function noteMachines({ clock, live, nodes }: Sources, cluster: Cluster): void {
+/**
+ * Records the state of each node, including Node objects that flotillad doesn't manage: simulated nodes, and those that users have joined.
+ */
+export function recordNodes({ clock, live, nodes }: Sources, cluster: Cluster): void {
   const ours = cluster.all().map(({ name, state, facts }): [string, MachineEntry] => {
     const { role, address } = facts.machine;
     const { address: _, ...node } = nodes.get(name) ?? { address };

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ClusterEvent } from "@flotilla/recording";
 import { processes } from "./processes.ts";
 
-test("the end of a process is reported, also if it comes while the machine is asked for its components", async (t) => {
+test("a process exit is reported even if it happens while the node's components are being listed", async (t) => {
   const child = spawn("sleep", ["60"]);
   t.after(() => child.kill());
   const events: ClusterEvent[] = [];

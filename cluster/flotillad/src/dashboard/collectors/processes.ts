@@ -4,12 +4,12 @@ import { type ProcessId, readStat, startTime_ms } from "@flotilla/process/proc.t
 import type { Key, ProcessEntry } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
 import type { ComponentStatus, Machine } from "../../nodes/index.ts";
-import { noteMachines } from "./nodes.ts";
+import { recordNodes } from "./nodes.ts";
 
-/** Time after which a machine's container runtime is asked again although nothing has happened. */
+/** Interval at which a node's container runtime is relisted when nothing has changed. */
 const REFRESH_MS = { watched: 2000, idle: 30_000 };
-/** The runtime is asked this often while a component doesn't run, because its kubelet will soon start it again. */
-const MISSING_MS = 100;
+/** Relist interval while a component is down, since its kubelet will restart it soon. */
+const EXITED_REFRESH_MS = 100;
 
 const STATIC_PODS = new Set<string>(CONTROL_PLANE_COMPONENTS);
 
@@ -18,7 +18,7 @@ interface Known {
   entry: ProcessEntry;
 }
 
-/** Machines, and the processes of the cluster itself. */
+/** Collects the nodes and the processes of the cluster's components. */
 export function processes(sources: Sources): Collector<Cluster> {
   const table = new ProcessTable(sources);
   return {
@@ -27,14 +27,14 @@ export function processes(sources: Sources): Collector<Cluster> {
     idle_ms: 2000,
     look(cluster) {
       table.look(cluster);
-      noteMachines(sources, cluster);
+      recordNodes(sources, cluster);
     },
   };
 }
 
 /**
- * The state of known processes comes from /proc, which costs very little. Container runtimes are only asked for new ones, after a process
- * has ended and from time to time.
+ * Reads the state of known processes from /proc, which is cheap. Container runtimes are only queried for new processes: after an exit, and
+ * periodically.
  */
 class ProcessTable {
   private readonly sources: Sources;
@@ -52,12 +52,12 @@ class ProcessTable {
     const refresh_ms = isWatched() ? REFRESH_MS.watched : REFRESH_MS.idle;
     for (const machine of cluster.all()) {
       const age_ms = clock.monotonic() - (this.asked_ms.get(machine.name) ?? Number.NEGATIVE_INFINITY);
-      if (age_ms > (missing.has(machine.name) && machine.state === "running" ? MISSING_MS : refresh_ms))
+      if (age_ms > (missing.has(machine.name) && machine.state === "running" ? EXITED_REFRESH_MS : refresh_ms))
         this.turns.run(machine.name, () => this.ask(machine));
     }
   }
 
-  /** Looks whether known processes have ended or were paused. Returns the machines on which one is missing. */
+  /** Checks whether known processes have exited or been paused. Returns the nodes that have an exited process. */
   private check(cluster: Cluster): Set<string> {
     const missing = new Set<string>();
     for (const [key, process] of this.known) {
@@ -72,7 +72,7 @@ class ProcessTable {
     return missing;
   }
 
-  /** Reads the state of a known process, and reports if it has ended. */
+  /** Reads the state of a known process, and reports its exit. */
   private update(key: Key<"process">, process: Known): void {
     const { clock, live } = this.sources;
     const { id, entry } = process;
@@ -86,10 +86,10 @@ class ProcessTable {
   private async ask(machine: Machine): Promise<void> {
     const isFirst = !this.asked_ms.has(machine.name);
     this.asked_ms.set(machine.name, this.sources.clock.monotonic());
-    // Parts that run in ordinary pods, such as kube-proxy, are shown as pods.
+    // Components that run in regular pods, such as kube-proxy, are shown as pods.
     const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || machine.find(component) !== undefined;
     const found = (await machine.components()).filter(isProcess);
-    // A process may have ended during the call. This is reported first, because the answer replaces what is known about it.
+    // A process may have exited during the call. Report that first, because the response overwrites its entry.
     const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${machine.name}/`));
     for (const [key, process] of earlier) this.update(key, process);
     for (const status of found) this.note(status, isFirst);
@@ -103,7 +103,7 @@ class ProcessTable {
     const before = this.known.get(key);
     const { pid, restarts, state } = status;
     const id = pid > 0 ? readStat(pid) : undefined;
-    // The container runtime may not have noticed yet that a process has ended.
+    // The container runtime may not have noticed the exit yet.
     if (!id && before?.entry.state === "exited") return;
     const startedAt = id ? startTime_ms(id, clock.now()) : before?.entry.startedAt;
     const isSame = id !== undefined && before?.id?.pid === id.pid && before.id.start_ticks === id.start_ticks;
@@ -121,7 +121,7 @@ class ProcessTable {
 
 function stateOf(id: ProcessId | undefined): ProcessEntry["state"] {
   const stat = id && readStat(id.pid);
-  // Another process may have got the same number since. A zombie has ended.
+  // The pid may have been reused. A zombie counts as exited.
   if (!stat || stat.start_ticks !== id.start_ticks || stat.state === "Z") return "exited";
   return stat.state === "T" ? "paused" : "running";
 }

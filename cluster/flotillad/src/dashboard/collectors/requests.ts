@@ -4,7 +4,7 @@ import { requestEvent, Tail } from "@flotilla/dashboard-server";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import type { Cluster } from "../../cluster/index.ts";
 
-/** What clients have written, from the audit logs of the API servers. They only have writes, so they cost little. */
+/** Collects write requests from the API servers' audit logs. Only writes are audited, so this is cheap. */
 export function requests({ live }: Sources): Collector<Cluster> {
   const logs = new Map<string, Tail>();
   let isFirst = true;

@@ -4,20 +4,20 @@ import { controlPlanesOf } from "@flotilla/cluster-spec";
 import { type Collector, countersOn, type RequestCounts, requestCounts, type Sources, Turns } from "@flotilla/dashboard-server/core.ts";
 import type { Key } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
-import { ApiServerPages } from "../api-server-reader.ts";
+import { ApiServerReader } from "../api-server-reader.ts";
 
-const PAGE = "/metrics?name[]=apiserver_request_total&name[]=apiserver_longrunning_requests";
+const METRICS_PATH = "/metrics?name[]=apiserver_request_total&name[]=apiserver_longrunning_requests";
 
 /** How many requests each API server answers. Reading its counters takes it a few milliseconds, so this is only done while somebody watches. */
 export function traffic({ clock, live }: Sources): Collector<Cluster> {
-  const servers = new Map<string, ApiServerPages>();
+  const servers = new Map<string, ApiServerReader>();
   const before = new Map<string, RequestCounts & { at_ms: number }>();
   const turns = new Turns();
 
-  const ask = async (cluster: Cluster, name: string) => {
+  const scrape = async (cluster: Cluster, name: string) => {
     const key: Key<"traffic"> = `traffic/${name}`;
     try {
-      const counts = requestCounts(countersOn(await connected(cluster, name).read(PAGE)));
+      const counts = requestCounts(countersOn(await connected(cluster, name).read(METRICS_PATH)));
       const at_ms = clock.monotonic();
       const last = before.get(name);
       before.set(name, { ...counts, at_ms });
@@ -31,18 +31,18 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
       live.delete(key);
     }
   };
-  const connected = (cluster: Cluster, name: string): ApiServerPages => {
+  const connected = (cluster: Cluster, name: string): ApiServerReader => {
     const known = servers.get(name);
     if (known) return known;
     const machine = controlPlanesOf(cluster.spec).find((one) => one.name === name)!;
     const config = loadKubeconfig(cluster.layout.adminKubeconfig, (path) => readFileSync(path, "utf8"));
-    const pages = new ApiServerPages(cluster.layout, machine, config);
-    servers.set(name, pages);
-    return pages;
+    const reader = new ApiServerReader(cluster.layout, machine, config);
+    servers.set(name, reader);
+    return reader;
   };
   const rest = () => {
-    for (const [name, pages] of servers) {
-      pages.close();
+    for (const [name, reader] of servers) {
+      reader.close();
       live.delete(`traffic/${name}`);
     }
     servers.clear();
@@ -53,7 +53,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     watched_ms: 1000,
     idle_ms: undefined,
     look(cluster) {
-      for (const { name } of controlPlanesOf(cluster.spec)) turns.run(name, () => ask(cluster, name));
+      for (const { name } of controlPlanesOf(cluster.spec)) turns.run(name, () => scrape(cluster, name));
     },
     rest,
     close: rest,
