@@ -1,4 +1,4 @@
-/** A file that the cluster can't run without is unreadable, and can't be generated again. */
+/** A file that the cluster requires is corrupt and can't be regenerated. */
 export class DamagedFileError extends Error {
   override name = "DamagedFileError";
 

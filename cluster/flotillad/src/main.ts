@@ -9,9 +9,9 @@ import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { createFlotillad, deleteCluster } from "./assemble.ts";
 import { persistProxies } from "./config/index.ts";
 
-/** Delay before flotillad ends, so that the reply to the call that asked for the end still reaches the CLI. */
+/** Delay before exiting, so that the response to the last RPC still reaches the CLI. */
 const EXIT_DELAY_MS = 50;
-/** flotillad needs little processor time, but faults have to begin and dead components to start again at once on a busy machine, too. */
+/** flotillad uses little CPU, but must inject faults and restart components promptly even on a loaded host. */
 const NICE = -10;
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -25,13 +25,13 @@ const FLAGS = {
   "bind-address": {
     type: "string",
     default: "127.0.0.1",
-    help: "where the API, the dashboard and the port for Services listen; in a container 0.0.0.0, since Docker leads published ports to the container's own address",
+    help: "where the API, the dashboard and the port for Services listen; in a container 0.0.0.0, since Docker forwards published ports to the container's own address",
   },
   "page-port": { type: "int", default: 0, help: "the dashboard's port; 0 means the first free one from 7070 on" },
   "page-url": {
     type: "string",
     default: "",
-    help: "where browsers find the dashboard if a proxy leads there, such as https://cluster.example.com; default: http://127.0.0.1:PORT",
+    help: "the dashboard's external URL behind a proxy, such as https://cluster.example.com; default: http://127.0.0.1:PORT",
   },
   "page-token-file": {
     type: "string",
@@ -46,30 +46,30 @@ const FLAGS = {
   },
 } as const satisfies FlagSpecs;
 
-/** Adds the system's folders for programs to a PATH that lacks them, since ip and nsenter are often in /usr/sbin. */
+/** Appends the system directories to PATH, since ip and nsenter are often in /usr/sbin. */
 const searchPath = (given: string): string => [...new Set([...given.split(":"), ...SYSTEM_PATH.split(":")])].filter(Boolean).join(":");
 
-/** An image sets flags by variables such as FLOTILLAD_BIND_ADDRESS, because there `flotilla` starts this program, too. */
+/** The container image sets flags through variables such as FLOTILLAD_BIND_ADDRESS, because `flotilla` starts flotillad there too. */
 const withEnvironment = (argv: readonly string[]): string[] => [...flagsFromEnvironment(FLAGS, "FLOTILLAD", process.env, argv), ...argv];
 
 await runMain(
   "flotillad",
   "Keeps the nodes of one Flotilla cluster running and serves flotilla.control.v1 on <state-dir>/run/control.sock.",
   FLAGS,
-  async (flags, ports) => {
+  async (flags, deps) => {
     if (!flags["state-dir"].startsWith("/")) throw new Error("--state-dir must be an absolute path");
     const stateDir = realpathSync(flags["state-dir"]);
     const isRoot = process.getuid?.() === 0;
     if (flags.remove) {
       process.env.PATH = searchPath(process.env.PATH ?? "");
-      await deleteCluster(ports, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
+      await deleteCluster(deps, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
       process.exit(0);
     }
     // On a full disk, a cluster of an earlier version has to go on without the marker.
     unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(stateDir, CLUSTER_DIRECTORY));
     setSessionPriority(NICE);
     return createFlotillad(
-      { ...ports, exit: () => void ports.clock.setTimeout(() => process.kill(process.pid, "SIGTERM"), EXIT_DELAY_MS) },
+      { ...deps, exit: () => void deps.clock.setTimeout(() => process.kill(process.pid, "SIGTERM"), EXIT_DELAY_MS) },
       {
         stateDir,
         install: { node: process.execPath, dist: flags["dist-dir"], path: searchPath(process.env.PATH ?? "") },

@@ -19,26 +19,26 @@ import {
 } from "../access/index.ts";
 import { adminKubeconfig, etcdCredentials } from "../certificates/index.ts";
 import { type ClusterState, writeState } from "../config/index.ts";
-import { HostServices, openAnyway, type WayOut } from "../egress/index.ts";
+import { HostServices, tryOpenUplink, type Uplink } from "../egress/index.ts";
 import {
   type ComponentStatus,
+  CrashLoopDetector,
   clusterLabels,
+  currentContainerId,
   type Driver,
-  FailureWatch,
   lastError,
   type Machine,
-  MachineMaker,
-  type MakerPorts,
-  ownContainer,
+  NodeProvisioner,
   type Prepared,
+  type ProvisionerDeps,
   removeContainers,
 } from "../nodes/index.ts";
 import { ServicesPort } from "../service-proxy/index.ts";
 import { EtcdLeaderFinder } from "./leaders.ts";
 
-export interface ClusterDeps extends Omit<MakerPorts, "hosts"> {
+export interface ClusterDeps extends Omit<ProvisionerDeps, "hosts"> {
   driver: Driver;
-  wayOut: WayOut;
+  wayOut: Uplink;
   /** The address at which the API and the port for Services listen on the host. */
   bindAddress: string;
 }
@@ -54,7 +54,7 @@ export class Cluster {
   readonly layout: Layout;
   readonly state: ClusterState;
   private readonly ports: ClusterDeps;
-  private readonly maker: MachineMaker;
+  private readonly maker: NodeProvisioner;
   private readonly machines = new Map<string, Machine>();
   private readonly relay: Supervised;
   /** The simulated cloud provider. It only runs if the spec enables it. */
@@ -77,7 +77,7 @@ export class Cluster {
     this.layout = layout;
     this.state = state;
     this.ports = deps;
-    this.maker = new MachineMaker(layout, () => this.spec, { ...deps, hosts: deps.driver });
+    this.maker = new NodeProvisioner(layout, () => this.spec, { ...deps, hosts: deps.driver });
     this.relay = createRelay(
       layout,
       () => this.spec,
@@ -167,7 +167,7 @@ export class Cluster {
       this.relay.start();
       if (this.spec.cloud) this.cloud.start();
       await this.startMachines();
-      const missing = await openAnyway(uplink, this.spec.network, log);
+      const missing = await tryOpenUplink(uplink, this.spec.network, log);
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
     await this.openStore();
@@ -216,7 +216,7 @@ export class Cluster {
   /** Starts watching for crash loops. The returned function rejects once a component is in one. */
   watchFailures(): () => Promise<void> {
     const ours = () => this.components(({ state }) => state === "running");
-    return new FailureWatch(this.ports.clock, ours, (component) => this.lastWords(component)).check;
+    return new CrashLoopDetector(this.ports.clock, ours, (component) => this.lastWords(component)).check;
   }
 
   /** The last error in a component's logs, or undefined if there is none. Its newest container may not have failed yet. */
@@ -254,7 +254,7 @@ export class Cluster {
     await this.ports.driver.destroy();
     await unmountSecrets(this.layout.state, this.ports.log);
     // If flotillad runs in a container, that container may be removed next, and the pods' containers would be leaked.
-    if (this.spec.runtime !== "docker" || !ownContainer(readFileSync("/proc/self/mountinfo", "utf8"))) return;
+    if (this.spec.runtime !== "docker" || !currentContainerId(readFileSync("/proc/self/mountinfo", "utf8"))) return;
     await this.removeContainers();
     await unmountAll(this.layout.state, this.ports.log);
   }

@@ -5,7 +5,7 @@ import { run } from "@flotilla/process/command.ts";
 import { Channel } from "@flotilla/rpc";
 import type { Image, PruneImagesReply } from "@flotilla/rpc/control";
 import { type Image as CriImage, ImageServiceService, ImageSpec, RuntimeServiceService } from "@flotilla/rpc/cri";
-import { findProgram, PAUSE } from "../nodes/index.ts";
+import { findBinary, PAUSE } from "../nodes/index.ts";
 
 const CALL_TIMEOUT_MS = 30_000;
 const PULL_TIMEOUT_MS = 3_600_000;
@@ -48,7 +48,7 @@ export class ContainerdImages {
 
   /** Imports an archive on all nodes. */
   async load(path: string): Promise<Image[]> {
-    const ctr = findProgram("ctr", this.ports.path) ?? "ctr";
+    const ctr = findBinary("ctr", this.ports.path) ?? "ctr";
     const outputs = await Promise.all(
       this.sockets.map((socket) => run([ctr, "--address", socket, "--namespace", "k8s.io", "images", "import", path])),
     ).catch((error: Error) => {

@@ -1,6 +1,6 @@
 import type { Channel } from "@flotilla/rpc";
 import type { ListeningPod, PodPlace } from "@flotilla/rpc/control";
-import { holderOf, listeningIn } from "../faults/index.ts";
+import { listeningIn, sandboxProcess } from "../faults/index.ts";
 
 /**
  * Returns the listening TCP ports in each pod's network namespace. Omits pods that have terminated or whose container runtime is
@@ -13,7 +13,7 @@ export async function listeningPods(
   const found = await Promise.all(
     pods.map(async (pod): Promise<ListeningPod[]> => {
       try {
-        return [{ uid: pod.uid, ports: listeningIn((await holderOf(runtime(pod.machine), pod)).pid) }];
+        return [{ uid: pod.uid, ports: listeningIn((await sandboxProcess(runtime(pod.machine), pod)).pid) }];
       } catch {
         return []; // each of those cases fails differently, and the ports are only a hint for `flotilla why`
       }

@@ -13,7 +13,7 @@ import { checkFlags, initialSpec, parseUpRequest, readState, upstreamEtcd } from
 import { clusterRanges, routedRanges } from "../egress/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import { containerdProblem, dockerProblem, ownManifests } from "../nodes/index.ts";
+import { containerdProblem, dockerProblem, manifestWriter } from "../nodes/index.ts";
 import { etcdctlEnv } from "./etcdctl-env.ts";
 import { rollOut } from "./up/rollout.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
@@ -281,7 +281,7 @@ export class Daemon {
     const edited = controlPlanesOf(cluster.spec).flatMap(({ name }) => {
       const paths = this.layout.machine(name);
       return flagged.flatMap((component) =>
-        ownManifests(paths).isEdited(`${component}.yaml`) ? [join(paths.manifests, `${component}.yaml`)] : [],
+        manifestWriter(paths).isEdited(`${component}.yaml`) ? [join(paths.manifests, `${component}.yaml`)] : [],
       );
     });
     if (edited.length > 0) {

@@ -1,4 +1,4 @@
 import type { Daemon } from "../daemon/index.ts";
 
-/** The cluster that a page shows and changes. */
+/** The subset of `Daemon` that the dashboard uses. */
 export type DashboardDaemon = Pick<Daemon, "cluster" | "running" | "faults" | "start" | "stop" | "enter">;

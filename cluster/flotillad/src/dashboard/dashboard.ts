@@ -17,9 +17,7 @@ import { COLLECTORS } from "./collectors/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
 import { logHandlers } from "./logs.ts";
 
-/**
- * The live page of a cluster. It belongs to flotillad and not to the API server, because it must work while everything else is down.
- */
+/** A cluster's dashboard. flotillad serves it, not the API server, because it must work while everything else is down. */
 export class Dashboard {
   private readonly frame: PageFrame;
   private readonly actor: Actor;
@@ -55,12 +53,12 @@ export class Dashboard {
     };
   }
 
-  /** Returns the page's address with the token, or with one that works only once. */
+  /** Returns the dashboard's URL with its token, or with a single-use token. */
   url(once: boolean): string {
     return this.frame.url(once);
   }
 
-  /** Begins to observe and to serve. The cluster doesn't depend on its page, so problems are only logged. */
+  /** Starts the collectors and the server. The cluster doesn't depend on the dashboard, so errors are only logged. */
   open(): Promise<void> {
     return this.frame.open(this.content);
   }
@@ -69,7 +67,7 @@ export class Dashboard {
     this.frame.close();
   }
 
-  /** Kills, pauses, resumes or restarts a part of the cluster. */
+  /** Kills, pauses, resumes or restarts a node, component or pod. */
   act(action: ActRequest_Action, target: string): Promise<ActReply> {
     return this.actor.act(action, target);
   }

@@ -10,10 +10,10 @@ import type { DashboardDaemon } from "./daemon.ts";
 const LINES = 200;
 const LINES_MAX = 10_000;
 const READ_BYTES_MAX = 1024 * 1024;
-/** Kubelets begin a new file at 10 MiB. */
+/** Kubelets rotate logs at 10 MiB. */
 const PAST_BYTES_MAX = 12 * 1024 * 1024;
 
-/** Returns the last lines of the log of a process or a pod. They are files on this host, so no API server is needed. */
+/** Serves the last log lines of a process or pod. Logs are files on this host, so no API server is needed. */
 export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", Answer> {
   const fileOf = (query: URLSearchParams): string => {
     const key = query.get("key") ?? "";
@@ -41,7 +41,7 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
   };
 }
 
-/** The kubelet's folders are named NAMESPACE_NAME_UID, with a folder for each container and a file for each of its runs. */
+/** The kubelet's log directories are named NAMESPACE_NAME_UID, with a subdirectory per container and a file per restart. */
 function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
   const key: Key<"pod"> = `pod/${namespace}/${name}`;
   const machine = live.get(key)?.machine;

@@ -9,7 +9,7 @@ import type { Machine } from "../nodes/index.ts";
 
 const GRACE_MS = 5000;
 
-/** Acts on the containers of an ordinary pod. The kubelet starts them again if the pod wants that. @throws UsageError */
+/** Acts on the containers of a regular pod. The kubelet restarts them according to the pod's restartPolicy. @throws UsageError */
 export async function actOnPod(
   clock: Clock,
   host: Machine,

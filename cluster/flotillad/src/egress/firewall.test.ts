@@ -23,8 +23,8 @@ const LIST = "iptables -S; nft list ruleset 2>/dev/null | sed 's/ counter packet
 
 describe("the host's firewall", { skip }, () => {
   for (const [name, before] of Object.entries({ "without any rules": "true", "with Docker's rules": DOCKER })) {
-    test(`${name}: it is the same again afterwards`, () => {
-      // Opening twice must not leave anything behind either: a start after a crash does that.
+    test(`${name}: closing restores the original rules`, () => {
+      // Opening must be idempotent: a start after a crash opens twice.
       const script = [before, LIST, "echo ===", openFirewall(LINK), openFirewall(LINK), LIST, "echo ===", closeFirewall(LINK), LIST];
       const [was, open, after] = inNamespace(script.join("\n")).split("===\n");
       assert.match(open!, /ip saddr 172\.30\.7\.0\/24 oifname != "flt-0a1b2c3d" masquerade/);
@@ -33,7 +33,7 @@ describe("the host's firewall", { skip }, () => {
     });
   }
 
-  test("IPv6 has rules of its own, which go as well", () => {
+  test("IPv6 has its own rules, which are removed too", () => {
     const six = { ...LINK, machineSubnet: "fd00:172:30:7::/64", podSubnet: "fd00:10:244::/56" };
     const before = DOCKER.replaceAll("iptables", "ip6tables");
     const list = `ip6tables -S; ${LIST}`;
@@ -70,7 +70,7 @@ describe("the host's firewall", { skip }, () => {
     }
   });
 
-  test("without both tools the reason is told", () => {
+  test("fails with a clear error if neither tool is installed", () => {
     const { stderr, status } = spawnSync("/bin/sh", ["-eu"], { input: openFirewall(LINK), encoding: "utf8", env: { PATH: "/nowhere" } });
     assert.notEqual(status, 0);
     assert.match(stderr, /neither nft nor iptables is installed/);

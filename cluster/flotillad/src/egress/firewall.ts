@@ -1,11 +1,11 @@
 import { familyOf } from "@flotilla/base";
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 
-/** What the rules for an IP family must know: the host's end of the link into the cluster, and the addresses behind it. */
+/** The input of one IP family's rules: the host side of the cluster's veth pair, and the CIDRs behind it. */
 export interface FirewallScope {
   name: string;
   machineSubnet: string;
-  /** The pods' addresses, if packets still have them when they arrive at the host. */
+  /** The pod CIDR, if pod traffic reaches the host without SNAT. */
   podSubnet?: string;
 }
 
@@ -18,10 +18,10 @@ const sourcesOf = ({ machineSubnet, podSubnet }: Omit<FirewallScope, "name">): s
 const tableOf = (link: FirewallScope): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
 
 /**
- * The cluster's own nftables table:
- * - Connections from the cluster leave with the host's address, because other hosts don't know the cluster's addresses.
- * - Other hosts can't connect into the cluster, although this host forwards packets.
- * - TCP learns at its start which packets are small enough for a VPN or a tunnel.
+ * The cluster's nftables table:
+ * - Masquerades outbound connections, because other hosts have no route to the cluster.
+ * - Drops new connections from other hosts into the cluster, even though this host forwards packets.
+ * - Clamps the TCP MSS to the route's MTU, for VPNs and tunnels.
  */
 const tableText = (link: FirewallScope): string => `
 table ${tableOf(link)} {
@@ -54,7 +54,7 @@ const acceptRules = ({ name }: FirewallScope): Rule[] => [
   { table: "filter", chain: "FORWARD", match: `-i ${name} -j ACCEPT` },
 ];
 
-/** Does what the nftables table does, on hosts that only have iptables. */
+/** The equivalent of the nftables table, for hosts that only have iptables. */
 const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
   ...sourcesOf(addresses).map((source): Rule => ({ table: "nat", chain: "POSTROUTING", match: `-s ${source} ! -o ${name} -j MASQUERADE` })),
   { table: "filter", chain: "FORWARD", match: `! -i ${LINK_PREFIX}+ -o ${name} -m conntrack --ctstate NEW -j DROP` },
@@ -67,9 +67,9 @@ const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
   ),
 ];
 
-/** Whether the shell finds a program. The scripts below have the name of the family's iptables in the variable $iptables. */
+/** Shell test for a command. In the scripts below, $iptables is either iptables or ip6tables. */
 const has = (program: string): string => `command -v ${program} >/dev/null`;
-/** Asking iptables for a table that doesn't exist would create it, and it would stay on the host. `iptables-save` only lists. */
+/** Querying a missing table with iptables would create it and leave it on the host. `iptables-save` is read-only. */
 const HAS_FILTER = `${has("$iptables")} && $iptables-save 2>/dev/null | grep -q '^\\*filter'`;
 const FIREWALLD = "firewall-cmd -q --state 2>/dev/null";
 
@@ -80,11 +80,11 @@ const insert = ({ table, chain, match }: Rule): string =>
 const insertIfNeeded = (rule: Rule): string =>
   `if $iptables -w -S ${rule.chain} | grep -qvx -e '-P ${rule.chain} ACCEPT'; then ${insert(rule)}; fi`;
 
-/** Removes those rules of a chain that name the link. */
+/** Deletes the rules of a chain that mention the link. */
 const clear = (link: FirewallScope, table: Rule["table"], chain: string): string =>
   `$iptables -w -t ${table} -S ${chain} | grep -e ' ${link.name} ' | sed 's/^-A/-D/' | while read -r rule; do $iptables -w -t ${table} $rule; done`;
 
-/** A script for sh that opens the host's firewall for a cluster. It may run again at any time. It fails if there is no tool for it. */
+/** Returns an idempotent shell script that opens the host's firewall for a cluster. It fails without nft or iptables. */
 export function openFirewall(link: FirewallScope): string {
   return `
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}
@@ -105,7 +105,7 @@ fi
 if ${FIREWALLD}; then firewall-cmd -q --zone=trusted --change-interface=${link.name}; fi`;
 }
 
-/** A script for sh that removes everything that `openFirewall` has added. It succeeds if there is nothing to remove. */
+/** Returns an idempotent shell script that reverts `openFirewall`. */
 export function closeFirewall(link: FirewallScope): string {
   return `
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}

@@ -11,8 +11,8 @@ const hasTools = spawnSync("sh", ["-c", "command -v nft && command -v iptables &
 const skip = process.getuid?.() === 0 && hasTools ? false : "needs root, nft, iptables and bash";
 
 /**
- * A host with three networks. `probe` sends a datagram to the VPN, and one to the host after it. Once the host has counted the second, it has
- * dealt with the first too, so nothing waits for a timeout.
+ * A host with three networks. `probe` sends a datagram to the VPN, then one to the host. Once the host has counted the second, it has
+ * processed the first too, so nothing waits for a timeout.
  */
 const HOST = `
 network() { # INTERFACE NUMBER

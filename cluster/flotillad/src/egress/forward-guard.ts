@@ -1,17 +1,17 @@
-// IP forwarding is one switch for the whole host. A cluster needs it for its own link, but it also makes the host a router between all of its
-// other networks, such as a public Wi-Fi and a company's VPN. So whoever turns it on installs a guard first, which all clusters share.
+// IP forwarding is a host-wide setting. A cluster needs it for its own link, but it also makes the host route between all its other
+// networks, such as public Wi-Fi and a corporate VPN. So a cluster that enables it first installs a guard, which all clusters share.
 import { ROUTED_PREFIXES } from "@flotilla/forwarding/ip-forwarding.ts";
 
 const TABLE = "ip flotilla_forward_guard";
 const CHAIN = "FLOTILLA-FORWARD-GUARD";
 const MANGLE = "iptables -w -t mangle";
 const HAS_NFT = "command -v nft >/dev/null";
-/** `iptables-save` only lists, whereas iptables would create the table that it is asked about. */
+/** `iptables-save` is read-only, whereas iptables would create the table that it queries. */
 const HAS_CHAIN = `iptables-save 2>/dev/null | grep -q '^:${CHAIN} '`;
 
 /**
- * A script for sh that drops all forwarded packets but these: those from the interfaces above, replies, connections to ports that somebody
- * has published, and frames that only cross a bridge (which br_netfilter shows to this hook). It may run again at any time.
+ * An idempotent shell script that drops all forwarded packets except those from `ROUTED_PREFIXES` interfaces, replies, DNATed connections
+ * (published ports), and bridged frames (which br_netfilter passes to this hook).
  */
 export const INSTALL_GUARD = `
 if ${HAS_NFT}; then
@@ -40,10 +40,10 @@ else
   exit 1
 fi`;
 
-/** A script for sh that prints "yes" if the guard is installed. */
+/** A shell script that prints "yes" if the guard is installed. */
 export const FIND_GUARD = `if nft list table ${TABLE} >/dev/null 2>&1 || ${HAS_CHAIN}; then echo yes; fi`;
 
-/** A script for sh that removes the guard. It succeeds if there is none. */
+/** An idempotent shell script that removes the guard. */
 export const REMOVE_GUARD = `
 if nft list table ${TABLE} >/dev/null 2>&1; then nft delete table ${TABLE}; fi
 if ${HAS_CHAIN}; then

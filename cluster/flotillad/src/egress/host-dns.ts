@@ -6,12 +6,12 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { answerHostName } from "./host-name.ts";
 
 const HEADER_BYTES = 2;
-const QUESTION_BYTES_MAX = 4096;
-/** Time to wait for one name server. resolv.conf(5) has 5 s, but the program that asked inside of the cluster has its own time-out. */
-const TRY_TIMEOUT_MS = 900;
-/** A name server that left this many questions in a row unanswered isn't asked for `SILENT_MS`. A single slow answer doesn't count. */
-const MISSED_MAX = 2;
-const SILENT_MS = 5000;
+const QUERY_BYTES_MAX = 4096;
+/** Timeout per nameserver. resolv.conf(5) defaults to 5 s, but the client in the cluster has its own timeout. */
+const QUERY_TIMEOUT_MS = 900;
+/** After this many consecutive failures, a nameserver is skipped for `SKIP_MS`. A single slow response doesn't count. */
+const FAILURES_MAX = 2;
+const SKIP_MS = 5000;
 const DNS_PORT = 53;
 
 /** The addresses in the `nameserver` lines of a resolv.conf(5). */
@@ -20,27 +20,27 @@ export function nameServers(text: string): string[] {
 }
 
 /**
- * Lets the cluster use the host's name servers, also those that only answer the host itself, and know the host by a name. The relay passes questions to the unix
- * socket `path`, in the framing of DNS over TCP, and this server asks the name servers over UDP.
+ * Forwards the cluster's DNS queries to the host's nameservers, including those that only the host can reach, and resolves HOST_NAME. The
+ * relay sends queries to the Unix socket `path` with DNS-over-TCP framing, and this server forwards them over UDP.
  */
 export async function serveHostDns(path: string, clock: Clock, hostAddress: string, resolvConf = "/etc/resolv.conf"): Promise<Server> {
-  const askInTurn = createAsker(clock, (server, question) => askOne(clock, server, question));
-  const answerTo = async (question: Buffer) => answerHostName(question, hostAddress) ?? askInTurn(hostNameServers(resolvConf), question);
+  const forward = createForwarder(clock, (server, query) => queryServer(clock, server, query));
+  const respond = async (query: Buffer) => answerHostName(query, hostAddress) ?? forward(hostNameServers(resolvConf), query);
   const server = createServer((client) => {
-    let seen = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     client.on("error", () => client.destroy());
     client.on("data", (chunk: Buffer) => {
-      seen = Buffer.concat([seen, chunk]);
-      if (seen.length < HEADER_BYTES) return;
-      const size = seen.readUInt16BE(0);
-      if (size > QUESTION_BYTES_MAX) return void client.destroy();
-      if (seen.length < HEADER_BYTES + size) return;
+      received = Buffer.concat([received, chunk]);
+      if (received.length < HEADER_BYTES) return;
+      const size = received.readUInt16BE(0);
+      if (size > QUERY_BYTES_MAX) return void client.destroy();
+      if (received.length < HEADER_BYTES + size) return;
       client.pause();
-      answerTo(seen.subarray(HEADER_BYTES, HEADER_BYTES + size)).then(
-        (answer) => {
+      respond(received.subarray(HEADER_BYTES, HEADER_BYTES + size)).then(
+        (response) => {
           const header = Buffer.alloc(HEADER_BYTES);
-          header.writeUInt16BE(answer.length);
-          client.end(Buffer.concat([header, answer]));
+          header.writeUInt16BE(response.length);
+          client.end(Buffer.concat([header, response]));
         },
         () => client.destroy(),
       );
@@ -50,7 +50,7 @@ export async function serveHostDns(path: string, clock: Clock, hostAddress: stri
   return server;
 }
 
-/** The host's name servers. The file is read for each question, because a laptop gets other ones when it changes networks. */
+/** Returns the host's nameservers. The file is read for each query, because they change when a laptop switches networks. */
 export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
   try {
     return nameServers(readFileSync(resolvConf, "utf8"));
@@ -61,38 +61,38 @@ export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
 }
 
 /**
- * Asks one name server after another until one answers. Servers that are silent are left out for a while, so that on a host
- * without a network most questions fail at once instead of after a time-out.
+ * Tries the nameservers in order until one responds. Unresponsive servers are skipped for a while (a circuit breaker), so that on an
+ * offline host most queries fail fast instead of timing out.
  */
-export function createAsker(clock: Clock, ask: (server: string, question: Buffer) => Promise<Buffer>) {
-  const silent = new Map<string, { missed: number; until_ms: number }>();
-  const miss = (server: string) => {
-    const missed = (silent.get(server)?.missed ?? 0) + 1;
-    silent.set(server, { missed, until_ms: missed < MISSED_MAX ? 0 : clock.monotonic() + SILENT_MS });
+export function createForwarder(clock: Clock, exchange: (server: string, query: Buffer) => Promise<Buffer>) {
+  const failing = new Map<string, { missed: number; until_ms: number }>();
+  const recordFailure = (server: string) => {
+    const missed = (failing.get(server)?.missed ?? 0) + 1;
+    failing.set(server, { missed, until_ms: missed < FAILURES_MAX ? 0 : clock.monotonic() + SKIP_MS });
   };
-  return async (servers: readonly string[], question: Buffer): Promise<Buffer> => {
+  return async (servers: readonly string[], query: Buffer): Promise<Buffer> => {
     for (const server of servers) {
-      const state = silent.get(server);
+      const state = failing.get(server);
       if (state && state.until_ms > clock.monotonic()) continue;
-      // The server was silent. This question tests it again. Until it is answered, other questions skip this server.
-      if (state && state.missed >= MISSED_MAX) miss(server);
+      // Half-open: this query probes the server, and other queries skip it until it responds.
+      if (state && state.missed >= FAILURES_MAX) recordFailure(server);
       try {
-        const answer = await ask(server, question);
-        silent.delete(server);
-        return answer;
+        const response = await exchange(server, query);
+        failing.delete(server);
+        return response;
       } catch {
-        // Whatever kept this server from answering, the next one may. If none does, the client gets SERVFAIL.
-        miss(server);
+        // On any error, try the next server. If all fail, the client gets SERVFAIL.
+        recordFailure(server);
       }
     }
-    return Buffer.from(dnsFailure(question));
+    return Buffer.from(dnsFailure(query));
   };
 }
 
-function askOne(clock: Clock, server: string, question: Buffer): Promise<Buffer> {
+function queryServer(clock: Clock, server: string, query: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const udp = createSocket(server.includes(":") ? "udp6" : "udp4");
-    const timer = clock.setTimeout(() => done(new Error(`${server}: no answer`)), TRY_TIMEOUT_MS);
+    const timer = clock.setTimeout(() => done(new Error(`${server}: no response`)), QUERY_TIMEOUT_MS);
     const done = (result: Error | Buffer) => {
       timer.cancel();
       udp.close();
@@ -100,10 +100,10 @@ function askOne(clock: Clock, server: string, question: Buffer): Promise<Buffer>
       else resolve(result);
     };
     udp.once("error", done);
-    udp.on("message", (answer) => {
-      // Only an answer with the question's id counts. Others are late answers to earlier questions, or forged.
-      if (answer.length >= 2 && answer.readUInt16BE(0) === question.readUInt16BE(0)) done(answer);
+    udp.on("message", (response) => {
+      // Ignore responses with another ID: they are late responses to earlier queries, or spoofed.
+      if (response.length >= 2 && response.readUInt16BE(0) === query.readUInt16BE(0)) done(response);
     });
-    udp.connect(DNS_PORT, server, () => udp.send(question));
+    udp.connect(DNS_PORT, server, () => udp.send(query));
   });
 }

@@ -6,31 +6,31 @@ import { run } from "@flotilla/process/command.ts";
 import { closeFirewall, type FirewallScope, openFirewall } from "./firewall.ts";
 import { FIND_GUARD, INSTALL_GUARD, REMOVE_GUARD } from "./forward-guard.ts";
 import { overlapsAny, routedRanges } from "./host-routes.ts";
-import type { WayOut } from "./uplink.ts";
+import type { Uplink } from "./uplink.ts";
 
 const DEVICES = "/sys/class/net";
 const FORWARDING_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
-/** Text in a link's alias. It says that the host didn't forward packets before, so the last cluster turns that off again. */
+/** Stored in a link's alias to record that IP forwarding was off before, so that the last cluster turns it off again. */
 const TURNED_ON = "turned on ip_forward";
-/** Our routes give way to others to the same range, such as those of a VPN. */
+/** A high metric, so that other routes to the same CIDR, such as a VPN's, take precedence. */
 const METRIC = 4096;
 
 /**
- * For clusters of root: a pair of virtual network cards (veth) connects the outer namespace with the host.
+ * The uplink of a cluster run as root: a veth pair between the outer namespace and the host.
  *
- *   host:  [flt-1a2b3c4d, 172.30.0.254] ── [uplink, 172.30.0.1]  outer namespace, with the bridge to the machines
+ *   host:  [flt-1a2b3c4d, 172.30.0.254] ── [uplink, 172.30.0.1]  outer namespace, with the node bridge
  *
- * Owns on the host: that network card, the routes through it, and rules in the firewall (firewall.ts). All carry the card's
- * name, which follows from the state folder. So `down` also finds what an earlier flotillad has left.
+ * Owns on the host: that interface, its routes, and firewall rules (firewall.ts). All carry the interface name, which is derived from the
+ * state directory, so `down` also finds what a previous flotillad left behind.
  */
-export class HostLink implements WayOut {
+export class HostLink implements Uplink {
   readonly name: string;
   private readonly outer: string;
   private readonly log: Logger;
 
   /**
-   * @param id the cluster's, as in its layout
-   * @param outer file on which the outer namespace is mounted
+   * @param id the cluster's ID from its layout
+   * @param outer the file on which the outer namespace is mounted
    */
   constructor(id: string, outer: string, log: Logger) {
     this.name = LINK_PREFIX + id;
@@ -39,7 +39,8 @@ export class HostLink implements WayOut {
   }
 
   async open(network: Network): Promise<string[]> {
-    const [gateway, host] = [gatewayOf(network, "IPv4"), hostAddressOf(network, "IPv4")];
+    const gateway = gatewayOf(network, "IPv4");
+    const host = hostAddressOf(network, "IPv4");
     const taken = await routedRanges(this.name);
     const ranges = rangesOf(network, "IPv4");
     const blocked = ranges.filter((range) => overlapsAny(range, taken));
@@ -76,13 +77,14 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
   }
 
   /**
-   * Gives the link IPv6 addresses, and the host routes to the cluster's IPv6 ranges. Packets only go beyond the host if it forwards
-   * IPv6 already. We don't turn that on, because such a host no longer learns its own routes from the network. Returns what doesn't work.
+   * Adds IPv6 addresses to the link, and host routes to the cluster's IPv6 CIDRs. Packets only leave the host if it already forwards IPv6.
+   * We don't enable that, because the host would stop accepting router advertisements. Returns a warning on failure.
    */
   private async openIPv6(network: Network): Promise<string | undefined> {
-    const [gateway, host] = [gatewayOf(network, "IPv6"), hostAddressOf(network, "IPv6")];
+    const gateway = gatewayOf(network, "IPv6");
+    const host = hostAddressOf(network, "IPv6");
     const ranges = [ipv6MachineSubnet(network.machineSubnet), ...rangesOf(network, "IPv6")];
-    // Routers need link-local addresses (fe80::) to find their neighbours. This link would have none of its own.
+    // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't generate any.
     const script = `
 ip -6 -batch - <<'END'
 address replace fe80::2/64 dev ${this.name} nodad
@@ -111,7 +113,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     return undefined;
   }
 
-  /** With IPv6, pods leave their machine with their own addresses. */
+  /** IPv6 pod traffic isn't masqueraded on the node. */
   private linkIPv6(network: Network): FirewallScope {
     const [podSubnet] = rangesOf(network, "IPv6");
     return { name: this.name, machineSubnet: ipv6MachineSubnet(network.machineSubnet), podSubnet: podSubnet! };
@@ -124,16 +126,16 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
       await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));
     }
     await this.stopForwarding().catch((error) => this.log.warn("could not turn IP forwarding off", { error }));
-    if (existsSync(`${DEVICES}/${this.name}`)) await run(["ip", "link", "delete", this.name]); // its routes go with it
+    if (existsSync(`${DEVICES}/${this.name}`)) await run(["ip", "link", "delete", this.name]); // this also deletes its routes
   }
 
-  /** Whether this cluster or another one has turned forwarding on. The guard outlasts a crash, and the alias a reload of the firewall. */
+  /** Whether this or another cluster enabled forwarding. The guard survives a crash, and the alias survives a firewall reload. */
   private async ownsForwarding(): Promise<boolean> {
     const alias = unlessErrorCode(["ENOENT"], () => readFileSync(aliasOf(this.name), "utf8"));
     return alias?.trim() === TURNED_ON || (await run(["sh", "-c", FIND_GUARD])) !== "";
   }
 
-  /** Turns forwarding on for the clusters only. Returns false if the host forwards packets by its own settings, which stay as they are. */
+  /** Enables forwarding for clusters only. Returns false, and changes nothing, if the host was already configured to forward. */
   private async forwardPackets(): Promise<boolean> {
     if (readFileSync(FORWARDING, "utf8").trim() === "1" && !(await this.ownsForwarding())) return false;
     await run(["sh", "-eu"], { stdin: INSTALL_GUARD });
@@ -142,12 +144,12 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     return true;
   }
 
-  /** Turns forwarding off if a cluster has turned it on and nobody else needs it: neither clusters nor containers nor virtual machines. */
+  /** Disables forwarding if a cluster enabled it and no other cluster, container or virtual machine needs it. */
   private async stopForwarding(): Promise<void> {
     if (!(await this.ownsForwarding())) return;
     const others = readdirSync(DEVICES).filter((device) => device !== this.name);
-    const heir = others.find((device) => device.startsWith(LINK_PREFIX));
-    if (heir) return writeFileSync(aliasOf(heir), TURNED_ON);
+    const successor = others.find((device) => device.startsWith(LINK_PREFIX));
+    if (successor) return writeFileSync(aliasOf(successor), TURNED_ON);
     if (!others.some(needsForwarding)) writeFileSync(FORWARDING, "0");
     await run(["sh", "-eu"], { stdin: REMOVE_GUARD });
   }

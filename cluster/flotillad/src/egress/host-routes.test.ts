@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rangesOf } from "./host-routes.ts";
 
-test("default routes, also those of VPNs, take no range; everything else does", () => {
+test("every route reserves its CIDR, except default routes, including those of VPNs", () => {
   const routes = [
     { dst: "default", dev: "eth0" },
     { dst: "0.0.0.0/1", dev: "tun0" },

@@ -13,8 +13,8 @@ interface Route {
 }
 
 /**
- * The ranges to which the host has routes of its own, in any table, since VPNs often use a separate one. The host's name servers belong to
- * them, though they may be behind the default route: in a pod of another Kubernetes cluster, they have an address of its Services.
+ * Returns the CIDRs that the host has routes to, in any routing table, since VPNs often use a separate one. The host's nameservers are
+ * included even if they are behind the default route: in a pod of another Kubernetes cluster, they are in its Service CIDR.
  */
 export async function routedRanges(except?: string): Promise<string[]> {
   // Without iproute2 no routes are known. The commands that need it report that it is missing.
@@ -23,7 +23,7 @@ export async function routedRanges(except?: string): Promise<string[]> {
   return [...rangesOf(JSON.parse(text || "[]"), except), ...nameServers.map((address) => `${address}/32`)];
 }
 
-/** Leaves out default routes, which lead to every address, and the device `except`. */
+/** Omits default routes and routes through the device `except`. */
 export function rangesOf(routes: readonly Route[], except?: string): string[] {
   return routes
     .filter(({ dev, type }) => (!dev || dev !== except) && type !== "multicast" && type !== "broadcast")
@@ -31,14 +31,14 @@ export function rangesOf(routes: readonly Route[], except?: string): string[] {
     .filter((dst) => (parseCidr(dst)?.prefix ?? 0) > 1); // some VPNs use 0.0.0.0/1 and 128.0.0.0/1 as their default route
 }
 
-/** The ranges of all clusters in the folder `home`, whether they run or not. */
+/** Returns the CIDRs of all clusters in the directory `home`, running or not. */
 export function clusterRanges(home: string): string[] {
   return readdirSync(home).flatMap((name) => {
     try {
       const network = readState(join(home, name, "cluster.json"))?.spec.network;
       return network ? allRangesOf(network) : [];
     } catch {
-      return []; // a file that can't be read belongs to a cluster that is being made or removed
+      return []; // an unreadable file belongs to a cluster that is being created or deleted
     }
   });
 }

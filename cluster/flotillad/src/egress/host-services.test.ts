@@ -12,7 +12,7 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import type { RegistryAccess } from "../config/registry-access.ts";
 import { HostServices } from "./host-services.ts";
 
-test("a cluster's sockets for names and registries answer until they are closed, and can be opened again", async (t) => {
+test("the DNS and registry sockets accept connections until closed, and can be reopened", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-host-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const layout = clusterLayout(join(folder, "c"));

@@ -8,7 +8,7 @@ import { type RegistryAccess, withClusterNoProxy } from "../config/index.ts";
 import { serveHostDns } from "./host-dns.ts";
 import { openMirror } from "./registry-mirror.ts";
 
-interface Ports {
+interface HostServicesDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -16,34 +16,34 @@ interface Ports {
 }
 
 /**
- * What flotillad itself does for a running cluster: it resolves names and connects to registries outside of the cluster, and
- * tells the relay for which Services it is the load balancer.
+ * The services that flotillad itself provides to a running cluster: it resolves external names, dials registries, and sends the rules for
+ * LoadBalancer Services to the relay.
  */
 export class HostServices {
   private readonly layout: Layout;
-  private readonly ports: Ports;
+  private readonly ports: HostServicesDeps;
   private running: { close(): void }[] = [];
 
-  constructor(layout: Layout, ports: Ports) {
+  constructor(layout: Layout, deps: HostServicesDeps) {
     this.layout = layout;
-    this.ports = ports;
+    this.ports = deps;
   }
 
   /**
-   * Does nothing if the services run already.
-   * @param hostAddress where machines and pods reach the host
+   * Does nothing if the services are already running.
+   * @param hostAddress the address at which nodes and pods reach the host
    */
   async open({ network, runtime, cloud }: ClusterSpec, client: ApiClient, hostAddress: string): Promise<void> {
     if (this.running.length > 0) return;
-    const { layout, ports } = this;
+    const { layout, ports: deps } = this;
     try {
-      this.running.push(await serveHostDns(layout.dnsSocket, ports.clock, hostAddress));
-      const dial = serveDial(dialDirectly(withClusterNoProxy(network, ports.registries.proxies)));
+      this.running.push(await serveHostDns(layout.dnsSocket, deps.clock, hostAddress));
+      const dial = serveDial(dialDirectly(withClusterNoProxy(network, deps.registries.proxies)));
       this.running.push(dial);
       await listenUnix(dial, layout.registrySocket);
-      if (runtime === "containerd") this.running.push(await openMirror(layout, ports.registries));
-      if (cloud) return; // it tells the relay itself for which load balancers it is there
-      const balancers = publishLoadBalancers(ports, client, layout.servicesSocket, network);
+      if (runtime === "containerd") this.running.push(await openMirror(layout, deps.registries));
+      if (cloud) return; // the cloud provider sends the load balancer rules to the relay itself
+      const balancers = publishLoadBalancers(deps, client, layout.servicesSocket, network);
       this.running.push({ close: () => balancers.stop() });
     } catch (error) {
       this.close();

@@ -7,8 +7,8 @@ import type { RegistryAccess } from "../config/index.ts";
 import { PAUSE } from "../nodes/index.ts";
 
 /**
- * Serves the images of all registries to the machines' containerds, whose own network doesn't reach them. The relay passes their
- * connections on to this server.
+ * Serves a mirror of all registries to the nodes' containerd instances, which can't reach them directly. The relay forwards their
+ * connections to this server.
  */
 export async function openMirror(layout: Layout, { dockerConfig, proxies }: RegistryAccess): Promise<Server> {
   const made = new Map([[PAUSE.repository, await programImage("/pause", pauseBinary(process.arch), process.arch)]]);

@@ -1,18 +1,18 @@
 import type { Logger } from "@flotilla/base";
 import type { Network } from "@flotilla/cluster-spec";
 
-/** Connects the machines' network with the host and what the host reaches. */
-export interface WayOut {
-  /** Makes what is missing, so it may be called again. Resolves to messages for the user about changes to the host, and what doesn't work. */
+/** Connects the node network to the host and beyond. */
+export interface Uplink {
+  /** Idempotent. Resolves to messages for the user about changes to the host and about limitations. */
   open(network: Network): Promise<string[]>;
-  /** Removes everything outside of the cluster's own network, also what an earlier flotillad has made. */
+  /** Removes everything outside the cluster's own network, including what a previous flotillad created. */
   close(network: Network): Promise<void>;
 }
 
-/** Opens a way out. A cluster that reaches nothing outside still works, so a failure only leads to a message. */
-export async function openAnyway(wayOut: WayOut, network: Network, log: Logger): Promise<string[]> {
+/** Opens the uplink. A cluster works without egress, so a failure is only reported as a message. */
+export async function tryOpenUplink(uplink: Uplink, network: Network, log: Logger): Promise<string[]> {
   try {
-    return await wayOut.open(network);
+    return await uplink.open(network);
   } catch (error) {
     log.warn("could not connect the cluster with the host", { error });
     return [`Pods reach neither this host nor what is beyond it: ${(error as Error).message}`];

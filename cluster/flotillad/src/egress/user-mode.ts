@@ -6,11 +6,11 @@ import { hostAddressOf, isIPv6Only, type Network } from "@flotilla/cluster-spec"
 import { run } from "@flotilla/process/command.ts";
 import { Supervised } from "@flotilla/supervisor";
 import { type Driver, natScript } from "../nodes/index.ts";
-import type { WayOut } from "./uplink.ts";
+import type { Uplink } from "./uplink.ts";
 
 /**
- * Addresses between the outer namespace and the program that makes the connections. They are link-local, so they hide no address
- * that pods may want to reach. The program connects HOST to the host's own 127.0.0.1.
+ * Addresses between the outer namespace and the user-mode network stack. They are link-local, so they don't shadow addresses that pods may
+ * need. The stack maps `host` to the host's 127.0.0.1.
  */
 const LINK = { range: "169.254.77.0/24", own: "169.254.77.100", host: "169.254.77.2" };
 
@@ -19,8 +19,8 @@ interface Namespaces {
   user: string;
 }
 
-/** The programs that can do it, with their arguments. The first that is installed is used. */
-const PROGRAMS: Record<string, (namespaces: Namespaces) => string[]> = {
+/** The supported user-mode network stacks and their arguments. The first one installed is used. */
+const NETWORK_STACKS: Record<string, (namespaces: Namespaces) => string[]> = {
   slirp4netns: ({ net, user }) => [
     ...["--configure", "--mtu=65520", `--cidr=${LINK.range}`, "--netns-type=path", `--userns-path=${user}`],
     ...[net, "uplink"],
@@ -33,21 +33,21 @@ const PROGRAMS: Record<string, (namespaces: Namespaces) => string[]> = {
   ],
 };
 
-const ADVICE =
+const NO_STACK_MESSAGE =
   "Pods reach neither this host nor the Internet: without root that takes slirp4netns or pasta. Install one and run `flotilla up` again";
 
-/** udev lets every user open it. Machines without udev may keep it for root. */
+/** udev makes it world-accessible. On hosts without udev it may be root-only. */
 const TUN = "/dev/net/tun";
 
-const CLOSED_TUN = `Pods reach neither this host nor the Internet: this user cannot open ${TUN}. Run \`sudo chmod 666 ${TUN}\`, then \`flotilla up\` again`;
+const NO_TUN_MESSAGE = `Pods reach neither this host nor the Internet: this user cannot open ${TUN}. Run \`sudo chmod 666 ${TUN}\`, then \`flotilla up\` again`;
 
 const IPV4_ONLY = "Pods reach neither this host nor the Internet: without root, only pods with IPv4 addresses do";
 
 /**
- * For clusters without root: slirp4netns or pasta takes the packets from the outer namespace and makes the connections as an
- * ordinary program of this user. Rootless Docker and Podman use them, too.
+ * The uplink of a rootless cluster: slirp4netns or pasta reads packets from the outer namespace and opens the connections as an
+ * unprivileged process. Rootless Docker and Podman do the same.
  */
-export class UserModeNetwork implements WayOut {
+export class UserModeNetwork implements Uplink {
   private readonly driver: Driver;
   private readonly env: { PATH: string };
   private readonly process: Supervised;
@@ -57,31 +57,33 @@ export class UserModeNetwork implements WayOut {
   constructor(
     layout: Layout,
     namespaces: () => Namespaces,
-    ports: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
+    deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
   ) {
-    this.driver = ports.driver;
-    this.env = { PATH: ports.install.path };
+    this.driver = deps.driver;
+    this.env = { PATH: deps.install.path };
     this.process = new Supervised(
       {
         component: "uplink",
-        argv: () => [this.program, ...PROGRAMS[this.program]!(namespaces())],
+        argv: () => [this.program, ...NETWORK_STACKS[this.program]!(namespaces())],
         env: this.env,
         logFile: join(layout.logs, "uplink.log"),
         recordFile: join(layout.run, "uplink.json"),
       },
-      ports,
+      deps,
     );
   }
 
   async open(network: Network): Promise<string[]> {
-    // The command fails if neither program is installed.
-    const found = await run(["sh", "-c", `command -v ${Object.keys(PROGRAMS).join(" || command -v ")}`], { env: this.env }).catch(() => "");
-    if (!found) return [ADVICE];
+    // The command fails if neither binary is installed.
+    const found = await run(["sh", "-c", `command -v ${Object.keys(NETWORK_STACKS).join(" || command -v ")}`], { env: this.env }).catch(
+      () => "",
+    );
+    if (!found) return [NO_STACK_MESSAGE];
     const mayOpen = await access(TUN, constants.R_OK | constants.W_OK).then(
       () => true,
       () => false,
     );
-    if (!mayOpen) return [CLOSED_TUN];
+    if (!mayOpen) return [NO_TUN_MESSAGE];
     this.program = basename(found.trim());
     const host = hostAddressOf(network, "IPv4");
     const toHost = { nft: `ip daddr ${host} dnat to ${LINK.host}`, iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}` };

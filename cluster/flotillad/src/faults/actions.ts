@@ -8,7 +8,7 @@ import type { ComponentStatus, Machine } from "../nodes/index.ts";
 
 const RESTART_GRACE_MS = 5000;
 
-/** Kills, pauses, resumes or restarts a component or a whole machine. @param text names it, as `flotilla kill` takes it. @throws UsageError */
+/** Kills, pauses, resumes or restarts a component or a node. @param text the target, as `flotilla kill` takes it @throws UsageError */
 export async function act(cluster: Cluster, clock: Clock, action: ActRequest_Action, text: string): Promise<ActReply> {
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
@@ -29,7 +29,7 @@ const PAST: Record<ActRequest_Action, string> = {
   [ActRequest_Action.RESTART]: "restarted",
 };
 
-/** Resolves to what was done, for people. */
+/** Resolves to a message for the user. */
 async function actOnMachine(cluster: Cluster, machine: Machine, action: ActRequest_Action): Promise<string> {
   switch (action) {
     case ActRequest_Action.KILL:
@@ -69,7 +69,7 @@ async function actOnComponent(cluster: Cluster, clock: Clock, component: Compone
     case ActRequest_Action.RESTART: {
       const supervised = cluster.machine(component.machine)?.find(component.component);
       if (supervised) return supervised.restart(RESTART_GRACE_MS);
-      // The component runs in a pod, so the kubelet starts it again.
+      // The component runs in a pod, so the kubelet restarts it.
       return endProcess(clock, id, RESTART_GRACE_MS);
     }
   }

@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { AgentFault } from "./agent-fault.ts";
 import { FaultAgent } from "./fault-agent.ts";
 
-/** A shell script that acts as the agent: it reports an effect for each task, and the end of the fault for those without a kind. */
+/** A fake agent: a shell script that reports an effect for each task, and completion for tasks without a kind. */
 const agentThat = (reports: string) => `echo; while read -r task; do case "$task" in
   *kind*) echo '{"id":"x",${reports}}' ;;
   *) echo '{"id":"x","struck":2,"text":"hit twice","ended":true}' ;;
@@ -31,7 +31,7 @@ function setup(script: string) {
   return { clock, target, agents, agent, fault: new AgentFault("x", find, { clock, agent }) };
 }
 
-test("a fault begins again when its target has started again, and keeps count", async () => {
+test("a fault is reinjected when its target restarts, and keeps its count", async () => {
   const { clock, target, fault } = setup(AGENT);
   await fault.strike();
   assert.deepEqual(await fault.effect(), { struck: 2, text: "hit twice" });
@@ -49,11 +49,11 @@ test("a fault begins again when its target has started again, and keeps count", 
   clock.advance(60_000);
 });
 
-test("if the agent dies, another one carries on", async () => {
+test("if the agent crashes, a new one takes over", async () => {
   const { clock, target, fault } = setup(`read -r task; echo '{"id":"x","struck":1,"text":"hit"}'`);
   await fault.strike();
-  const end_ms = systemClock.monotonic() + 180_000;
-  while (target.starts < 2 && systemClock.monotonic() < end_ms) {
+  const deadline_ms = systemClock.monotonic() + 180_000;
+  while (target.starts < 2 && systemClock.monotonic() < deadline_ms) {
     await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 10));
     clock.advance(1000);
     await fault.strike();
@@ -62,13 +62,13 @@ test("if the agent dies, another one carries on", async () => {
   await fault.heal();
 });
 
-test("the reason why a fault can't take effect is passed on", async () => {
+test("the agent's error is propagated", async () => {
   const { clock, fault } = setup(agentThat('"problem":"nft is needed"'));
   await assert.rejects(fault.strike(), /nft is needed/);
   clock.advance(60_000);
 });
 
-test("the agent waits for faults, and ends if there is none for a minute", async () => {
+test("the agent exits after a minute without faults", async () => {
   const { clock, agents, agent, fault } = setup(AGENT);
   await agent.prepare();
   clock.advance(59_000);

@@ -1,46 +1,46 @@
 import type { Clock } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import type { AgentTask } from "@flotilla/rpc/control/agent";
-import type { CarriedFault, FaultAgent } from "./fault-agent.ts";
+import type { FaultAgent, RunningFault } from "./fault-agent.ts";
 
 export type Task = NonNullable<AgentTask["kind"]>;
 
-/** What the agent has to do. */
+/** The agent's task, and the identity of its targets. */
 export interface AgentPlan {
-  /** Differs once a target has started again. Its network or its cgroups are new then, so the fault has to begin again. */
+  /** Changes when a target restarts. Its network namespace or cgroups are then new, so the fault must be reinjected. */
   identity: string;
   task: () => Promise<Task>;
 }
 
-export interface AgentPorts {
+export interface AgentFaultDeps {
   clock: Clock;
   agent: Pick<FaultAgent, "begin">;
 }
 
-/** How often the targets are looked for again. */
-const LOOK_MS = 1000;
+/** Interval at which the targets are resolved again. */
+const POLL_INTERVAL_MS = 1000;
 
-/** A fault that the fault agent carries out. */
+/** A fault that the fault agent implements. */
 export class AgentFault implements InjectedFault {
   private readonly id: string;
   private readonly find: () => Promise<AgentPlan>;
-  private readonly ports: AgentPorts;
-  private carried: { identity: string; fault: CarriedFault } | undefined;
+  private readonly ports: AgentFaultDeps;
+  private carried: { identity: string; fault: RunningFault } | undefined;
   private looked_ms = Number.NEGATIVE_INFINITY;
-  /** How often the fault took effect before it had to begin again. */
+  /** How often the fault took effect before it was last reinjected. */
   private struckBefore = 0;
   since_ms: number | undefined;
 
-  /** @param find looks for the targets. It throws UsageError if there are none */
-  constructor(id: string, find: () => Promise<AgentPlan>, ports: AgentPorts) {
+  /** @param find resolves the targets, and throws UsageError if there are none */
+  constructor(id: string, find: () => Promise<AgentPlan>, deps: AgentFaultDeps) {
     this.id = id;
     this.find = find;
-    this.ports = ports;
+    this.ports = deps;
   }
 
   async strike(): Promise<void> {
     const { clock, agent } = this.ports;
-    if (clock.monotonic() - this.looked_ms < LOOK_MS) return;
+    if (clock.monotonic() - this.looked_ms < POLL_INTERVAL_MS) return;
     this.looked_ms = clock.monotonic();
     const { identity, task } = await this.find();
     if (this.carried?.fault.isOver === false && this.carried.identity === identity) return;

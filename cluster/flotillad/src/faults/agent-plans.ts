@@ -9,17 +9,17 @@ import { type Cluster, findTarget } from "../cluster/index.ts";
 import { HOST_NAME } from "../egress/index.ts";
 import type { AgentPlan, Task } from "./agent-fault.ts";
 import { limitsOf } from "./container-limits.ts";
-import type { FaultPorts } from "./dependencies.ts";
+import type { FaultDeps } from "./dependencies.ts";
 import { listensAt } from "./listening.ts";
-import { once } from "./memoize.ts";
-import { cardsOf, isAddressOrRange } from "./network-interfaces.ts";
+import { memoize } from "./memoize.ts";
+import { interfacesOf, isIpOrCidr } from "./network-interfaces.ts";
 import { type PodContainer, podContainers } from "./pod-containers.ts";
-import { holderOf, networkOf } from "./pod-sandbox.ts";
+import { networkOf, sandboxProcess } from "./pod-sandbox.ts";
 import { tlsFiles } from "./tls-files.ts";
-import { findCables } from "./veth-pairs.ts";
+import { findVethPairs } from "./veth-pairs.ts";
 
 const DNS_PORT = 53;
-const STORE_PORT = 2379;
+const ETCD_PORT = 2379;
 
 export type AgentKind =
   | { $case: "network"; value: NetworkFault }
@@ -32,18 +32,20 @@ export type AgentKind =
 const identify = (processes: readonly (ProcessId | string | undefined)[]): string =>
   processes.map((each) => (typeof each === "object" ? `${each.pid}/${each.start_ticks}` : each)).join(" ");
 
-/** Tasks name network namespaces by a pid. If its process has ended meanwhile, the rules could end up in a foreign network. */
+/**
+ * Tasks identify network namespaces by pid. If the process has exited and its pid is reused, the rules could land in the wrong namespace.
+ */
 function requireAlive(processes: readonly ProcessId[]): void {
   if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
 }
 
-/** Finds the targets of a fault that an agent carries out. @throws UsageError if there are none */
-export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: AgentKind): Promise<AgentPlan> {
-  const { driver } = ports;
-  const holder = once(
+/** Resolves the targets of a fault that the agent implements. @throws UsageError if there are none */
+export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKind): Promise<AgentPlan> {
+  const { driver } = deps;
+  const holder = memoize(
     (pod: PodPlace) => {
       if (!cluster.machine(pod.machine)) throw new UsageError(`there is no node "${pod.machine}"`);
-      return holderOf(ports.runtime(pod.machine), pod);
+      return sandboxProcess(deps.runtime(pod.machine), pod);
     },
     ({ uid }) => uid,
   );
@@ -60,9 +62,9 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
             addresses: await resolve(flow.addresses, driver.hostAddress(cluster.spec.network)),
           })),
         );
-        const cards = await cardsOf({ ...fault, podFlows }, findCables(cluster, driver, holder));
+        const interfaces = await interfacesOf({ ...fault, podFlows }, findVethPairs(cluster, driver, holder));
         requireAlive(pods);
-        return { $case: "link", value: { cards, fault } };
+        return { $case: "link", value: { cards: interfaces, fault } };
       };
       return { identity: identify([...pods, ...networks]), task };
     }
@@ -83,7 +85,7 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
       const fault = kind.value;
       const pod = fault.pod!;
       const task = async (): Promise<Task> => {
-        const { inside, outside } = await findCables(cluster, driver, holder).pod(pod);
+        const { inside, outside } = await findVethPairs(cluster, driver, holder).pod(pod);
         const questions = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
         requireAlive([await holder(pod)]);
         return { $case: "dns", value: { questions, answers: { ...outside, matches: [] }, fault } };
@@ -91,7 +93,7 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
       return { identity: identify([await holder(pod)]), task };
     }
     case "stress": {
-      const found = await containersOf(cluster, ports, kind.value);
+      const found = await containersOf(cluster, deps, kind.value);
       const task = async (): Promise<Task> => ({
         $case: "stress",
         value: { containers: found.map(({ name, main }) => limitsOf(name, main.pid)), fault: kind.value },
@@ -99,20 +101,20 @@ export async function planAgent(cluster: Cluster, ports: FaultPorts, kind: Agent
       return { identity: identify(found.map(({ main }) => main)), task };
     }
     case "clock": {
-      const found = await containersOf(cluster, ports, kind.value);
+      const found = await containersOf(cluster, deps, kind.value);
       const processes = found.map(({ main }) => ({ pid: main.pid, startTicks: main.start_ticks }));
       const value = { processes, offsetMs: kind.value.offsetMs };
       return { identity: identify(found.map(({ main }) => main)), task: async () => ({ $case: "clock", value }) };
     }
     case "staleReads": {
       const machine = cluster.machine(kind.value.machine)!.facts.machine;
-      return { identity: identify([driver.network(machine)]), task: async () => storeWatchTask(cluster, ports, machine) };
+      return { identity: identify([driver.network(machine)]), task: async () => etcdWatchTask(cluster, deps, machine) };
     }
   }
 }
 
-/** The agent has the certificates of both sides, so that neither of them notices it. */
-function storeWatchTask({ spec }: Cluster, { layout, driver }: FaultPorts, machine: MachineSpec): Task {
+/** The agent gets the certificates of both sides, so that it can intercept the connection transparently. */
+function etcdWatchTask({ spec }: Cluster, { layout, driver }: FaultDeps, machine: MachineSpec): Task {
   const file = (name: string, path: string) => join(layout.machine(name).pki, path);
   const pair = (name: string, path: string) => ({ cert: file(name, `${path}.crt`), key: file(name, `${path}.key`) });
   const value = {
@@ -120,18 +122,15 @@ function storeWatchTask({ spec }: Cluster, { layout, driver }: FaultPorts, machi
     address: spec.loadBalancer,
     client: pair(machine.name, "apiserver-etcd-client"),
     ca: file(machine.name, "etcd/ca.crt"),
-    members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: STORE_PORT, server: pair(name, "etcd/server") })),
+    members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
   };
   return { $case: "storeWatch", value };
 }
 
-/**
- * Replaces names by their addresses. The host looks them up; the caller has replaced the names of Services. HOST_NAME, by which
- * pods reach the host, is known as well.
- */
+/** Resolves hostnames, including HOST_NAME, to addresses with the host's resolver. The caller has already resolved Service names. */
 async function resolve(texts: readonly string[], hostAddress: string): Promise<string[]> {
   const found = texts.map(async (text) => {
-    if (isAddressOrRange(text)) return [text];
+    if (isIpOrCidr(text)) return [text];
     if (text === HOST_NAME) return [hostAddress];
     const addresses = await lookup(text, { all: true }).catch((cause) => {
       throw new UsageError(`"${text}" is not a Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
@@ -141,11 +140,9 @@ async function resolve(texts: readonly string[], hostAddress: string): Promise<s
   return (await Promise.all(found)).flat();
 }
 
-/** Finds the running containers of an ordinary pod, or of components of the control plane. */
-async function containersOf(cluster: Cluster, ports: FaultPorts, { target, pod, containers }: StressFault | ClockFault) {
-  const found = pod
-    ? await podContainers(ports.runtime(pod.machine), pod.uid, containers)
-    : await componentsOf(cluster, ports.clock, target);
+/** Finds the running containers of a regular pod, or of control plane components. */
+async function containersOf(cluster: Cluster, deps: FaultDeps, { target, pod, containers }: StressFault | ClockFault) {
+  const found = pod ? await podContainers(deps.runtime(pod.machine), pod.uid, containers) : await componentsOf(cluster, deps.clock, target);
   if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.machine}` : `${target} doesn't run`);
   return found;
 }

@@ -3,7 +3,7 @@ import type { InjectedFault } from "@flotilla/control";
 import { type CloudFault, CloudFault_Kind } from "@flotilla/rpc/control";
 import { type Cluster, cloudAccess } from "../cluster/index.ts";
 
-/** Lets the pretended cloud fail. The cloud itself carries that out. @throws UsageError if the cluster has no cloud */
+/** Injects a fault into the simulated cloud provider, which implements it. @throws UsageError if the cluster has no cloud provider */
 export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault): Promise<InjectedFault> {
   const { socket: socketPath, token } = await cloudAccess(cluster);
   const client = new CloudClient({ socketPath, token });
@@ -14,12 +14,12 @@ export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault
   let last: FaultInCloud | undefined;
   return {
     async strike() {
-      // This is repeated, because the cloud forgets its faults when it is started again.
+      // Sent every time, because the cloud loses its faults when it restarts.
       last = await client.put("faults", id, described);
     },
     async effect() {
       const struck = last?.struck ?? 0;
-      return { struck, text: isThrottled ? `the cloud refused ${struck} requests` : `volumes stayed with their instance ${struck} times` };
+      return { struck, text: isThrottled ? `the cloud throttled ${struck} requests` : `volumes failed to detach ${struck} times` };
     },
     async heal() {
       await client.delete("faults", id);

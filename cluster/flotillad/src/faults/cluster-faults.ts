@@ -12,53 +12,53 @@ import { etcdCredentials, loadAuthorities } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import { FaultAgent } from "./fault-agent.ts";
-import { endExperiments, stopCauses } from "./fault-sources.ts";
+import { interruptExperiments, stopFaultSources } from "./fault-sources.ts";
 import { openMemberChannel } from "./member-channel.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { machineRuntime } from "./node-runtime.ts";
 import { prepareFault } from "./prepare.ts";
 
 export interface ClusterFaults {
   leases: FaultLeases;
   agent: FaultAgent;
-  /** The process that makes the objects of Chaos Mesh's kinds work. */
+  /** The controller that reconciles Chaos Mesh resources. */
   controller: Supervised;
   /** Heals all faults, and stops what would cause new ones. */
   healAll: () => Promise<HealReply>;
-  /** Heals the faults of a flotillad that has died. */
+  /** Heals the faults of a flotillad that crashed. */
   healLeftovers: () => Promise<void>;
-  /** Connects to the port on which a member of the store serves its peers. Several callers share the connection. */
+  /** Returns a shared channel to an etcd member's peer port. */
   member: (machine: string) => Promise<Channel>;
-  /** Connects to the port on which a member serves its clients. */
+  /** Returns a shared channel to an etcd member's client port. */
   store: (machine: string) => Promise<Channel>;
-  /** Connects to a machine's container runtime, in the same way. */
+  /** Returns a shared channel to a node's container runtime. */
   runtime: (machine: string) => Pick<Channel, "call">;
 }
 
-/** Connects the faults of a cluster with its machines, its network and its folder. */
+/** Wires up fault injection for a cluster. */
 export function clusterFaults(
   layout: Layout,
   cluster: () => Cluster,
-  ports: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
+  deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
 ): ClusterFaults {
-  const { clock, random, log, driver } = ports;
+  const { clock, random, log, driver } = deps;
   const file = join(layout.run, "faults.json");
-  const leftovers = readOptionalJson<SavedFault[]>(file) ?? [];
+  const orphans = readOptionalJson<SavedFault[]>(file) ?? [];
   const openMember = (port: "peer" | "client") => (name: string) => {
     const machine = controlPlanesOf(cluster().spec).find((machine) => machine.name === name)!;
     const authorities = loadAuthorities(layout, { now_ms: clock.now(), random });
     return openMemberChannel(layout, machine, port, etcdCredentials(authorities, clock, random), clock);
   };
-  // Several faults may hit the same machine. They share its channels, which stay open as long as flotillad runs.
-  const member = once(openMember("peer"));
-  const store = once(openMember("client"));
-  const runtime = once((name: string) => machineRuntime(name, new Channel(`unix://${layout.machine(name).criSocket}`, { clock })));
+  // Faults on the same node share its channels, which stay open until flotillad exits.
+  const member = memoize(openMember("peer"));
+  const store = memoize(openMember("client"));
+  const runtime = memoize((name: string) => machineRuntime(name, new Channel(`unix://${layout.machine(name).criSocket}`, { clock })));
   const agent = new FaultAgent({
     clock,
-    command: () => [...driver.enter(undefined), ...nodeCommand(ports.install, "fault-agent"), `--work-dir=${layout.run}`],
-    env: componentEnv(ports.install),
+    command: () => [...driver.enter(undefined), ...nodeCommand(deps.install, "fault-agent"), `--work-dir=${layout.run}`],
+    env: componentEnv(deps.install),
   });
-  const leasePorts: FaultLeasesDeps = {
+  const leaseDeps: FaultLeasesDeps = {
     clock,
     random,
     log,
@@ -66,21 +66,21 @@ export function clusterFaults(
     prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, member, store, runtime }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
-  const leases = new FaultLeases(leasePorts, leftovers);
+  const leases = new FaultLeases(leaseDeps, orphans);
   const controller = new Supervised(
     {
       component: "chaos",
       argv: () => [
-        ...nodeCommand(ports.install, "chaos"),
+        ...nodeCommand(deps.install, "chaos"),
         "--controller",
         `--control-socket=${layout.controlSocket}`,
         `--kubeconfig=${layout.adminKubeconfig}`,
       ],
-      env: componentEnv(ports.install),
+      env: componentEnv(deps.install),
       logFile: join(layout.logs, "chaos.log"),
       recordFile: join(layout.run, "chaos.json"),
     },
-    ports,
+    deps,
   );
   return {
     leases,
@@ -91,14 +91,14 @@ export function clusterFaults(
     runtime,
     async healAll() {
       const healing = leases.healAll();
-      const experiments = endExperiments(layout);
+      const experiments = interruptExperiments(layout);
       const { faults, problems } = await healing;
       try {
-        // The API may only answer now, since a fault may have hit it.
-        const objects = cluster().state.chaos ? await stopCauses(cluster().apiClient()) : [];
+        // Do this after healing, since a fault may have made the API unavailable.
+        const objects = cluster().state.chaos ? await stopFaultSources(cluster().apiClient()) : [];
         return { faults, causes: [...experiments, ...objects], problems };
       } catch (error) {
-        const problem = `could not stop Schedules and Workflows, which may break something again: ${(error as Error).message}`;
+        const problem = `could not stop Schedules and Workflows, which may inject new faults: ${(error as Error).message}`;
         return { faults, causes: experiments, problems: [...problems, problem] };
       }
     },

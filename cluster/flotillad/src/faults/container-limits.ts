@@ -9,8 +9,8 @@ const ROOT = "/sys/fs/cgroup";
 const CONTROLLERS = ["cpu", "cpuacct", "memory"];
 
 /**
- * Finds the cgroups of a container by one of its processes, and its memory limit.
- * @throws UsageError if the container has no cgroup of its own. Its load would hit the whole machine then
+ * Finds a container's cgroups and memory limit from one of its pids.
+ * @throws UsageError if the container has no cgroup of its own, since the load would then affect the whole node
  */
 export function limitsOf(name: string, pid: number): StressedContainer {
   const own = groupsOf("self");
@@ -20,7 +20,7 @@ export function limitsOf(name: string, pid: number): StressedContainer {
   if (cgroups.length === 0)
     throw new UsageError(`${name} has no cgroup of its own, because cgroups can't be written here; run Flotilla as root`);
   const find = (...files: string[]) => {
-    const texts = cgroups.flatMap((folder) => files.flatMap((file) => readOr(join(folder, file)) ?? []));
+    const texts = cgroups.flatMap((folder) => files.flatMap((file) => readOptional(join(folder, file)) ?? []));
     return Number(texts[0]); // "max" becomes NaN
   };
   const limit = find("memory.max", "memory.limit_in_bytes");
@@ -28,14 +28,14 @@ export function limitsOf(name: string, pid: number): StressedContainer {
   return { name, cgroups, memoryBytes: Math.min(limit || totalmem(), totalmem()), usedBytes: used || 0 };
 }
 
-/** The cgroups of a process by hierarchy: one for each controller (version 1), or a single one for all (version 2), whose name is "". */
+/** Returns a process's cgroups by hierarchy: one per controller (cgroup v1), or a single one named "" (cgroup v2). */
 function groupsOf(pid: number | "self"): Map<string, string> {
-  const lines = (readOr(`/proc/${pid}/cgroup`) ?? "").split("\n").map((line) => line.split(":"));
+  const lines = (readOptional(`/proc/${pid}/cgroup`) ?? "").split("\n").map((line) => line.split(":"));
   const version1 = lines.filter(([, names = ""]) => names.split(",").some((name) => CONTROLLERS.includes(name)));
   const used = version1.length > 0 ? version1 : lines.filter(([, names]) => names === "");
   return new Map(used.map(([, names = "", ...path]) => [names, path.join(":")]));
 }
 
-/** Returns undefined if this version of cgroups has no such file, or if the process or its cgroup has just ended. */
-const readOr = (path: string): string | undefined =>
+/** Returns undefined if this cgroup version has no such file, or if the process or its cgroup is gone. */
+const readOptional = (path: string): string | undefined =>
   unlessErrorCode(["ENOENT", "ESRCH", "ENODEV"], () => readFileSync(path, "utf8").trim());

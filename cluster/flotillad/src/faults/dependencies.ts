@@ -4,17 +4,17 @@ import type { Channel } from "@flotilla/rpc";
 import type { Driver } from "../nodes/index.ts";
 import type { FaultAgent } from "./fault-agent.ts";
 
-/** How faults reach their targets. */
-export interface FaultPorts {
+/** What faults need to reach their targets. */
+export interface FaultDeps {
   clock: Clock;
   random: Random;
   layout: Layout;
   driver: Driver;
   agent: FaultAgent;
-  /** Connects to the port on which a member of the store serves its peers and its faults. */
+  /** Connects to an etcd member's peer port, which also serves the fault API. */
   member: (machine: string) => Promise<Channel>;
-  /** Connects to the port on which a member serves its clients. */
+  /** Connects to an etcd member's client port. */
   store: (machine: string) => Promise<Channel>;
-  /** Connects to a machine's container runtime. */
+  /** Connects to a node's container runtime. */
   runtime: (machine: string) => Pick<Channel, "call">;
 }

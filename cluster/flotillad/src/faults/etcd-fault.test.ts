@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Channel } from "@flotilla/rpc";
 import type { FaultSet, SetFaultsRequest } from "@flotilla/rpc/control/faults";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { MemberFault } from "./etcd-fault.ts";
+import { EtcdMemberFault } from "./etcd-fault.ts";
 
 const NONE: FaultSet = { disk: undefined, network: undefined, clock: undefined };
 const runs = async () => true;
@@ -13,7 +13,7 @@ const HEALTHY: FaultSet = {
   clock: { offsetMs: 0, driftPpm: 0 },
 };
 
-test("two faults of one member prove only their own effect, and return one by one after a restart", async () => {
+test("two faults on one member each report only their own effect, and are each reapplied after a restart", async () => {
   const clock = new FakeClock();
   let faults = HEALTHY;
   const struck = { "sync-delayed": 0 };
@@ -23,8 +23,8 @@ test("two faults of one member prove only their own effect, and return one by on
     return { faults, struck: { ...struck } };
   };
   const channel = { call } as unknown as Channel;
-  const slow = new MemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, runs);
-  const skewed = new MemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, runs);
+  const slow = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, runs);
+  const skewed = new EtcdMemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, runs);
   await slow.strike();
   await skewed.strike();
   struck["sync-delayed"] = 3;
@@ -40,7 +40,7 @@ test("two faults of one member prove only their own effect, and return one by on
   assert.deepEqual([faults.disk?.syncDelayMs, faults.clock?.offsetMs], [0, 1000]);
 });
 
-test("a member that its full disk has ended proves the fault, and is healed when it runs again", async () => {
+test("a member that exits on a full disk counts as an effect, and is healed when it runs again", async () => {
   const clock = new FakeClock();
   let faults = HEALTHY;
   let isUp = true;
@@ -49,9 +49,9 @@ test("a member that its full disk has ended proves the fault, and is healed when
     faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, part]) => part !== undefined)) };
     return { faults, struck: {} };
   };
-  const full = new MemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
+  const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
   await full.strike();
-  faults = HEALTHY; // the member has ended and started again
+  faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);
   await full.strike();
   assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
@@ -64,12 +64,12 @@ test("a member that its full disk has ended proves the fault, and is healed when
   assert.equal(faults.disk?.full, false);
 });
 
-test("a member that its disk has ended proves the fault and is healed at once, though its kubelet may start it much later", async () => {
+test("a member that exits on a disk fault counts as an effect and heals immediately, without waiting for its restart", async () => {
   const clock = new FakeClock();
   let isUp = true;
   const call = async () => (isUp ? { faults: HEALTHY, struck: {} } : Promise.reject(new Error("no connection")));
   const disk = { ...HEALTHY.disk!, full: true };
-  const full = new MemberFault({ ...NONE, disk }, { call } as unknown as Channel, clock, async () => isUp);
+  const full = new EtcdMemberFault({ ...NONE, disk }, { call } as unknown as Channel, clock, async () => isUp);
   await full.strike();
   isUp = false;
   clock.advance(1000);

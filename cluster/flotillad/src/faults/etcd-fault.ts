@@ -4,38 +4,38 @@ import type { Channel } from "@flotilla/rpc";
 import { type FaultSet, FaultsService } from "@flotilla/rpc/control/faults";
 
 const TIMEOUT_MS = 2000;
-/** How often a member is asked whether it still has its faults. One that restarts has lost them. */
-const AGAIN_MS = 1000;
+/** Interval at which a member is checked for its faults, which it loses when it restarts. */
+const POLL_INTERVAL_MS = 1000;
 
-/** A member whose disk fails may end and start again. On a busy machine, it takes a while until it answers. */
+/** A member with a failing disk may exit and restart, which takes a while on a loaded host. */
 const RESTART_MS = 60_000;
 const RETRY_MS = 200;
 
-const PARTS = ["disk", "network", "clock"] as const;
-/** The names under which a member counts the effects of disk faults. All other names are about its network. */
-const DISK_STRIKES = new Set(["sync-delayed", "sync-failed", "disk-full"]);
+const SUBSYSTEMS = ["disk", "network", "clock"] as const;
+/** The member's counters for disk faults. All other counters are for network faults. */
+const DISK_COUNTERS = new Set(["sync-delayed", "sync-failed", "disk-full"]);
 
-/** What a member without faults answers. */
+/** What a member without faults reports. */
 const HEALTHY: FaultSet = {
   disk: { syncDelayMs: 0, syncFailurePermille: 0, full: false, fullAfterBytes: 0 },
   network: { links: [] },
   clock: { offsetMs: 0, driftPpm: 0 },
 };
 
-/** Faults that a member of the store injects into its own disk, network and clock. */
-export class MemberFault implements InjectedFault {
+/** Faults that an etcd member injects into its own disk, network and clock. */
+export class EtcdMemberFault implements InjectedFault {
   private readonly faults: FaultSet;
   private readonly channel: Pick<Channel, "call">;
   private readonly clock: Clock;
   private readonly runs: () => Promise<boolean>;
   private asked_ms = Number.NEGATIVE_INFINITY;
-  /** Counts of the member when it was last asked. They begin at 0 again when the member restarts. */
+  /** The member's counters at the last poll. They reset when it restarts. */
   private seen = new Map<string, number>();
   private readonly struck = new Map<string, number>();
-  /** Whether the fault has ended the member, which has not started again since. */
+  /** Whether the fault made the member exit, and it hasn't restarted yet. */
   private isDown = false;
 
-  /** @param runs tells whether the member's process exists */
+  /** @param runs reports whether the member's process exists */
   constructor(faults: FaultSet, channel: Pick<Channel, "call">, clock: Clock, runs: () => Promise<boolean>) {
     this.faults = faults;
     this.channel = channel;
@@ -44,10 +44,10 @@ export class MemberFault implements InjectedFault {
   }
 
   async strike(): Promise<void> {
-    if (this.clock.monotonic() - this.asked_ms < AGAIN_MS) return;
+    if (this.clock.monotonic() - this.asked_ms < POLL_INTERVAL_MS) return;
     const first = this.asked_ms === Number.NEGATIVE_INFINITY;
-    const hasEnded = !first && (await this.hasEnded());
-    if (!hasEnded && (first || !(await this.isThere()))) {
+    const hasExited = !first && (await this.hasEnded());
+    if (!hasExited && (first || !(await this.isThere()))) {
       if (!first) this.countEnd();
       this.isDown = false;
       const { struck } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeout_ms: TIMEOUT_MS });
@@ -57,7 +57,7 @@ export class MemberFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    // The fault may have ended the member. Whatever the error is, the counts from before still hold, and healing must go on.
+    // The fault may have made the member exit. On any error, the previous counts still hold and healing must continue.
     const reply = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
     if (reply) this.count(reply.struck);
     else await this.hasEnded();
@@ -71,26 +71,26 @@ export class MemberFault implements InjectedFault {
 
   async heal(): Promise<void> {
     const { disk, network, clock } = this.faults;
-    // The request only contains the parts that this fault has set. Other parts may belong to another fault, and stay as they are.
+    // Only reset the fields that this fault set. The others may belong to another fault.
     const healthy = { disk: disk && HEALTHY.disk, network: network && HEALTHY.network, clock: clock && HEALTHY.clock };
-    for (const end_ms = this.clock.monotonic() + RESTART_MS; ; await sleep(this.clock, RETRY_MS)) {
+    for (const deadline_ms = this.clock.monotonic() + RESTART_MS; ; await sleep(this.clock, RETRY_MS)) {
       try {
         await this.channel.call(FaultsService.setFaults, { faults: healthy }, { timeout_ms: TIMEOUT_MS });
         return;
       } catch (error) {
-        // The faults have ended with the process. Kubelets may wait for minutes before they start it again.
+        // The faults are gone with the process. Don't wait for a restart: the kubelet's backoff can last minutes.
         if (!(await this.mayRun())) return;
-        if (this.clock.monotonic() > end_ms) throw error;
+        if (this.clock.monotonic() > deadline_ms) throw error;
       }
     }
   }
 
-  /** If its node doesn't answer, for whatever reason, the member may still run and have the fault. */
+  /** If its node is unreachable, the member may still be running with the fault. */
   private mayRun(): Promise<boolean> {
     return this.runs().catch(() => true);
   }
 
-  /** Whether the member has ended and not started again. Kubelets may wait for minutes before they start it. */
+  /** Whether the member has exited and not restarted. The kubelet's backoff can last minutes. */
   private async hasEnded(): Promise<boolean> {
     if (await this.mayRun()) return false;
     this.countEnd();
@@ -98,21 +98,21 @@ export class MemberFault implements InjectedFault {
     return true;
   }
 
-  /** A full or failing disk ends the member, before anybody can ask how often it failed. So its end is the proof. */
+  /** A full or failing disk makes the member exit before its counters can be read, so the exit counts as the effect. */
   private countEnd(): void {
-    const endsMember = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
-    if (endsMember && !this.isDown) this.struck.set("member-ended", (this.struck.get("member-ended") ?? 0) + 1);
+    const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
+    if (isFatal && !this.isDown) this.struck.set("member-ended", (this.struck.get("member-ended") ?? 0) + 1);
   }
 
   private async isThere(): Promise<boolean> {
     const { faults, struck } = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS });
     this.count(struck);
-    return PARTS.some((part) => this.faults[part] && JSON.stringify(faults?.[part]) !== JSON.stringify(HEALTHY[part]));
+    return SUBSYSTEMS.some((part) => this.faults[part] && JSON.stringify(faults?.[part]) !== JSON.stringify(HEALTHY[part]));
   }
 
   private count(now: Readonly<Record<string, number>>): void {
     for (const [what, times] of Object.entries(now)) {
-      if (!this.faults[DISK_STRIKES.has(what) ? "disk" : "network"]) continue; // counted for another fault of the same member
+      if (!this.faults[DISK_COUNTERS.has(what) ? "disk" : "network"]) continue; // counted for another fault of the same member
       const before = this.seen.get(what) ?? 0;
       const more = times >= before ? times - before : times;
       if (more > 0) this.struck.set(what, (this.struck.get(what) ?? 0) + more);

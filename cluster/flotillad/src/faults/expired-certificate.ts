@@ -12,22 +12,22 @@ import { replaceFile } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
 import { loadAuthorities, namesOf } from "../certificates/index.ts";
 
-/** Certificates are valid for a year, so one that was made this long ago has expired. */
+/** Certificates are valid for a year, so one issued this long ago has expired. */
 const AGE_MS = 400 * 86_400_000;
 const TIMEOUT_MS = 2000;
-const SECRET = 0o600;
-/** Added to the names of the files that return when the fault ends. */
-const KEPT = ".before-fault";
+const SECRET_MODE = 0o600;
+/** Suffix of the backups that are restored when the fault is healed. */
+const BACKUP_SUFFIX = ".before-fault";
 
-/** What a component serves with: its port, and the names of its files. */
+/** Each component's port and serving certificate files. */
 const SERVERS: Record<string, { port: number; files: readonly ("apiserver" | "etcd/server" | "etcd/peer")[] }> = {
   "kube-apiserver": { port: 6443, files: ["apiserver"] },
   etcd: { port: 2379, files: ["etcd/server", "etcd/peer"] },
 };
 
 /**
- * Lets a component serve with a certificate that has expired. Components read their certificates again when the files change, so
- * nothing restarts. As in reality, connections that are open go on, and clients refuse new ones.
+ * Replaces a component's serving certificate with an expired one. Components reload certificates when the files change, so nothing
+ * restarts. As in a real cluster, open connections continue and new TLS handshakes fail.
  */
 export class ExpiredCertificate implements InjectedFault {
   private readonly layout: Layout;
@@ -37,7 +37,7 @@ export class ExpiredCertificate implements InjectedFault {
   private readonly ports: { clock: Clock; random: Random };
 
   /** @throws UsageError if the component has no such certificate */
-  constructor(layout: Layout, spec: ClusterSpec, { machine, component }: CertificateFault, ports: { clock: Clock; random: Random }) {
+  constructor(layout: Layout, spec: ClusterSpec, { machine, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
     const found = controlPlanesOf(spec).find(({ name }) => name === machine);
     const server = SERVERS[component];
     if (!found) throw new UsageError(`"${machine}" is not a control plane node`);
@@ -46,11 +46,11 @@ export class ExpiredCertificate implements InjectedFault {
     this.spec = spec;
     this.machine = found;
     this.server = server;
-    this.ports = ports;
+    this.ports = deps;
   }
 
   async strike(): Promise<void> {
-    if (this.paths().every((path) => existsSync(path + KEPT))) return;
+    if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
     const { clock, random } = this.ports;
     const env = { now_ms: clock.now() - AGE_MS, random };
     const certificates = issueControlPlane(loadAuthorities(this.layout, env), namesOf(this.spec, this.machine), env);
@@ -59,28 +59,28 @@ export class ExpiredCertificate implements InjectedFault {
       "etcd/server": certificates.etcdServer,
       "etcd/peer": certificates.etcdPeer,
     };
-    for (const path of this.paths()) if (!existsSync(path + KEPT)) copyFileSync(path, path + KEPT);
+    for (const path of this.paths()) if (!existsSync(path + BACKUP_SUFFIX)) copyFileSync(path, path + BACKUP_SUFFIX);
     for (const file of this.server.files) {
       replaceFile(this.path(`${file}.crt`), pairs[file]!.cert);
-      replaceFile(this.path(`${file}.key`), pairs[file]!.key, SECRET);
+      replaceFile(this.path(`${file}.key`), pairs[file]!.key, SECRET_MODE);
     }
   }
 
   async effect(): Promise<Effect> {
-    let end: number;
+    let notAfter_ms: number;
     try {
-      end = await this.servedUntil();
+      notAfter_ms = await this.servedUntil();
     } catch (error) {
       return { struck: 0, text: `the component is not responding: ${errorMessage(error)}` };
     }
-    const day = new Date(end).toISOString().slice(0, 10);
-    return end < this.ports.clock.now()
+    const day = new Date(notAfter_ms).toISOString().slice(0, 10);
+    return notAfter_ms < this.ports.clock.now()
       ? { struck: 1, text: `the certificate expired on ${day}` }
       : { struck: 0, text: `still serves the certificate that is valid until ${day}` };
   }
 
   async heal(): Promise<void> {
-    for (const path of this.paths()) if (existsSync(path + KEPT)) renameSync(path + KEPT, path);
+    for (const path of this.paths()) if (existsSync(path + BACKUP_SUFFIX)) renameSync(path + BACKUP_SUFFIX, path);
   }
 
   private path(file: string): string {
@@ -91,19 +91,19 @@ export class ExpiredCertificate implements InjectedFault {
     return this.server.files.flatMap((file) => [this.path(`${file}.crt`), this.path(`${file}.key`)]);
   }
 
-  /** Connects as a client, and returns when the certificate that it sees ends. */
+  /** Connects as a client, and returns the served certificate's expiry in Unix milliseconds. */
   private async servedUntil(): Promise<number> {
     const socket = await connectInside(this.layout.forwardSocket, `${this.machine.address}:${this.server.port}`);
     return new Promise((resolve, reject) => {
-      // The certificate isn't verified, because an expired one would be refused, and only its date is needed.
+      // Skip verification: it would reject an expired certificate, and only the date is needed.
       const client = connect({ socket, rejectUnauthorized: false });
-      const late = this.ports.clock.setTimeout(() => client.destroy(new Error("no answer")), TIMEOUT_MS);
+      const timeout = this.ports.clock.setTimeout(() => client.destroy(new Error("no response")), TIMEOUT_MS);
       client.once("secureConnect", () => {
         resolve(new Date(client.getPeerCertificate().valid_to).getTime());
         client.destroy();
       });
       client.once("error", reject).once("close", () => {
-        late.cancel();
+        timeout.cancel();
         reject(new Error("the connection was closed"));
       });
     });

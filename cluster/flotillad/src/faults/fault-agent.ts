@@ -5,72 +5,72 @@ import type { Clock, Timer } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { AgentReport, AgentTask } from "@flotilla/rpc/control/agent";
 
-export interface FaultAgentPorts {
+export interface FaultAgentDeps {
   clock: Clock;
-  /** Returns the command line that runs the agent in the network between the machines. */
+  /** Returns the command line that runs the agent in the node network. */
   command: () => readonly string[];
   env: Record<string, string>;
 }
 
-/** A fault that the agent carries out. */
-export interface CarriedFault {
+/** A fault that is running in the agent. */
+export interface RunningFault {
   readonly report: Pick<AgentReport, "struck" | "text">;
-  /** Whether the fault has ended, for example because the agent has died. */
+  /** Whether the fault has stopped, for example because the agent crashed. */
   readonly isOver: boolean;
-  /** Resolves when the fault was taken back. */
+  /** Resolves when the fault has been reverted. */
   stop(): Promise<void>;
 }
 
-/** The agent ends when nobody has needed it for this time. */
-const KEEP_MS = 60_000;
-/** A busy machine may need seconds to start the agent. */
-const START_MS = 15_000;
-/** Time that the agent gets to take a fault back. The kernel does the same when the agent is killed. */
-const STOP_MS = 3000;
+/** The agent exits after being idle for this long. */
+const IDLE_TIMEOUT_MS = 60_000;
+/** Starting the agent can take seconds on a loaded host. */
+const START_TIMEOUT_MS = 15_000;
+/** Timeout for reverting a fault. After that the agent is killed, and the kernel reverts it. */
+const STOP_TIMEOUT_MS = 3000;
 
 /**
- * The process that carries out faults of networks, requests and load. It runs already when an experiment begins, because a new process
- * needs seconds on a busy machine. It ends when flotillad ends, which holds its standard input, and all faults end with it.
+ * The process that implements network, HTTP and stress faults. It is started before an experiment, because spawning it takes seconds on a
+ * loaded host. flotillad holds its stdin, so the agent and all its faults stop when flotillad exits.
  */
 export class FaultAgent {
-  private readonly ports: FaultAgentPorts;
+  private readonly ports: FaultAgentDeps;
   private process: ChildProcess | undefined;
-  private readonly faults = new Map<string, Carried>();
+  private readonly faults = new Map<string, TrackedFault>();
   private unused: Timer | undefined;
 
-  constructor(ports: FaultAgentPorts) {
-    this.ports = ports;
+  constructor(deps: FaultAgentDeps) {
+    this.ports = deps;
   }
 
-  /** Keeps the agent ready for the next minute. Resolves when it has started, or can't. */
+  /** Starts the agent and keeps it warm for the next minute. Resolves when it is ready or has failed to start. */
   async prepare(): Promise<void> {
     const agent = this.start();
     this.endLater();
-    // Its first output says that it waits for tasks.
+    // Its first output signals readiness.
     if (agent.stdout!.readableDidRead) return;
     // If it can't be started, the first fault that needs it reports why.
     await Promise.allSettled([Promise.race([once(agent.stdout!, "data"), once(agent, "close")])]);
   }
 
   /** Resolves when the fault takes effect. @throws UsageError if it can't */
-  async begin(task: AgentTask): Promise<CarriedFault> {
-    const fault = new Carried(() => this.end(task.id));
+  async begin(task: AgentTask): Promise<RunningFault> {
+    const fault = new TrackedFault(() => this.end(task.id));
     this.faults.set(task.id, fault);
-    await this.send(task, START_MS, fault.began.promise);
+    await this.send(task, START_TIMEOUT_MS, fault.began.promise);
     return fault;
   }
 
   private async end(id: string): Promise<void> {
     const fault = this.faults.get(id);
-    if (fault) await this.send({ id, kind: undefined }, STOP_MS, fault.ended.promise);
+    if (fault) await this.send({ id, kind: undefined }, STOP_TIMEOUT_MS, fault.ended.promise);
   }
 
-  /** Sends a task, and kills the agent if it isn't done in time. */
-  private async send(task: AgentTask, limit_ms: number, done: Promise<void>): Promise<void> {
+  /** Sends a task, and kills the agent on timeout. */
+  private async send(task: AgentTask, timeout_ms: number, done: Promise<void>): Promise<void> {
     const agent = this.start();
     agent.stdin!.write(`${JSON.stringify(task)}\n`);
-    const late = this.ports.clock.setTimeout(() => agent.kill("SIGKILL"), limit_ms);
-    await done.finally(() => late.cancel());
+    const timeout = this.ports.clock.setTimeout(() => agent.kill("SIGKILL"), timeout_ms);
+    await done.finally(() => timeout.cancel());
   }
 
   private start(): ChildProcess {
@@ -78,17 +78,17 @@ export class FaultAgent {
     const [command, ...args] = this.ports.command();
     const agent = spawn(command!, args, { stdio: ["pipe", "pipe", "ignore"], env: this.ports.env });
     this.process = agent;
-    agent.stdin.on("error", () => {}); // the agent has ended, and the event `close` reports it
+    agent.stdin.on("error", () => {}); // the agent has exited, which the `close` event reports
     createInterface(agent.stdout).on("line", (line) => {
       if (line !== "") this.hear(JSON.parse(line));
     });
-    const gone = (why: string) => {
+    const onExit = (why: string) => {
       if (this.process !== agent) return;
       this.process = undefined;
-      for (const [id, fault] of this.faults) this.over(id, fault, new Error(`the process of the fault ended with ${why}`));
+      for (const [id, fault] of this.faults) this.over(id, fault, new Error(`the fault agent exited with ${why}`));
     };
-    agent.once("error", (error) => gone(error.message));
-    agent.once("close", (code, signal) => gone(String(code ?? signal)));
+    agent.once("error", (error) => onExit(error.message));
+    agent.once("close", (code, signal) => onExit(String(code ?? signal)));
     return agent;
   }
 
@@ -97,11 +97,11 @@ export class FaultAgent {
     if (!fault) return;
     if (report.problem) return this.over(report.id, fault, new UsageError(report.problem));
     fault.report = report;
-    if (report.ended) this.over(report.id, fault, new Error("the fault was taken back"));
+    if (report.ended) this.over(report.id, fault, new Error("the fault was reverted"));
     else fault.began.resolve();
   }
 
-  private over(id: string, fault: Carried, why: Error): void {
+  private over(id: string, fault: TrackedFault, why: Error): void {
     this.faults.delete(id);
     fault.isOver = true;
     fault.began.reject(why);
@@ -115,19 +115,19 @@ export class FaultAgent {
       if (this.faults.size > 0) return;
       this.process?.stdin?.end();
       this.process = undefined;
-    }, KEEP_MS);
+    }, IDLE_TIMEOUT_MS);
   }
 }
 
-class Carried implements CarriedFault {
+class TrackedFault implements RunningFault {
   readonly began = Promise.withResolvers<void>();
   readonly ended = Promise.withResolvers<void>();
-  report: CarriedFault["report"] = { struck: 0, text: "" };
+  report: RunningFault["report"] = { struck: 0, text: "" };
   isOver = false;
   readonly stop: () => Promise<void>;
 
   constructor(stop: () => Promise<void>) {
     this.stop = stop;
-    this.began.promise.catch(() => {}); // prevents an unhandled rejection; the caller that waits for `began` gets the same error
+    this.began.promise.catch(() => {}); // prevents an unhandled rejection; the caller that awaits `started` gets the same error
   }
 }

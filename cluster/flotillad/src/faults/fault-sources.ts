@@ -7,30 +7,30 @@ import { readRunning } from "@flotilla/process/running-notes.ts";
 
 const GROUP = "chaos-mesh.org";
 const VERSION = "v1alpha1";
-const LIMIT_MS = 5000;
+const TIMEOUT_MS = 5000;
 
-interface Cause extends KubeObject {
+interface FaultSource extends KubeObject {
   status?: { endTime?: string };
 }
 
-/** Objects that cause new faults, and the annotation of Chaos Mesh that stops each kind. */
-const CAUSES = [
-  { type: resourceType<Cause>(GROUP, VERSION, "schedules", "Schedule"), stop: "experiment.chaos-mesh.org/pause", done: "paused" },
-  { type: resourceType<Cause>(GROUP, VERSION, "workflows", "Workflow"), stop: "workflow.chaos-mesh.org/abort", done: "aborted" },
+/** The kinds that create new faults, and the Chaos Mesh annotation that stops each. */
+const FAULT_SOURCES = [
+  { type: resourceType<FaultSource>(GROUP, VERSION, "schedules", "Schedule"), stop: "experiment.chaos-mesh.org/pause", done: "paused" },
+  { type: resourceType<FaultSource>(GROUP, VERSION, "workflows", "Workflow"), stop: "workflow.chaos-mesh.org/abort", done: "aborted" },
 ] as const;
 
-/** Tells running experiments to end, as Ctrl-C does. Resolves to what was done. */
-export function endExperiments(layout: Layout): string[] {
+/** Sends SIGINT to running experiments, as Ctrl-C does. Returns a message for each. */
+export function interruptExperiments(layout: Layout): string[] {
   return readRunning<{ experiment: string }>(join(layout.run, "experiments")).map((note) => {
     signal(note.process, "SIGINT");
-    return `told the experiment ${note.experiment} to end`;
+    return `interrupted the experiment ${note.experiment}`;
   });
 }
 
-/** Stops the Schedules and Workflows that would soon break something again. Resolves to what was done. */
-export async function stopCauses(api: ApiClient): Promise<string[]> {
-  const options = { signal: AbortSignal.timeout(LIMIT_MS) };
-  const stopped = CAUSES.map(async ({ type, stop, done }) => {
+/** Stops the Schedules and Workflows that would inject new faults. Resolves to a message for each. */
+export async function stopFaultSources(api: ApiClient): Promise<string[]> {
+  const options = { signal: AbortSignal.timeout(TIMEOUT_MS) };
+  const stopped = FAULT_SOURCES.map(async ({ type, stop, done }) => {
     const { items } = await api.list(type, options);
     const active = items.filter(({ metadata, status }) => metadata.annotations?.[stop] !== "true" && !status?.endTime);
     return Promise.all(

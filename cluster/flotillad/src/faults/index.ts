@@ -1,7 +1,7 @@
-/** What breaks the cluster, and heals it. Start with `prepare.ts`, which has all kinds of faults. */
+/** Fault injection and healing. Start with `prepare.ts`, which lists all kinds of faults. */
 
 export { act } from "./actions.ts";
 export { type ClusterFaults, clusterFaults } from "./cluster-faults.ts";
 export { listeningIn } from "./listening.ts";
 export { podContainers, processesOf } from "./pod-containers.ts";
-export { holderOf } from "./pod-sandbox.ts";
+export { sandboxProcess } from "./pod-sandbox.ts";

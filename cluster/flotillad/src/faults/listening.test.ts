@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { test } from "node:test";
 import { listeningIn, listensAt } from "./listening.ts";
 
-test("the ports on which a process listens are known, and those of its clients aren't", async () => {
+test("listening ports are reported, and client ports aren't", async () => {
   const server = createServer();
   const port = await new Promise<number>((resolve) =>
     server.listen(0, "127.0.0.1", () => resolve((server.address() as { port: number }).port)),
@@ -17,7 +17,7 @@ test("the ports on which a process listens are known, and those of its clients a
   assert.equal(listensAt(process.pid, port), false);
 });
 
-test("a port is open to others if a socket listens at another address than localhost", async () => {
+test("a port is externally reachable if a socket listens on a non-loopback address", async () => {
   for (const [host, onlyInside] of [
     ["0.0.0.0", false],
     ["::", false],

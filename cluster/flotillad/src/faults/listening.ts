@@ -3,10 +3,10 @@ import type { ListeningPort } from "@flotilla/rpc/control";
 
 /** The state of a listening socket in /proc/net/tcp, as proc(5) describes it. */
 const LISTEN = "0A";
-/** 127.0.0.0/8 as an IPv4 address and inside of IPv6, and ::1. The kernel writes each group of four bytes as a number of this machine. */
+/** Matches 127.0.0.0/8, also IPv4-mapped, and ::1. Each 32-bit word is in host byte order. */
 const LOOPBACK = /^(0{16}FFFF0000)?[0-9A-F]{6}7F$|^0{24}01000000$/;
 
-/** Returns the TCP ports on which something listens. @param text of /proc/net/tcp or /proc/net/tcp6 */
+/** Parses the listening ports. @param text the content of /proc/net/tcp or /proc/net/tcp6 */
 function listeningPorts(text: string): ListeningPort[] {
   return text.split("\n").flatMap((line) => {
     const [, local = "", , state] = line.trim().split(/\s+/);
@@ -15,7 +15,7 @@ function listeningPorts(text: string): ListeningPort[] {
   });
 }
 
-/** Returns the TCP ports on which something listens in the network of a process, each once. */
+/** Returns the distinct listening TCP ports in a process's network namespace. */
 export function listeningIn(pid: number): ListeningPort[] {
   const files = ["tcp", "tcp6"].map((name) => `/proc/${pid}/net/${name}`).filter(existsSync);
   const all = files.flatMap((file) => listeningPorts(readFileSync(file, "utf8")));
@@ -23,5 +23,5 @@ export function listeningIn(pid: number): ListeningPort[] {
   return ports.map((port) => ({ port, onlyInside: all.every((one) => one.port !== port || one.onlyInside) }));
 }
 
-/** Whether something listens on a TCP port in the network of a process. */
+/** Whether a TCP port has a listener in a process's network namespace. */
 export const listensAt = (pid: number, port: number): boolean => listeningIn(pid).some((one) => one.port === port);

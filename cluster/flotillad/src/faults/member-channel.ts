@@ -6,10 +6,10 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import type { EtcdCredentials } from "../certificates/index.ts";
 
-/** On the first port a member serves its peers and its faults, and on the second one its clients. */
+/** The peer port also serves the fault API. */
 const PORTS = { peer: 2380, client: 2379 } as const;
 
-/** Connects to a port of a member of the store, through the relay. */
+/** Connects to an etcd member through the relay. */
 export async function openMemberChannel(
   layout: Layout,
   machine: MachineSpec,

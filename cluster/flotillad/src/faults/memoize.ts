@@ -1,5 +1,5 @@
-/** Calls `make` only the first time for each key, and again if that failed. @param name tells keys apart */
-export function once<K, T>(make: (key: K) => T, name: (key: K) => string = String): (key: K) => T {
+/** Caches the result of `make` per key. Rejected promises are evicted. @param name returns the cache key */
+export function memoize<K, T>(make: (key: K) => T, name: (key: K) => string = String): (key: K) => T {
   const made = new Map<string, T>();
   return (key) => {
     const value = made.get(name(key)) ?? make(key);

@@ -4,7 +4,7 @@ import { droppedPackets, networkRules, tableOf, withoutRules } from "@flotilla/c
 import { run } from "@flotilla/process/command.ts";
 import type { NetworkFault } from "@flotilla/rpc/control";
 
-/** Loses packets on the bridge that joins the machines. The kernel goes on with it while no process of ours runs. */
+/** Drops packets on the node bridge with nftables, so it needs no running process. */
 export class PacketLoss implements InjectedFault {
   private readonly id: string;
   private readonly fault: NetworkFault;
@@ -12,7 +12,7 @@ export class PacketLoss implements InjectedFault {
   private readonly clock: Clock;
   since_ms: number | undefined;
 
-  /** @param enter start of a command line that runs a program in the network between the machines */
+  /** @param enter the command prefix that runs a process in the node network */
   constructor(id: string, fault: NetworkFault, enter: readonly string[], clock: Clock) {
     this.id = id;
     this.fault = fault;
@@ -28,7 +28,7 @@ export class PacketLoss implements InjectedFault {
 
   async effect(): Promise<Effect> {
     const struck = this.since_ms !== undefined ? droppedPackets(await this.nft(["-j", "list", "table", "bridge", tableOf(this.id)])) : 0;
-    // A link that nobody uses loses nothing, although it is cut.
+    // An idle link drops nothing, even though it is partitioned.
     return { struck, text: struck > 0 ? `${struck} packets lost` : "no packet yet" };
   }
 

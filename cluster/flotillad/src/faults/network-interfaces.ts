@@ -3,53 +3,53 @@ import { portMatches } from "@flotilla/control";
 import type { Flow, NetworkFault, PodFlow, PodPlace } from "@flotilla/rpc/control";
 import type { NetworkCard } from "@flotilla/rpc/control/agent";
 
-/** The network card of a pod, and the other end of its cable. */
-export interface PodCable {
-  /** Packets that the pod sends leave by this card. */
-  inside: Place;
-  /** Packets to the pod leave by this card of its machine. */
-  outside: Place;
+/** A pod's eth0 and its veth peer. */
+export interface VethPair {
+  /** The pod's eth0, which transmits its outgoing packets. */
+  inside: InterfaceRef;
+  /** The peer on the node, which transmits packets to the pod. */
+  outside: InterfaceRef;
 }
 
-/** A network card: a file of its network namespace, and its name there. */
-export type Place = Pick<NetworkCard, "network" | "device">;
+/** A network interface: the file of its network namespace, and its name. */
+export type InterfaceRef = Pick<NetworkCard, "network" | "device">;
 
-export interface Cables {
-  pod(place: PodPlace): Promise<PodCable>;
-  machine(name: string): Promise<MachineCable>;
+export interface VethPairs {
+  pod(place: PodPlace): Promise<VethPair>;
+  machine(name: string): Promise<NodeVethPair>;
 }
 
-export interface MachineCable extends PodCable {
-  /** Packets to the machine from outside of all machines leave by this card. */
-  outside: Place;
-  /** The hardware address of the machine. Packets of its pods to other machines have it, too. */
+export interface NodeVethPair extends VethPair {
+  /** The peer on the bridge, which transmits packets to the node. */
+  outside: InterfaceRef;
+  /** The node's MAC address. Packets from its pods to other nodes carry it too. */
   address: string;
 }
 
 /**
- * Finds the network cards through which the packets of a fault leave, and how to recognize these packets. Between two machines,
- * they are recognized by the hardware address of the receiver.
+ * Finds the interfaces that transmit a fault's packets, and the nft matches that select them. Traffic between two nodes is matched by the
+ * receiver's MAC address.
  */
-export async function cardsOf({ flows, podFlows }: NetworkFault, cables: Cables): Promise<NetworkCard[]> {
-  const cards = await Promise.all([
-    ...flows.map((flow) => machineCard(flow, cables)),
+export async function interfacesOf({ flows, podFlows }: NetworkFault, veths: VethPairs): Promise<NetworkCard[]> {
+  const interfaces = await Promise.all([
+    ...flows.map((flow) => nodeInterface(flow, veths)),
     ...podFlows.map(async (flow): Promise<NetworkCard> => {
-      const { inside, outside } = await cables.pod(flow.pod!);
+      const { inside, outside } = await veths.pod(flow.pod!);
       return { ...(flow.incoming ? outside : inside), matches: podMatches(flow) };
     }),
   ]);
-  const byPlace = Map.groupBy(cards, ({ network, device }) => `${network} ${device}`);
-  return [...byPlace.values()].map((same) => ({ ...same[0]!, matches: [...new Set(same.flatMap(({ matches }) => matches))] }));
+  const byInterface = Map.groupBy(interfaces, ({ network, device }) => `${network} ${device}`);
+  return [...byInterface.values()].map((same) => ({ ...same[0]!, matches: [...new Set(same.flatMap(({ matches }) => matches))] }));
 }
 
-async function machineCard(flow: Flow, cables: Cables): Promise<NetworkCard> {
+async function nodeInterface(flow: Flow, veths: VethPairs): Promise<NetworkCard> {
   const { from, to } = flow;
   if (from === "") {
-    const { outside } = await cables.machine(to);
+    const { outside } = await veths.machine(to);
     return { ...outside, matches: withPorts("", flow) };
   }
-  const { inside } = await cables.machine(from);
-  const receiver = to === "" ? "" : `ether daddr ${(await cables.machine(to)).address}`;
+  const { inside } = await veths.machine(from);
+  const receiver = to === "" ? "" : `ether daddr ${(await veths.machine(to)).address}`;
   return { ...inside, matches: withPorts(receiver, flow) };
 }
 
@@ -58,8 +58,8 @@ function withPorts(match: string, flow: Flow): string[] {
   return ports.length > 0 ? ports.map((port) => `${match} ${port}`.trim()) : [match];
 }
 
-/** Whether a text is an IP address, with or without the length of a prefix. All others must not get into the rules of nft. */
-export function isAddressOrRange(text: string): boolean {
+/** Whether a string is an IP address or a CIDR. Anything else must not be interpolated into nft rules. */
+export function isIpOrCidr(text: string): boolean {
   const [address = "", prefix = "0", ...rest] = text.split("/");
   return isIP(address) !== 0 && /^\d{1,3}$/.test(prefix) && rest.length === 0;
 }

@@ -4,7 +4,7 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { machineRuntime } from "./node-runtime.ts";
 import { podContainers } from "./pod-containers.ts";
 
-test("an error about a machine that is silent names it", async () => {
+test("the error for an unresponsive runtime names the node", async () => {
   const failing = (code: Code) => ({
     call: () => Promise.reject(new RpcError(code, "no answer within 5000 ms")),
   });

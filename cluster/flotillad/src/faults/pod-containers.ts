@@ -11,7 +11,7 @@ export interface PodContainer {
   main: ProcessId;
 }
 
-/** Asks a machine's container runtime for the running containers of a pod. @param names the containers to look for, or [] for all */
+/** Lists a pod's running containers over CRI. @param names the containers to select, or [] for all */
 export async function podContainers(runtime: Pick<Channel, "call">, podUid: string, names: readonly string[]): Promise<PodContainer[]> {
   const filter = {
     id: "",
@@ -24,7 +24,7 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
   const found = await Promise.all(
     wanted.map(async ({ id, metadata }): Promise<PodContainer | undefined> => {
       const { info, status } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeout_ms: TIMEOUT_MS });
-      // The container may have ended since it was listed, and its pid may belong to another process.
+      // The container may have exited since it was listed, and its pid may have been reused.
       if (status?.state !== ContainerState.CONTAINER_RUNNING) return undefined;
       const { pid = 0 } = JSON.parse(info["info"] ?? "{}") as { pid?: number };
       const main = pid > 0 ? readStat(pid) : undefined;
@@ -35,9 +35,9 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
 }
 
 /**
- * Returns all processes of a container: those in the pid namespace of its first one. If that is the namespace of the whole machine, only
- * the first one is returned. If the pod's containers share it, their mount namespaces tell their processes apart.
- * @param machine the file of the machine's process namespace
+ * Returns all processes of a container: those in its main process's PID namespace. If that is the node's namespace, only the main process
+ * is returned. If the pod's containers share it, they are distinguished by mount namespace.
+ * @param machine the file of the node's PID namespace
  */
 export function processesOf({ main }: PodContainer, machine: string | undefined): ProcessId[] {
   const namespace = namespaceOf(main.pid, "pid");
@@ -45,11 +45,11 @@ export function processesOf({ main }: PodContainer, machine: string | undefined)
   if (!isAlive(main) || shared.includes(namespace)) return [main];
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && namespaceOf(Number(name), "pid") === namespace);
   const mounts = namespaceOf(main.pid, "mnt");
-  const isAlone = isFirstInNamespace(main.pid);
-  return pids.filter((pid) => isAlone || namespaceOf(Number(pid), "mnt") === mounts).flatMap((pid) => readStat(Number(pid)) ?? []);
+  const hasOwnNamespace = isFirstInNamespace(main.pid);
+  return pids.filter((pid) => hasOwnNamespace || namespaceOf(Number(pid), "mnt") === mounts).flatMap((pid) => readStat(Number(pid)) ?? []);
 }
 
-/** Whether a process is number 1 in its own pid namespace, see NSpid in proc_pid_status(5). */
+/** Whether a process is PID 1 in its own namespace; see NSpid in proc_pid_status(5). */
 function isFirstInNamespace(pid: number): boolean {
   const status = unlessErrorCode(["ENOENT", "ESRCH"], () => readFileSync(`/proc/${pid}/status`, "utf8"));
   return /^NSpid:.*\t1$/m.test(status ?? "");

@@ -14,8 +14,8 @@ async function readySandboxes(runtime: Pick<Channel, "call">, uid: string) {
 export const hasSandbox = async (runtime: Pick<Channel, "call">, uid: string): Promise<boolean> =>
   (await readySandboxes(runtime, uid)).length > 0;
 
-/** Finds the process that holds the network of a pod, also while none of its containers runs. @throws UsageError if the pod is gone */
-export async function holderOf(runtime: Pick<Channel, "call">, { uid, machine }: PodPlace): Promise<ProcessId> {
+/** Finds the pause process that holds a pod's network namespace, even if no container is running. @throws UsageError if the pod is gone */
+export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, machine }: PodPlace): Promise<ProcessId> {
   const items = await readySandboxes(runtime, uid);
   if (items[0]) {
     const { info } = await runtime.call(Cri.podSandboxStatus, { podSandboxId: items[0].id, verbose: true }, { timeout_ms: TIMEOUT_MS });

@@ -9,8 +9,8 @@ import { type Cluster, findTarget } from "../cluster/index.ts";
 import { AgentFault } from "./agent-fault.ts";
 import { planAgent } from "./agent-plans.ts";
 import { cloudFault } from "./cloud-fault.ts";
-import type { FaultPorts } from "./dependencies.ts";
-import { MemberFault } from "./etcd-fault.ts";
+import type { FaultDeps } from "./dependencies.ts";
+import { EtcdMemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
 import { PacketLoss } from "./network-fault.ts";
 import { type PodContainer, podContainers, processesOf } from "./pod-containers.ts";
@@ -21,26 +21,26 @@ import { revisionsOf } from "./revisions.ts";
 import { StaleReads } from "./stale-reads.ts";
 import { StoppedContainers } from "./stopped-containers.ts";
 
-/** Finds the targets of a fault. @throws UsageError if there are none */
-export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: string, { kind }: Fault): Promise<InjectedFault> {
+/** Resolves the targets of a fault. @throws UsageError if there are none */
+export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string, { kind }: Fault): Promise<InjectedFault> {
   switch (kind?.$case) {
     case "process":
-      return processFault(cluster, ports.clock, kind.value);
+      return processFault(cluster, deps.clock, kind.value);
     case "network":
       checkFlows(cluster, kind.value);
-      // The kernel can lose packets on our own bridge. For everything else they take a way through an agent.
-      if (isLossOnly(kind.value)) return new PacketLoss(id, kind.value, ports.driver.enter(undefined), ports.clock);
-      return new AgentFault(id, () => planAgent(cluster, ports, kind), ports);
+      // nftables can drop packets on our bridge. Every other network fault redirects them through the agent.
+      if (isLossOnly(kind.value)) return new PacketLoss(id, kind.value, deps.driver.enter(undefined), deps.clock);
+      return new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
     case "http":
     case "dns":
     case "stress":
     case "clock":
-      return new AgentFault(id, () => planAgent(cluster, ports, kind), ports);
+      return new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
     case "staleReads": {
       const machine = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.machine);
       if (!machine) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a control plane node`);
-      const holding = new AgentFault(id, () => planAgent(cluster, ports, kind), ports);
-      return exclusively(new StaleReads(holding, revisionsOf(machine, ports)), [`the watch of kube-apiserver@${machine.name}`]);
+      const holding = new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
+      return exclusively(new StaleReads(holding, revisionsOf(machine, deps)), [`the watch of kube-apiserver@${machine.name}`]);
     }
     case "store": {
       const { machine, faults } = kind.value;
@@ -51,28 +51,30 @@ export async function prepareFault(cluster: Cluster, ports: FaultPorts, id: stri
       const { disk, network, clock } = faults;
       if (etcd && clock && !disk && !network && clock.driftPpm === 0) {
         const value = { target: `etcd@${machine}`, pod: undefined, containers: [], offsetMs: clock.offsetMs };
-        return new AgentFault(id, () => planAgent(cluster, ports, { $case: "clock", value }), ports);
+        return new AgentFault(id, () => planAgent(cluster, deps, { $case: "clock", value }), deps);
       }
       if (etcd) throw new UsageError(`this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`);
       const runs = async () => {
         const components = await cluster.components(({ name }) => name === machine);
         return components.some(({ component, pid }) => component === "etcd" && pid > 0 && readStat(pid) !== undefined);
       };
-      const parts = Object.entries({ disk, network, clock }).flatMap(([part, set]) => (set ? [`the ${part} of etcd@${machine}`] : []));
-      return exclusively(new MemberFault(faults, await ports.member(machine), ports.clock, runs), parts);
+      const resources = Object.entries({ disk, network, clock }).flatMap(([subsystem, set]) =>
+        set ? [`the ${subsystem} of etcd@${machine}`] : [],
+      );
+      return exclusively(new EtcdMemberFault(faults, await deps.member(machine), deps.clock, runs), resources);
     }
     case "certificate": {
       const certificate = `the certificate of ${kind.value.component}@${kind.value.machine}`;
-      return exclusively(new ExpiredCertificate(ports.layout, cluster.spec, kind.value, ports), [certificate]);
+      return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [certificate]);
     }
     case "cloud":
       return cloudFault(cluster, id, kind.value);
     case "container":
-      return containerFault(cluster, ports, id, kind.value);
+      return containerFault(cluster, deps, id, kind.value);
     case "restart": {
       const { machine } = kind.value;
       if (!cluster.machine(machine)) throw new UsageError(`there is no node "${machine}"`);
-      return new RestartFault(machine, cluster.layout.machine(machine).kubelet, ports.clock);
+      return new RestartFault(machine, cluster.layout.machine(machine).kubelet, deps.clock);
     }
     default:
       throw new UsageError(
@@ -98,7 +100,7 @@ async function processFault(cluster: Cluster, clock: Clock, { target: text, stat
     });
   let found = identify(target.components);
   const present = async () => {
-    // To look for the components again takes some time, and frozen ones don't change.
+    // Listing components is slow, and paused processes don't change.
     if (found.length < hit.size || !found.every(({ id }) => isAlive(id) && readStat(id.pid)?.state === "T")) {
       found = identify((await cluster.components(({ name }) => machines.has(name))).filter(({ name }) => hit.has(name)));
     }
@@ -107,40 +109,44 @@ async function processFault(cluster: Cluster, clock: Clock, { target: text, stat
   return exclusively(new ProcessesFault(present, state, clock), state === ProcessFault_State.PAUSED ? [...hit] : []);
 }
 
-/** The containers are looked for again after this time, because the kubelet may have started them again. */
-const CONTAINERS_MS = 1000;
+/** How long the container list is cached. The kubelet may restart containers at any time. */
+const CONTAINER_CACHE_MS = 1000;
 
-async function containerFault(cluster: Cluster, ports: FaultPorts, id: string, fault: ContainerFault): Promise<InjectedFault> {
+async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fault: ContainerFault): Promise<InjectedFault> {
   const { machine, podUid, containers, state } = fault;
   const host = cluster.machine(machine);
   if (!host) throw new UsageError(`there is no node "${machine}"`);
-  const runtime = ports.runtime(machine);
-  const look = async () => {
+  const runtime = deps.runtime(machine);
+  const listProcesses = async () => {
     const found = await podContainers(runtime, podUid, containers);
     const processes = (container: PodContainer) =>
       state === ProcessFault_State.PAUSED ? processesOf(container, host.processNamespace) : [container.main];
     return found.flatMap((container) => processes(container).map((id) => ({ name: `container ${container.name}`, id })));
   };
-  let [last, looked_ms] = [await look(), ports.clock.monotonic()];
-  // Another fault may keep the containers stopped, which this one then does, too.
+  let last = await listProcesses();
+  let listed_ms = deps.clock.monotonic();
+  // Another fault may already keep the containers stopped, and this one may overlap with it.
   if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${machine}`);
   const recent = async () => {
-    if (ports.clock.monotonic() - looked_ms > CONTAINERS_MS) [last, looked_ms] = [await look(), ports.clock.monotonic()];
+    if (deps.clock.monotonic() - listed_ms > CONTAINER_CACHE_MS) {
+      last = await listProcesses();
+      listed_ms = deps.clock.monotonic();
+    }
     return last;
   };
-  const signaling = new ProcessesFault(recent, state, ports.clock);
+  const signaling = new ProcessesFault(recent, state, deps.clock);
   if (state === ProcessFault_State.PAUSED)
     return exclusively(signaling, [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))]);
   if (!fault.keepStopped) return signaling;
   if (last.length === 0 && !(await hasSandbox(runtime, podUid))) throw new UsageError(`the pod does not run on ${machine}`);
-  return new StoppedContainers(id, fault, cluster.layout.machine(machine).kubelet, signaling, ports.clock);
+  return new StoppedContainers(id, fault, cluster.layout.machine(machine).kubelet, signaling, deps.clock);
 }
 
 function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {
-  if (flows.length + podFlows.length === 0) throw new UsageError("a fault of the network needs at least one flow");
+  if (flows.length + podFlows.length === 0) throw new UsageError("a network fault needs at least one flow");
   for (const { from, to } of flows) {
     if (from === to) throw new UsageError(`packets from "${from}" to itself don't pass the network between nodes`);
-    const stranger = [from, to].find((name) => name !== "" && !cluster.machine(name));
-    if (stranger) throw new UsageError(`there is no node "${stranger}"`);
+    const unknown = [from, to].find((name) => name !== "" && !cluster.machine(name));
+    if (unknown) throw new UsageError(`there is no node "${unknown}"`);
   }
 }

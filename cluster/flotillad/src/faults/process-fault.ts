@@ -5,26 +5,26 @@ import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { Machine } from "../nodes/index.ts";
 
-/** How long to wait for the kernel to carry out a signal before looking at its result. */
+/** How long to wait for a signal to take effect. */
 const SIGNAL_MS = 500;
 
-/** A process to hit, with the name of the component or container that it belongs to. */
+/** A target process, with the name of its component or container. */
 export interface NamedProcess {
   name: string;
   id: ProcessId;
 }
 
-/** Keeps components or containers paused, or kills them each time they come back. */
+/** Keeps components or containers paused, or kills them each time they restart. */
 export class ProcessesFault implements InjectedFault {
   private readonly processes: () => Promise<NamedProcess[]>;
   private readonly state: ProcessFault_State;
   private readonly clock: Clock;
-  /** The processes that were hit, by pid. */
+  /** The processes that were signaled, by pid. */
   private readonly hit = new Map<number, NamedProcess>();
   private hasStruck = false;
   since_ms: number | undefined;
 
-  /** @param processes returns the processes to hit. They may have ended since they were found */
+  /** @param processes returns the target processes, which may have exited since */
   constructor(processes: () => Promise<NamedProcess[]>, state: ProcessFault_State, clock: Clock) {
     this.processes = processes;
     this.state = state;
@@ -35,8 +35,8 @@ export class ProcessesFault implements InjectedFault {
     this.hasStruck = true;
     const targets = (await this.processes()).filter(({ id }) => isAlive(id) && !this.isHit(id));
     for (const { id } of targets) signal(id, this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL");
-    const end_ms = this.clock.monotonic() + SIGNAL_MS;
-    while (!targets.every(({ id }) => this.isHit(id)) && this.clock.monotonic() < end_ms) await sleep(this.clock, 1);
+    const deadline_ms = this.clock.monotonic() + SIGNAL_MS;
+    while (!targets.every(({ id }) => this.isHit(id)) && this.clock.monotonic() < deadline_ms) await sleep(this.clock, 1);
     for (const target of targets) if (this.isHit(target.id)) this.hit.set(target.id.pid, target);
     if (this.hit.size > 0) this.since_ms ??= this.clock.now();
   }
@@ -51,12 +51,12 @@ export class ProcessesFault implements InjectedFault {
   }
 
   async heal(): Promise<void> {
-    if (this.state !== ProcessFault_State.PAUSED) return; // a killed component is started again by its kubelet or by flotillad
+    if (this.state !== ProcessFault_State.PAUSED) return; // the kubelet or flotillad restarts a killed component
     for (const { id } of this.hit.values()) signal(id, "SIGCONT");
-    // A flotillad that has died may have paused processes that this object doesn't know. To find them takes longer, and may fail.
+    // A flotillad that crashed may have paused processes that aren't recorded here. Finding them is slower and may fail.
     const found = (await this.processes()).map(({ id }) => id).filter(isAlive);
     for (const id of found) signal(id, "SIGCONT");
-    // A container runtime that has just started may not have said yet which processes there are.
+    // A container runtime that has just started may not have reported its containers yet.
     if (!this.hasStruck && found.length === 0) throw new Error("no process of the target is known yet");
   }
 
@@ -65,7 +65,7 @@ export class ProcessesFault implements InjectedFault {
   }
 }
 
-/** Keeps a whole machine paused or switched off. */
+/** Keeps a node paused or powered off. */
 export class MachineFault implements InjectedFault {
   private readonly cluster: Cluster;
   private readonly machine: Machine;
@@ -89,7 +89,7 @@ export class MachineFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const done = this.state === ProcessFault_State.PAUSED ? "paused" : "switched off";
+    const done = this.state === ProcessFault_State.PAUSED ? "paused" : "powered off";
     return { struck: this.struck, text: this.struck > 0 ? `${done} ${this.machine.name}` : `${this.machine.name} was not running` };
   }
 

@@ -5,10 +5,10 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 
 /** The kubelet reads this file in its root directory (services/kubelet/src/actions/restart-delays.ts). */
 const FILE = "restart-at-once";
-/** If flotillad dies, the kubelet returns to its back-off after this time. */
+/** If flotillad crashes, the kubelet resumes its normal backoff after this time. */
 const LEASE_MS = 10_000;
 
-/** Lets the kubelet of a machine start containers again at once. */
+/** Makes a node's kubelet restart containers without backoff. */
 export class RestartFault implements InjectedFault {
   private readonly file: string;
   private readonly machine: string;

@@ -6,16 +6,16 @@ import { loadKubeconfig } from "@flotilla/client";
 import type { MachineSpec } from "@flotilla/cluster-spec";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
-import type { FaultPorts } from "./dependencies.ts";
+import type { FaultDeps } from "./dependencies.ts";
 import type { Revisions } from "./stale-reads.ts";
 
 const API_PORT = 6443;
 const TIMEOUT_MS = 1000;
-/** Lists a single object. With resourceVersion=0 the API server answers from its cache. */
+/** Lists a single object. With resourceVersion=0, the API server serves it from the watch cache. */
 const FROM_CACHE = "/api/v1/namespaces?resourceVersion=0&fieldSelector=metadata.name%3Ddefault";
 
-/** Asks the store and the API server of a machine which revision they have. */
-export function revisionsOf({ name, address }: MachineSpec, { layout, store }: Pick<FaultPorts, "layout" | "store">): Revisions {
+/** Reads the current revision from a node's etcd member and from its API server. */
+export function revisionsOf({ name, address }: MachineSpec, { layout, store }: Pick<FaultDeps, "layout" | "store">): Revisions {
   return {
     async stored() {
       const request = RangeRequest.create({ key: Buffer.from("/"), countOnly: true });
@@ -30,7 +30,7 @@ export function revisionsOf({ name, address }: MachineSpec, { layout, store }: P
         const request = get({ host: address, path: FROM_CACHE, createConnection, timeout: TIMEOUT_MS }, (response) => {
           text(response).then(resolve, reject);
         });
-        request.once("timeout", () => request.destroy(new Error("no answer"))).once("error", reject);
+        request.once("timeout", () => request.destroy(new Error("no response"))).once("error", reject);
       }).finally(() => socket.destroy());
       return Number(JSON.parse(list).metadata.resourceVersion);
     },

@@ -4,7 +4,7 @@ import { StaleReads } from "./stale-reads.ts";
 
 const holding = { strike: async () => {}, effect: async () => ({ struck: 1, text: "" }), heal: async () => {} };
 
-test("only an answer that is older than the store proves the fault, and the proof stays", async () => {
+test("only a response older than etcd's revision counts as an effect, and the effect is retained", async () => {
   let [stored, served] = [10, 10];
   const fault = new StaleReads(holding, { stored: async () => stored, served: async () => served });
   assert.equal((await fault.effect()).struck, 0);
@@ -16,7 +16,7 @@ test("only an answer that is older than the store proves the fault, and the proo
   assert.equal((await fault.effect()).struck, 4);
 });
 
-test("a server that doesn't answer proves nothing", async () => {
-  const served = async () => Promise.reject(new Error("no answer"));
+test("an unresponsive server doesn't count as an effect", async () => {
+  const served = async () => Promise.reject(new Error("no response"));
   assert.equal((await new StaleReads(holding, { stored: async () => 5, served }).effect()).struck, 0);
 });

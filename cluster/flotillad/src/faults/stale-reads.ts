@@ -1,15 +1,15 @@
 import { errorMessage } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 
-/** The revisions that prove the fault. */
+/** The revisions that show whether reads are stale. */
 export interface Revisions {
-  /** The newest one in the store. */
+  /** etcd's current revision. */
   stored(): Promise<number>;
-  /** The revision in the API server's cache, from which it answers clients that accept old data. */
+  /** The revision of the API server's watch cache, which serves reads with resourceVersion=0. */
   served(): Promise<number>;
 }
 
-/** Proves that an API server answers with old data while `holding` keeps the store's changes from it. */
+/** Verifies that an API server serves stale data while `holding` withholds etcd's watch events from it. */
 export class StaleReads implements InjectedFault {
   private readonly holding: InjectedFault;
   private readonly revisions: Revisions;
@@ -30,12 +30,12 @@ export class StaleReads implements InjectedFault {
 
   async effect(): Promise<Effect> {
     try {
-      // In this order, a change between the two requests doesn't make a healthy server look old.
+      // In this order, a write between the two requests can't make a healthy server look stale.
       const stored = await this.revisions.stored();
       const served = await this.revisions.served();
       if (served < stored) this.last = { struck: stored - served, text: `serving revision ${served}, and etcd is at ${stored}` };
     } catch (error) {
-      // The server or etcd doesn't answer now. What was seen before still counts.
+      // The API server or etcd is unavailable. The last observation still counts.
       if (this.last.struck === 0) return { struck: 0, text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}` };
     }
     return this.last;

@@ -6,7 +6,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { replaceFile } from "@flotilla/process";
 import type { ContainerFault } from "@flotilla/rpc/control";
 
-/** If flotillad dies, the kubelet restarts the containers after this time. */
+/** If flotillad crashes, the kubelet restarts the containers after this time. */
 const LEASE_MS = 20_000;
 const RENEW_MS = 5000;
 

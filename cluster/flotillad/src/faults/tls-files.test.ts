@@ -7,7 +7,7 @@ import { tlsFiles } from "./tls-files.ts";
 
 const NAMES = { namespace: "default", name: "web", certName: "tls.crt", keyName: "tls.key", caName: "" };
 
-test("a certificate comes from the parts of a Secret that are named", async () => {
+test("a certificate is read from the named keys of a Secret", async () => {
   const api = new FakeApiClient(new FakeClock());
   await assert.rejects(tlsFiles(api, NAMES), /there is no secret default\/web/);
   const data = { "tls.crt": btoa("certificate"), "tls.key": btoa("key") };

@@ -10,10 +10,10 @@ export async function tlsFiles(api: Pick<ApiClient, "get">, secret: TlsSecret): 
   const { data = {} } = await api.get(Secrets, name, { namespace }).catch((error) => {
     throw isNotFound(error) ? new UsageError(`there is no secret ${namespace}/${name}`) : error;
   });
-  const part = (key: string) => {
+  const readKey = (key: string) => {
     const value = data[key];
     if (value === undefined) throw new UsageError(`the secret ${namespace}/${name} has no "${key}"`);
     return Buffer.from(value, "base64").toString("utf8");
   };
-  return { cert: part(certName), key: part(keyName), ca: caName && part(caName) };
+  return { cert: readKey(certName), key: readKey(keyName), ca: caName && readKey(caName) };
 }

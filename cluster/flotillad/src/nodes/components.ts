@@ -15,7 +15,7 @@ import {
 } from "@flotilla/cluster-spec";
 import { joinDaemons, type ProcessSpec } from "@flotilla/supervisor";
 import type { RegistryAccess } from "../config/index.ts";
-import { containerdPaths, findProgram } from "./containerd.ts";
+import { containerdPaths, findBinary } from "./containerd.ts";
 import type { MachineHosts, View } from "./driver.ts";
 
 /**
@@ -23,16 +23,16 @@ import type { MachineHosts, View } from "./driver.ts";
  * since clusters with different FLOTILLA_HOME may have the same one.
  */
 export const clusterLabels = (cluster: string, layout: Layout): string[] => [`flotilla.cluster=${cluster}`, `flotilla.id=${layout.id}`];
-/** Labels on the Docker containers of a machine. */
-export const machineLabels = ({ spec, machine, layout }: Pick<MachineFacts, "spec" | "machine" | "layout">): string[] => [
+/** Labels on a node's Docker containers. */
+export const machineLabels = ({ spec, machine, layout }: Pick<MachineContext, "spec" | "machine" | "layout">): string[] => [
   ...clusterLabels(spec.name, layout),
   `flotilla.machine=${machine.name}`,
 ];
 
-/** Name of the cgroup with the containers that a machine's containerd runs. */
+/** Name of the parent cgroup of a node's containerd containers. */
 export const containerdCgroup = (layout: Layout, machine: string): string => `${layout.cgroup}/${machine}`;
 
-export interface MachineFacts {
+export interface MachineContext {
   /** The current spec. A later `flotilla up` may change it, so don't keep a copy. */
   readonly spec: ClusterSpec;
   readonly machine: MachineSpec;
@@ -43,32 +43,34 @@ export interface MachineFacts {
   hosts: MachineHosts;
 }
 
-/** A machine's own processes: its container runtimes and the kubelet. The kubelet starts everything else. */
-export function machineProcesses(facts: MachineFacts): ProcessSpec[] {
-  const folder = facts.layout.machine(facts.machine.name);
+/**
+ * Returns the processes that flotillad supervises on a node: the container runtimes and the kubelet. The kubelet starts everything else.
+ */
+export function machineProcesses(facts: MachineContext): ProcessSpec[] {
+  const paths = facts.layout.machine(facts.machine.name);
   return [
-    ...(facts.spec.runtime === "containerd" ? [containerd(facts, folder)] : []),
-    process(facts, folder, "container-runtime", undefined, () => runtimeArgs(facts, folder)),
-    process(facts, folder, "kubelet", "member", () => kubeletArgs(facts, folder)),
+    ...(facts.spec.runtime === "containerd" ? [containerd(facts, paths)] : []),
+    process(facts, paths, "container-runtime", undefined, () => runtimeArgs(facts, paths)),
+    process(facts, paths, "kubelet", "member", () => kubeletArgs(facts, paths)),
   ];
 }
 
 const process = (
-  facts: MachineFacts,
-  folder: MachineLayout,
+  facts: MachineContext,
+  paths: MachineLayout,
   component: string,
   view: View | undefined,
   args: () => string[],
-): ProcessSpec => program(facts, folder, component, view, () => [...nodeCommand(facts.install, component), ...args()]);
+): ProcessSpec => program(facts, paths, component, view, () => [...nodeCommand(facts.install, component), ...args()]);
 
-const containerd = (facts: MachineFacts, folder: MachineLayout): ProcessSpec =>
-  program(facts, folder, "containerd", undefined, () => {
-    return [findProgram("containerd", facts.install.path) ?? "containerd", "--config", containerdPaths(folder).config];
+const containerd = (facts: MachineContext, paths: MachineLayout): ProcessSpec =>
+  program(facts, paths, "containerd", undefined, () => {
+    return [findBinary("containerd", facts.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
   });
 
 function program(
-  facts: MachineFacts,
-  folder: MachineLayout,
+  facts: MachineContext,
+  paths: MachineLayout,
   component: string,
   view: View | undefined,
   command: () => string[],
@@ -77,8 +79,8 @@ function program(
     component,
     argv: () => [...facts.hosts.enter(facts.machine, view), ...command()],
     env: componentEnv(facts.install),
-    logFile: join(folder.logs, `${component}.log`),
-    recordFile: join(folder.run, `${component}.json`),
+    logFile: join(paths.logs, `${component}.log`),
+    recordFile: join(paths.run, `${component}.json`),
     started: (pid) => joinDaemons(facts.layout.cgroup, pid),
   };
 }
@@ -87,13 +89,13 @@ function program(
  * Unused images are only removed when the disk is 95 % full. The host's disk may be nearly full of the user's own files, and with
  * the kubelet's default of 85 %, images would then be removed as soon as no pod uses them.
  */
-const COLLECTION = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
+const IMAGE_GC_FLAGS = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
 
-function runtimeArgs(facts: MachineFacts, folder: MachineLayout): string[] {
+function runtimeArgs(facts: MachineContext, paths: MachineLayout): string[] {
   const args = [
-    `--listen=unix://${folder.criSocket}`,
-    `--root-dir=${folder.cri}`,
-    `--cni-conf-dir=${folder.cniConf}`,
+    `--listen=unix://${paths.criSocket}`,
+    `--root-dir=${paths.cri}`,
+    `--cni-conf-dir=${paths.cniConf}`,
     `--cni-bin-dir=${facts.cniBinDir}`,
     `--image-dir=${facts.layout.images}`,
     `--cgroup-parent=${facts.layout.cgroup}`,
@@ -101,7 +103,7 @@ function runtimeArgs(facts: MachineFacts, folder: MachineLayout): string[] {
     `--registries-config=${facts.layout.registriesFile}`,
     `--docker-config=${facts.registries.dockerConfig}`,
     `--registry-dial-socket=${facts.layout.registrySocket}`,
-    ...COLLECTION,
+    ...IMAGE_GC_FLAGS,
   ];
   const processes = facts.hosts.processes(facts.machine);
   if (processes) args.push(`--pid-namespace=${processes}`);
@@ -110,77 +112,75 @@ function runtimeArgs(facts: MachineFacts, folder: MachineLayout): string[] {
 }
 
 /**
- * Pods are only evicted when so little memory or disk space is left that the control plane itself is in danger. All machines share
- * the host's disk, which may be nearly full of the user's own files, and upstream's limit of 10 % free space would then evict all
- * pods of a new cluster at once. When there is enough space again, new pods wait half a minute, instead of upstream's five minutes.
+ * Eviction thresholds so low that pods are only evicted when the control plane itself is at risk. All nodes share the host's disk, which
+ * may be nearly full of the user's files, so upstream's threshold of 10 % would immediately evict all pods of a new cluster. The pressure
+ * transition period is 30 seconds instead of upstream's five minutes.
  */
-const EVICTION = ["--eviction-hard=memory.available<100Mi,nodefs.available<50Mi", "--eviction-pressure-transition-period=30s"];
+const EVICTION_FLAGS = ["--eviction-hard=memory.available<100Mi,nodefs.available<50Mi", "--eviction-pressure-transition-period=30s"];
+/** The kubelet only garbage collects containerd's images. Docker's images belong to the user, and the process runtime collects its own. */
+const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
+  runtime === "containerd" ? IMAGE_GC_FLAGS : ["--image-gc-high-threshold=100"];
 /**
- * The kubelet only removes images of containerd. Docker's images belong to the user, and the process runtime removes its own unused
- * images.
- */
-const imageCollection = (runtime: ClusterSpec["runtime"]): string[] =>
-  runtime === "containerd" ? COLLECTION : ["--image-gc-high-threshold=100"];
-/**
- * The longest wait before a crashed component is started again. The store ends when its disk is full, and should be back soon after
- * space has been freed. Upstream's kubelet would wait for up to five minutes.
+ * Caps the restart backoff of control plane components. etcd exits when its disk is full, and should be back soon after space is freed.
+ * Upstream's cap is five minutes.
  */
 const CONTROL_PLANE_RESTARTS = "--max-container-restart-period=20s";
 
-/** Containerd can't run processes in the machine's own file system, as the cluster's components need. So there is a second runtime. */
-function runtimeEndpoints({ spec, machine, layout }: MachineFacts, folder: MachineLayout): string[] {
-  if (spec.runtime !== "containerd") return [`--container-runtime-endpoint=unix://${folder.criSocket}`];
+/** containerd can't run processes in the node's own filesystem, which the cluster's components require, so they use a second runtime. */
+function runtimeEndpoints({ spec, machine, layout }: MachineContext, paths: MachineLayout): string[] {
+  if (spec.runtime !== "containerd") return [`--container-runtime-endpoint=unix://${paths.criSocket}`];
   return [
-    `--container-runtime-endpoint=unix://${containerdPaths(folder).socket}`,
-    `--runtime-handler-endpoints=process=unix://${folder.criSocket}`,
+    `--container-runtime-endpoint=unix://${containerdPaths(paths).socket}`,
+    `--runtime-handler-endpoints=process=unix://${paths.criSocket}`,
     `--cgroup-root=/${containerdCgroup(layout, machine.name)}`,
   ];
 }
 
 /**
- * Our own runtime checks subPaths itself. Docker and containerd need mounts of the kubelet, but Docker doesn't see them if the kubelet is
- * in the user namespace of a cluster without root.
+ * Our runtime validates subPaths itself. Docker and containerd need the kubelet's bind mounts, but Docker can't see them if the kubelet
+ * runs in the user namespace of a rootless cluster.
  */
-const needsSubPathMounts = ({ spec }: MachineFacts): boolean =>
+const needsSubPathMounts = ({ spec }: MachineContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
-function kubeletArgs(facts: MachineFacts, folder: MachineLayout): string[] {
+function kubeletArgs(facts: MachineContext, paths: MachineLayout): string[] {
   const { machine, spec } = facts;
   const isControlPlane = machine.role === "control-plane";
   const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
-  const pki = (name: string) => join(folder.kubelet, "pki", name);
+  const pki = (name: string) => join(paths.kubelet, "pki", name);
   const taints = machine.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
   const labels = [`${role}=`, ...Object.entries(machine.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
-  // Drivers for storage and devices mount this folder. So they need no change for a machine whose files lie in a folder of the host.
-  const ownMounts = { "/var/lib/kubelet": folder.kubelet, ...machine.mounts };
+  // CSI drivers and device plugins mount /var/lib/kubelet. Remapping it lets them run unmodified on a node whose files are in a directory
+  // of the host.
+  const ownMounts = { "/var/lib/kubelet": paths.kubelet, ...machine.mounts };
   const mounts = Object.entries(ownMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
   const args = [
-    `--kubeconfig=${join(folder.kubernetes, "kubelet.conf")}`,
+    `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${machine.name}`,
     `--node-ip=${addressesOf(spec.network, machine.address).join(",")}`,
     ...(isIPv6Only(spec.network) ? ["--address=::"] : []),
-    `--root-dir=${folder.kubelet}`,
-    ...runtimeEndpoints(facts, folder),
-    `--pod-manifest-path=${folder.manifests}`,
-    `--pod-logs-dir=${folder.podLogs}`,
-    `--cni-conf-dir=${folder.cniConf}`,
+    `--root-dir=${paths.kubelet}`,
+    ...runtimeEndpoints(facts, paths),
+    `--pod-manifest-path=${paths.manifests}`,
+    `--pod-logs-dir=${paths.podLogs}`,
+    `--cni-conf-dir=${paths.cniConf}`,
     `--cluster-dns=${dnsAddress(spec)}`,
     `--cluster-domain=${DNS_DOMAIN}`,
     `--resolv-conf=${facts.layout.resolvConf}`,
-    `--client-ca-file=${join(folder.pki, "ca.crt")}`,
+    `--client-ca-file=${join(paths.pki, "ca.crt")}`,
     `--tls-cert-file=${pki("kubelet.crt")}`,
     `--tls-private-key-file=${pki("kubelet.key")}`,
     `--node-labels=${labels.join(",")}`,
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
     `--host-path-mounts=${mounts.join(",")}`,
     `--mount-subpaths=${needsSubPathMounts(facts)}`,
-    // Docker's daemon isn't started by us and may not see the kubelet's mounts. Every pod would then find its token's folder empty.
+    // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
     `--parallel-starts-dir=${facts.layout.starts}`,
-    ...EVICTION,
-    ...imageCollection(spec.runtime),
+    ...EVICTION_FLAGS,
+    ...imageGcFlags(spec.runtime),
     ...(isControlPlane ? [CONTROL_PLANE_RESTARTS, "--static-pod-runtime-handler=process"] : []),
-    // The cloud's network has the routes to the pods of other nodes.
+    // The cloud provider's network has the routes to other nodes' pods.
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
     ...(spec.failover === "fast" ? ["--node-status-update-frequency=1s", "--node-lease-duration-seconds=4"] : []),
   ];

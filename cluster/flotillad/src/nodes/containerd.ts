@@ -5,19 +5,19 @@ import type { MachineLayout } from "@flotilla/cluster-spec";
 import { gatewayOf, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
 import { lowestOomScoreAdj } from "@flotilla/process";
 
-/** Address at which machines reach the registry that passes their requests on to all others (`serveMirror`). */
+/** The address at which nodes reach the registry mirror (`serveMirror`). */
 export const mirrorOf = (network: Network): string => joinHostPort(gatewayOf(network), 5000);
-/** The image of the pods' pause containers. Only our own registry has it. */
+/** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
 
-const PROGRAMS = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"] as const;
-type Program = (typeof PROGRAMS)[number];
+const BINARIES = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"] as const;
+type Binary = (typeof BINARIES)[number];
 
 /** Where containerd keeps the sockets of its shims, and the CNI library its results. Neither can be configured. */
 const SHIM_SOCKETS = "/run/containerd/s";
 const CNI_RESULTS = "/var/lib/cni/results";
 
-/** Paths of a machine's containerd. */
+/** Paths of a node's containerd. */
 export const containerdPaths = ({ root, run }: Pick<MachineLayout, "root" | "run">) => ({
   config: join(root, "etc/containerd/config.toml"),
   registries: join(root, "etc/containerd/certs.d"),
@@ -28,8 +28,8 @@ export const containerdPaths = ({ root, run }: Pick<MachineLayout, "root" | "run
   socket: join(run, "containerd.sock"),
 });
 
-/** Returns the path of a program of containerd, or undefined if it isn't installed. */
-export function findProgram(name: Program, path: string): string | undefined {
+/** Looks up one of containerd's binaries in `path`. Returns undefined if it isn't installed. */
+export function findBinary(name: Binary, path: string): string | undefined {
   return path
     .split(":")
     .map((folder) => join(folder, name))
@@ -38,27 +38,27 @@ export function findProgram(name: Program, path: string): string | undefined {
         accessSync(file, constants.X_OK);
         return true;
       } catch {
-        return false; // the check is the test: any failure means that it can't be run
+        return false; // any failure means that it isn't executable
       }
     });
 }
 
-/** Returns why no containerd can be started on this host, or undefined if it can. */
+/** Returns why containerd can't run on this host, or undefined if it can. */
 export function containerdProblem(path: string, isRoot: boolean): string | undefined {
   if (!isRoot) return "containerd needs root; run flotilla as root, or use --runtime process";
-  const missing = PROGRAMS.filter((name) => !findProgram(name, path));
+  const missing = BINARIES.filter((name) => !findBinary(name, path));
   if (missing.length === 0) return undefined;
   return `this host has no ${missing.join(", ")}; install containerd (on Debian and Ubuntu: apt-get install containerd), or use --runtime process`;
 }
 
-/** Writes the configuration of a machine's containerd, and the CNI plug-ins that it runs. */
+/** Writes a node's containerd configuration and CNI plugins. */
 export function writeContainerdFiles(folder: MachineLayout, install: Install, cniBinDir: string, network: Network): void {
   const paths = containerdPaths(folder);
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
   };
-  write(paths.config, config(paths, findProgram("runc", install.path) ?? "runc"));
+  write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
   write(join(paths.registries, "_default/hosts.toml"), `server = "http://${mirrorOf(network)}"\n\n[host]\n`);
   const plugin = { type: "flotilla", capabilities: { portMappings: true }, confDir: folder.cniConf, binDirs: cniBinDir.split(":") };
   write(join(paths.cniConf, "flotilla.conflist"), JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }));
@@ -68,7 +68,7 @@ export function writeContainerdFiles(folder: MachineLayout, install: Install, cn
   for (const name of ["flotilla", "loopback"]) chmodSync(join(paths.cniBin, name), 0o755);
 }
 
-/** Containerd calls this plug-in for every pod, in addition to those of the configuration. */
+/** containerd calls this plugin for every pod, in addition to the configured ones. */
 const LOOPBACK = `#!/bin/sh
 cat > /dev/null
 [ "$CNI_COMMAND" = ADD ] || exit 0
@@ -77,11 +77,11 @@ printf '{"cniVersion":"0.3.1","interfaces":[{"name":"lo","sandbox":"%s"}]}\\n' "
 `;
 
 function config(paths: ReturnType<typeof containerdPaths>, runc: string): string {
-  const text = JSON.stringify; // the strings of TOML are written like those of JSON
+  const text = JSON.stringify; // TOML strings are quoted like JSON strings
   return `version = 2
 root = ${text(paths.data)}
 state = ${text(paths.state)}
-# These plug-ins need other file systems, or write to folders that all containerds of a host share.
+# These plugins need other filesystems, or write to directories that all containerd instances on a host share.
 disabled_plugins = [
   "io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs",
   "io.containerd.snapshotter.v1.devmapper", "io.containerd.snapshotter.v1.zfs"
@@ -90,7 +90,7 @@ disabled_plugins = [
 [grpc]
 address = ${text(paths.socket)}
 
-# Since containerd 2, its interface for plug-ins (NRI) is on by default. All nodes of a host would share one socket for it.
+# Since containerd 2, its plugin interface (NRI) is on by default. All nodes of a host would share one socket for it.
 [plugins."io.containerd.nri.v1.nri"]
 disable = true
 
@@ -121,8 +121,8 @@ SystemdCgroup = false
 `;
 }
 
-/** Removes what a machine's containerd has left outside of the machine's folder. Its processes must have ended. */
-export function removeContainerdTraces(folder: MachineLayout): void {
+/** Removes the files that a node's containerd left outside the node's directory. Its processes must have exited. */
+export function removeContainerdLeftovers(folder: MachineLayout): void {
   const tasks = join(containerdPaths(folder).state, "io.containerd.runtime.v2.task/k8s.io");
   for (const id of listed(tasks)) {
     const address = read(join(tasks, id, "address")).replace("unix://", "");
@@ -133,12 +133,12 @@ export function removeContainerdTraces(folder: MachineLayout): void {
     if (read(file).includes(JSON.stringify(`${folder.run}/`).slice(0, -1))) rmSync(file, { force: true });
   }
   for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
-    // It may not be there, or somebody else may have files in it.
+    // It may not exist, or may contain another containerd's files.
     unlessErrorCode([...NOT_OURS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () => rmdirSync(shared));
   }
 }
 
-/** Why a path can't be one that our containerd has left. */
+/** Error codes which show that a path wasn't left by our containerd. */
 const NOT_OURS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM"];
 
 const listed = (folder: string): string[] => unlessErrorCode(NOT_OURS, () => readdirSync(folder)) ?? [];

@@ -1,26 +1,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { dockerProblem } from "./current-container.ts";
-import type { Docker, OwnContainer } from "./docker.ts";
+import type { ContainerInspect, Docker } from "./docker.ts";
 
 const ID = "4f".repeat(32);
 const MOUNTS = `871 860 254:0 /var/lib/docker/containers/${ID}/resolv.conf /etc/resolv.conf rw,relatime - ext4 /dev/vda rw\n`;
-const FOLDER = "/var/lib/docker/volumes/flotilla-compose/_data";
-const volume = { Source: FOLDER, Destination: FOLDER };
+const DIR = "/var/lib/docker/volumes/flotilla-compose/_data";
+const volume = { Source: DIR, Destination: DIR };
 
-const problem = (own: OwnContainer | undefined, mounts = MOUNTS) => {
+const problem = (own: ContainerInspect | undefined, mounts = MOUNTS) => {
   const container = async (id: string) => (id === ID ? own : undefined);
-  return dockerProblem({ container } as Partial<Docker> as Docker, mounts, `${FOLDER}/flotilla`);
+  return dockerProblem({ container } as Partial<Docker> as Docker, mounts, `${DIR}/flotilla`);
 };
 
-test("Docker runs the pods of a flotillad in a container only if it has the same processes and files", async () => {
+test("a containerized flotillad can only use Docker if it shares the host's PID namespace and paths", async () => {
   assert.equal(await problem({ HostConfig: { PidMode: "host" }, Mounts: [volume] }), undefined);
   assert.match((await problem({ HostConfig: { PidMode: "" }, Mounts: [volume] }))!, /pods-in-docker/);
-  const elsewhere = { Source: FOLDER, Destination: "/var/lib/flotilla" };
+  const elsewhere = { Source: DIR, Destination: "/var/lib/flotilla" };
   assert.match((await problem({ HostConfig: { PidMode: "host" }, Mounts: [elsewhere] }))!, /pods-in-docker/);
 });
 
-test("the container of another engine is none that this one could help", async () => {
+test("a container of another Docker engine is reported as a problem", async () => {
   assert.match((await problem(undefined))!, /pods-in-docker/);
 });
 

@@ -1,22 +1,22 @@
 import type { Docker } from "./docker.ts";
 
-/** Docker mounts some files into each of its containers. They come from a folder that is named after the container. */
-const OWN_FILE = /\/([0-9a-f]{64})\/\S* \/etc\/(?:hostname|hosts|resolv\.conf) /;
+/** Docker bind-mounts these files into each container, from a directory named after the container's ID. */
+const DOCKER_MOUNT = /\/([0-9a-f]{64})\/\S* \/etc\/(?:hostname|hosts|resolv\.conf) /;
 
 /**
  * Returns the id of the container in which flotillad runs, or undefined if it runs in none.
  * @param mounts the text of /proc/self/mountinfo
  */
-export const ownContainer = (mounts: string): string | undefined => OWN_FILE.exec(mounts)?.[1];
+export const currentContainerId = (mounts: string): string | undefined => DOCKER_MOUNT.exec(mounts)?.[1];
 
 /**
- * Says why Docker can't run the pods of a cluster, although it answers. If flotillad itself is in a container, Docker may have other
- * processes and other files under the same paths. Then it can neither connect pods to their networks nor give them volumes.
+ * Returns why a reachable Docker engine can't run the cluster's pods. If flotillad runs in a container, Docker may see different pids and
+ * different files at the same paths, so pod networking and volumes wouldn't work.
  * @param mounts the text of /proc/self/mountinfo
- * @param folder the cluster's folder, which has the volumes
+ * @param dir the cluster's state directory, which contains the volumes
  */
 export async function dockerProblem(docker: Docker, mounts: string, folder: string): Promise<string | undefined> {
-  const id = ownContainer(mounts);
+  const id = currentContainerId(mounts);
   if (!id) return undefined;
   const own = await docker.container(id);
   const isSame = own?.Mounts.some(({ Source, Destination }) => Source === Destination && `${folder}/`.startsWith(`${Destination}/`));

@@ -4,7 +4,7 @@ import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { type Docker, removeContainers } from "./docker.ts";
 
-test("hundreds of containers are removed a few at a time, and also those whose first removal failed", async () => {
+test("hundreds of containers are removed with bounded concurrency, and failed removals are retried", async () => {
   const clock = new FakeClock();
   const there = new Set(Array.from({ length: 300 }, (_, i) => `c${i}`));
   const slow = new Set(["c7", "c200"]);

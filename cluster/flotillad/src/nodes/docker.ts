@@ -1,16 +1,16 @@
 import { request } from "node:http";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 
-/** What Docker says about the container in which flotillad itself runs. */
-export interface OwnContainer {
+/** The result of inspecting the container in which flotillad runs. */
+export interface ContainerInspect {
   HostConfig: { PidMode: string };
   Mounts: { Source?: string; Destination: string }[];
 }
 
-/** The few calls that flotillad makes to Docker itself: whether it answers, and ending and removing what has certain labels. */
+/** The subset of the Docker Engine API that flotillad calls directly. */
 export interface Docker {
   answers(): Promise<boolean>;
-  container(id: string): Promise<OwnContainer | undefined>;
+  container(id: string): Promise<ContainerInspect | undefined>;
   ids(labels: readonly string[]): Promise<string[]>;
   kill(id: string): Promise<void>;
   pause(id: string): Promise<void>;
@@ -21,11 +21,11 @@ export interface Docker {
 }
 
 const TIMEOUT_MS = 10_000;
-/** Docker removes a container's files before it answers. On a busy machine this takes long. */
+/** Docker deletes a container's files before it responds, which is slow on a loaded host. */
 const REMOVE_TIMEOUT_MS = 60_000;
-/** With hundreds of requests at the same time, Docker answers none of them within the time-out. */
-const AT_ONCE = 8;
-/** How long `removeContainers` goes on if containers are left. */
+/** With hundreds of concurrent requests, all of them time out. */
+const CONCURRENCY = 8;
+/** How long `removeContainers` keeps retrying. */
 const REMOVAL_MS = 180_000;
 
 /** @param endpoint a unix socket, written as in DOCKER_HOST: unix:///var/run/docker.sock */
@@ -38,7 +38,7 @@ export function createDocker(endpoint: string): Docker {
         response.setEncoding("utf8").on("data", (text) => (body += text));
         response.on("end", () => resolve({ code: response.statusCode ?? 0, body }));
       });
-      req.on("timeout", () => req.destroy(new Error(`docker ${method} ${path}: no answer in ${timeout} ms`)));
+      req.on("timeout", () => req.destroy(new Error(`docker ${method} ${path}: no response in ${timeout} ms`)));
       req.on("error", reject);
       req.end();
     });
@@ -50,7 +50,7 @@ export function createDocker(endpoint: string): Docker {
       ),
     async container(id) {
       const { code, body } = await call("GET", `/containers/${id}/json`);
-      return code === 200 ? (JSON.parse(body) as OwnContainer) : undefined;
+      return code === 200 ? (JSON.parse(body) as ContainerInspect) : undefined;
     },
     async ids(labels) {
       const filters = encodeURIComponent(JSON.stringify({ label: labels }));
@@ -79,7 +79,7 @@ export function createDocker(endpoint: string): Docker {
   };
 }
 
-/** Does something with all containers that have these labels. What fails is only logged: the rest must go on. */
+/** Runs `act` on all containers with these labels. Errors are logged and don't stop the others. */
 export async function eachContainer(
   { docker, log }: { docker: Docker; log: Logger },
   labels: readonly string[],
@@ -92,23 +92,23 @@ export async function eachContainer(
   });
   const next = ids.values();
   await Promise.all(
-    Array.from({ length: AT_ONCE }, async () => {
+    Array.from({ length: CONCURRENCY }, async () => {
       for (const id of next) await act(id).catch(failed);
     }),
   );
 }
 
 /** Removes all containers that have these labels, and waits until Docker doesn't list them any more. */
-export async function removeContainers(ports: { clock: Clock; docker: Docker; log: Logger }, labels: readonly string[]): Promise<void> {
-  const { clock, docker, log } = ports;
-  for (const end_ms = clock.monotonic() + REMOVAL_MS; ; ) {
-    await eachContainer(ports, labels, (id) => docker.remove(id));
+export async function removeContainers(deps: { clock: Clock; docker: Docker; log: Logger }, labels: readonly string[]): Promise<void> {
+  const { clock, docker, log } = deps;
+  for (const deadline_ms = clock.monotonic() + REMOVAL_MS; ; ) {
+    await eachContainer(deps, labels, (id) => docker.remove(id));
     const left = await docker.ids(labels).catch((error) => {
       log.warn("could not check whether Docker has removed all containers", { labels, error });
       return [];
     });
     if (left.length === 0) return;
-    if (clock.monotonic() > end_ms) return log.warn("Docker has not removed all containers", { labels, left: left.length });
+    if (clock.monotonic() > deadline_ms) return log.warn("Docker has not removed all containers", { labels, left: left.length });
     await sleep(clock, 250);
   }
 }

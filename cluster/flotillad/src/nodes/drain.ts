@@ -6,8 +6,8 @@ const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 const RETRY_MS = 1000;
 
 /**
- * Decides what happens to a pod when its node is drained, as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does.
- * "refuse" means that no controller would create the pod again, so the drain must not begin.
+ * Decides what happens to a pod when its node is drained, as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does. "refuse"
+ * means that no controller would recreate the pod, so the drain must not start.
  */
 export function drainVerdict(pod: Pod): "leave" | "evict" | "refuse" {
   if (pod.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined) return "leave";
@@ -25,10 +25,10 @@ const nameOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.
  */
 export async function drain(client: ApiClient, clock: Clock, node: string, deadline_ms: number): Promise<void> {
   const pods = async () => (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
-  const alone = (await pods()).filter((pod) => drainVerdict(pod) === "refuse");
-  if (alone.length > 0) {
+  const unmanaged = (await pods()).filter((pod) => drainVerdict(pod) === "refuse");
+  if (unmanaged.length > 0) {
     throw new Error(
-      `${node} was not removed: no controller would recreate these pods: ${alone.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
+      `${node} was not removed: no controller would recreate these pods: ${unmanaged.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
     );
   }
   await cordon(client, node, true);
@@ -51,7 +51,7 @@ async function cordon(client: ApiClient, node: string, unschedulable: boolean): 
   });
 }
 
-/** Asks the API server to evict a pod. Resolves to its message if a disruption budget doesn't allow that yet. */
+/** Calls the Eviction API. Resolves to the error message if a PodDisruptionBudget blocks the eviction. */
 async function evict(client: ApiClient, pod: Pod): Promise<string | undefined> {
   if (pod.metadata.deletionTimestamp) return undefined;
   const { name, namespace } = pod.metadata;

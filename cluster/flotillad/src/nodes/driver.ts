@@ -1,54 +1,50 @@
 import type { MachineSpec, Network } from "@flotilla/cluster-spec";
 
 /**
- * How a program takes part in the processes of a machine. A "member" is one of them. A "visitor" also sees only these, as on a host of
- * its own.
+ * How a process joins a node's PID namespace. A "member" runs in it. A "visitor" also gets the node's /proc, so it only sees the node's
+ * processes.
  */
 export type View = "member" | "visitor";
 
-/** Where machines run. */
+/** The namespaces in which nodes run. */
 export interface MachineHosts {
-  /** Returns the start of a command line that runs a program inside of a machine. Without a view, it only has the machine's network and name. */
+  /** Returns the command prefix that runs a process on a node. Without a view, it only joins the network and UTS namespaces. */
   enter(machine: MachineSpec, view?: View): string[];
-  /** Identifies a machine's network namespace by the text that /proc/PID/ns/net links to; undefined if the machine has none. */
+  /** Identifies a node's network namespace by the link target of /proc/PID/ns/net; undefined if the node has none. */
   network(machine: MachineSpec): string | undefined;
-  /**
-   * Returns the file of a machine's process namespace, which is created if it doesn't exist. Undefined if the machine's processes are in
-   * the same namespace as this one.
-   */
+  /** Returns the file of a node's PID namespace, creating it if needed. Undefined if the node shares this process's namespace. */
   processes(machine: MachineSpec): string | undefined;
 }
 
-export interface CardTo {
+export interface BridgePort {
   /** The file of the network namespace. */
   network: string;
   device: string;
 }
 
-/** The hosts of all machines of a cluster, and the network that connects them. */
+/** Manages the namespaces of all nodes, and the network between them. */
 export interface Driver extends MachineHosts {
-  /** Creates the hosts that don't exist yet and leaves the others untouched. */
+  /** Creates the namespaces of new nodes. Idempotent. */
   ensure(machines: readonly MachineSpec[], network: Network): Promise<void>;
-  /** The address at which machines and pods reach the host. */
+  /** The address at which nodes and pods reach the host. */
   hostAddress(network: Network): string;
-  /** Says in whole sentences what containers can't do on these hosts, for whoever starts the cluster. */
+  /** Returns user-facing messages about what containers can't do on these nodes. */
   limits(): string[];
   /**
-   * Leads packets from outside of the machines to services and pods by way of this machine: its kube-proxy answers for services,
-   * and it knows the way to the pods of all nodes. The host connects to both, and flotillad asks the cluster's DNS.
+   * Routes external traffic for Services and pods through this node: its kube-proxy serves the cluster IPs, and it has routes to all pods.
+   * The host uses both, and flotillad queries the cluster DNS.
    */
   routeThrough(machine: MachineSpec, network: Network): Promise<void>;
-  /** Without a machine, the program runs in the network that connects the machines. */
+  /** Without a node, the process runs in the outer namespace, which has the node bridge. */
   enter(machine: MachineSpec | undefined, view?: View): string[];
   /**
-   * Returns the file of a machine's network namespace, for programs that `enter` runs. Without a machine, it is the namespace of the
-   * network that connects the machines.
+   * Returns the file of a node's network namespace, as seen by processes started with `enter`. Without a node, returns the outer namespace.
    */
   networkFile(machine: MachineSpec | undefined): string;
-  /** Returns the network card by which packets from outside of the machines leave for this one. */
-  cardTo(machine: MachineSpec): CardTo;
-  /** Removes a machine's host. The files in the machine's folder stay. */
+  /** Returns the bridge side of the node's veth pair. */
+  cardTo(machine: MachineSpec): BridgePort;
+  /** Removes a node's namespaces. Its directory is kept. */
   remove(machine: MachineSpec): Promise<void>;
-  /** Removes all hosts and the network between them. The files in the machines' folders stay. */
+  /** Removes all namespaces and the node network. The nodes' directories are kept. */
   destroy(): Promise<void>;
 }

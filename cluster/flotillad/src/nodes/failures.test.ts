@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { FailureWatch, lastError } from "./failures.ts";
+import { CrashLoopDetector, lastError } from "./failures.ts";
 import type { ComponentStatus } from "./machine.ts";
 
 const status = (restarts: number, state: ComponentStatus["state"]): ComponentStatus => ({
@@ -13,33 +13,33 @@ const status = (restarts: number, state: ComponentStatus["state"]): ComponentSta
   restarts,
 });
 
-test("a component that ends again and again is named with its reason, one that ended once is waited for", async () => {
+test("a crash-looping component is reported with its last error; a single exit is tolerated", async () => {
   const clock = new FakeClock();
   let now = status(7, "running");
-  const watch = new FailureWatch(
+  const watch = new CrashLoopDetector(
     clock,
     async () => [now],
     () => "Error: unknown flag: --x",
   );
   await watch.check();
   clock.advance(10_000);
-  const look = () => {
+  const check = () => {
     clock.advance(1000);
     return watch.check();
   };
   now = status(8, "exited");
-  await look();
+  await check();
   now = status(0, "running"); // a new pod
-  await look();
+  await check();
   now = status(2, "exited");
-  await assert.rejects(look, /kube-apiserver on cp1 keeps crashing: Error: unknown flag: --x; see `flotilla logs kube-apiserver@cp1`/);
+  await assert.rejects(check, /kube-apiserver on cp1 keeps crashing: Error: unknown flag: --x; see `flotilla logs kube-apiserver@cp1`/);
 });
 
-test("a component that was too late to renew its lease is waited for, however often", async () => {
+test("exits caused by a lost leader election are always tolerated", async () => {
   const clock = new FakeClock();
   let restarts = 0;
   let why = "crashed: leaderelection lost";
-  const watch = new FailureWatch(
+  const watch = new CrashLoopDetector(
     clock,
     async () => [status(restarts, "running")],
     () => why,
@@ -52,10 +52,10 @@ test("a component that was too late to renew its lease is waited for, however of
   await assert.rejects(watch.check(), /crashed: unknown flag/);
 });
 
-test("restarts from before a start of the cluster don't count, though the runtime tells them only after a moment", async () => {
+test("restarts from before the cluster was started don't count, even if the runtime reports them late", async () => {
   const clock = new FakeClock();
-  let now = status(0, "exited"); // what is known until the runtime answers
-  const watch = new FailureWatch(
+  let now = status(0, "exited"); // the status until the runtime responds
+  const watch = new CrashLoopDetector(
     clock,
     async () => [now],
     () => undefined,

@@ -3,35 +3,35 @@ import { type Clock, type Logger, parseDuration } from "@flotilla/base";
 import { machineFolders } from "@flotilla/cluster-spec";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { cgroupProcesses, endProcess, everyProcess, type Supervised, type SystemContainers } from "@flotilla/supervisor";
-import { containerdCgroup, type MachineFacts, machineLabels } from "./components.ts";
+import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
 import { type Docker, eachContainer } from "./docker.ts";
 import type { Power, PowerState } from "./power.ts";
 import { shareMounts } from "./share-mounts.ts";
 
-/** Time that processes get to end by themselves when a machine is stopped. Then they are killed. */
+/** Grace period for processes when a node is stopped. After that they are killed. */
 const STOP_GRACE_MS = 3000;
 
 const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
 
-/** Switches a machine whose processes this flotillad itself starts and ends. */
-export class OwnPower implements Power {
-  private readonly facts: MachineFacts;
+/** Power control for a node whose processes this flotillad supervises. */
+export class LocalPower implements Power {
+  private readonly facts: MachineContext;
   private readonly ports: { clock: Clock; log: Logger; docker: Docker };
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
   private paused = false;
   private up = false;
-  /** False until this flotillad starts or ends the machine. Until then, the processes of an earlier flotillad may run there. */
+  /** False until this flotillad starts or stops the node. Until then, a previous flotillad's processes may be running on it. */
   private touched = false;
 
   constructor(
-    facts: MachineFacts,
-    ports: { clock: Clock; log: Logger; docker: Docker },
+    facts: MachineContext,
+    deps: { clock: Clock; log: Logger; docker: Docker },
     supervised: readonly Supervised[],
     containers: SystemContainers,
   ) {
     this.facts = facts;
-    this.ports = ports;
+    this.ports = deps;
     this.supervised = supervised;
     this.containers = containers;
   }
@@ -47,7 +47,7 @@ export class OwnPower implements Power {
     for (const folder of machineFolders(this.folder)) mkdirSync(folder, { recursive: true });
     this.up = true;
     await shareMounts(this.folder.kubelet, this.ports.log);
-    if (!this.up) return; // somebody has switched it off meanwhile
+    if (!this.up) return; // it was powered off in the meantime
     for (const process of this.supervised) process.start();
   }
 
@@ -69,7 +69,7 @@ export class OwnPower implements Power {
     if (!this.up) return;
     if (this.paused) await this.resume();
     this.up = false;
-    // The kubelet must end first, because it would restart the others.
+    // Stop the kubelet first, because it would restart the others.
     const kubelet = this.supervised.find(({ spec }) => spec.component === "kubelet");
     await kubelet?.stop(STOP_GRACE_MS + shutdownPeriod_ms(this.facts), "SIGPWR");
     const holders = (await this.containers.list()).filter(({ component }) => LEASE_HOLDERS.has(component));
@@ -92,7 +92,7 @@ export class OwnPower implements Power {
   async resume(): Promise<void> {
     this.paused = false;
     await this.eachContainer((id) => this.ports.docker.unpause(id));
-    // Children come first: nsenter(1), which is the parent of many containers, stops again if its child still is.
+    // Resume children first: nsenter(1), the parent of many containers, stops itself again if its child is still stopped.
     for (const id of this.everything().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
   }
 
@@ -118,8 +118,8 @@ export class OwnPower implements Power {
   }
 }
 
-/** Returns how long the pods of a machine get to end when it is stopped, by the kubelet's flags. */
-function shutdownPeriod_ms({ spec, machine }: MachineFacts): number {
+/** Returns the graceful node shutdown period that the kubelet's flags configure. */
+function shutdownPeriod_ms({ spec, machine }: MachineContext): number {
   const flags = { ...spec.flags.kubelet, ...machine.kubeletFlags };
   const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
   return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);

@@ -1,9 +1,9 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
-import { type MachineFacts, machineProcesses } from "./components.ts";
+import { type MachineContext, machineProcesses } from "./components.ts";
 import type { Docker } from "./docker.ts";
 import type { View } from "./driver.ts";
-import { OwnPower } from "./local-power.ts";
+import { LocalPower } from "./local-power.ts";
 import type { Power, PowerState } from "./power.ts";
 
 export interface ComponentStatus {
@@ -15,28 +15,28 @@ export interface ComponentStatus {
   restarts: number;
 }
 
-export interface MachinePorts {
+export interface MachineDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   docker: Docker;
 }
 
-/** A machine of the cluster. `power` switches it on and off; everything else looks at what runs on it. */
+/** A node of the cluster, as opposed to its Node object. `power` starts and stops it; the other members inspect what runs on it. */
 export class Machine {
-  readonly facts: MachineFacts;
+  readonly facts: MachineContext;
   readonly power: Power;
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
 
-  constructor(facts: MachineFacts, ports: MachinePorts) {
+  constructor(facts: MachineContext, deps: MachineDeps) {
     this.facts = facts;
     const { name } = facts.machine;
-    const folder = facts.layout.machine(name);
-    const log = ports.log.with({ machine: name });
-    this.supervised = machineProcesses(facts).map((spec) => new Supervised(spec, { ...ports, log }));
-    this.containers = new SystemContainers(folder.criSocket, folder.podLogs, ports.clock);
-    this.power = new OwnPower(facts, { ...ports, log }, this.supervised, this.containers);
+    const paths = facts.layout.machine(name);
+    const log = deps.log.with({ machine: name });
+    this.supervised = machineProcesses(facts).map((spec) => new Supervised(spec, { ...deps, log }));
+    this.containers = new SystemContainers(paths.criSocket, paths.podLogs, deps.clock);
+    this.power = new LocalPower(facts, { ...deps, log }, this.supervised, this.containers);
   }
 
   get name(): string {
@@ -47,12 +47,12 @@ export class Machine {
     return this.power.state;
   }
 
-  /** Returns the start of a command line that runs a program on the machine. */
+  /** Returns the command prefix that runs a process on the node. */
   enter(view?: View): string[] {
     return this.facts.hosts.enter(this.facts.machine, view);
   }
 
-  /** The file of the machine's process namespace, if it has one. */
+  /** The file of the node's PID namespace, if it has one. */
   get processNamespace(): string | undefined {
     return this.facts.hosts.processes(this.facts.machine);
   }
@@ -68,7 +68,7 @@ export class Machine {
     return own ? [own] : containerLogs(this.facts.layout.machine(this.name).podLogs, component);
   }
 
-  /** Closes what this object has open. The machine itself goes on running. */
+  /** Closes this object's connections. The node keeps running. */
   release(): void {
     this.containers.close();
   }

@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { OwnManifests } from "./manifest-writer.ts";
+import { ManifestWriter } from "./manifest-writer.ts";
 
-test("a manifest is written when it is new or still ours; an edited one stays", (t) => {
+test("a new or unmodified manifest is written; an edited one is kept", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-manifests-"));
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, "manifests"));
   const file = join(root, "manifests/etcd.yaml");
-  const own = () => new OwnManifests(join(root, "manifests"), join(root, "manifests.json"));
+  const own = () => new ManifestWriter(join(root, "manifests"), join(root, "manifests.json"));
 
   assert.equal(own().put("etcd.yaml", "1", false), "written");
   assert.equal(own().put("etcd.yaml", "1", false), "same");

@@ -10,13 +10,13 @@ export type Outcome = "same" | "written" | "edited" | "removed";
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /**
- * Writes static pod manifests into a machine's folder without overwriting what users have changed there.
+ * Writes static pod manifests without overwriting the user's changes.
  *
  * Owns the file `record`, which holds a hash of each manifest as it was last written. Invariants:
- * 1. A manifest whose text doesn't match its hash was edited by a user and stays as it is.
- * 2. The manifest is written before its hash. After a crash in between, the next start finds the wanted text and adds the hash.
+ * 1. A manifest that doesn't match its hash was edited by the user and is left unchanged.
+ * 2. The manifest is written before its hash. After a crash in between, the next start finds the desired text and adds the hash.
  */
-export class OwnManifests {
+export class ManifestWriter {
   private readonly folder: string;
   private readonly record: string;
 

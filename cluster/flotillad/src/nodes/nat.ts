@@ -1,6 +1,6 @@
 import { isIPv6Only, type Network } from "@flotilla/cluster-spec";
 
-/** A rule for translating addresses, in the languages of both tools. */
+/** A NAT rule, in both nft and iptables syntax. */
 export interface NatRule {
   chain: "prerouting" | "output" | "postrouting";
   nft: string;
@@ -10,8 +10,8 @@ export interface NatRule {
 const PRIORITY: Record<NatRule["chain"], number> = { prerouting: -100, output: -100, postrouting: 100 };
 
 /**
- * A script for sh that sets these rules in a network namespace of our own, by nft or iptables. It may run again at any time.
- * Without either tool it does nothing: the cluster works, but its pods reach nothing outside.
+ * Returns an idempotent shell script that installs these rules in one of our network namespaces, with nft or iptables. Without either tool
+ * it does nothing: the cluster works, but pods have no egress.
  */
 export function natScript(rules: readonly NatRule[]): string {
   const chains = [...new Set(rules.map(({ chain }) => chain))].map((chain) => {
@@ -36,12 +36,12 @@ ${commands.join("\n")}
 fi`;
 }
 
-/** The network card that leads to kube-proxy's namespace for the addresses of Services. */
+/** The interface through which Service traffic reaches kube-proxy's namespace. */
 const SERVICE_LINK = "services0";
 
 /**
- * Pods leave their machine with the machine's IPv4 address, because only machines of the cluster know the way to pods. kube-proxy must see
- * the pods' own addresses: NetworkPolicies and session affinity depend on them, and endpoints see them, too.
+ * Masquerades IPv4 traffic that leaves the pod CIDR, because only nodes have routes to pods. Traffic to kube-proxy keeps the pod's source
+ * address: NetworkPolicies and session affinity depend on it, and endpoints see it too.
  */
 export function masqueradePods(network: Network): string {
   if (isIPv6Only(network)) return "";

@@ -14,7 +14,7 @@ const [CP1, WORKER1]: MachineSpec[] = [
   { name: "worker1", role: "worker", address: "172.30.0.21" },
 ];
 
-test("a machine whose network was only half made gets a whole one, and the others keep theirs", { skip }, async () => {
+test("a partially created node network is recreated, and the others are kept", { skip }, async () => {
   const folder = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
   const driver = new NetnsDriver(folder, true, { log: silentLogger });
   const addresses = (machine: MachineSpec) => run([...driver.enter(machine), "ip", "-4", "-brief", "address"]);

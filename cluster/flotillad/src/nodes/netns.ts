@@ -16,37 +16,35 @@ import { mountPoints } from "@flotilla/process/mount-table.ts";
 import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import { BELOW_SHELL, readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
-import type { CardTo, Driver, View } from "./driver.ts";
+import type { BridgePort, Driver, View } from "./driver.ts";
 import { masqueradePods } from "./nat.ts";
 import { ProcessNamespaces } from "./process-namespaces.ts";
 
-/** Every machine subnet is a /24. */
+/** Every node subnet is a /24. */
 const PREFIX_LENGTH = 24;
 
 const FORWARD_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
-/** If this is on, a new network card, such as the pods' bridge, can't ask for its neighbours' addresses for a second. */
-const SEARCH_FOR_DUPLICATES = "/proc/sys/net/ipv6/conf/default/accept_dad";
+/** Duplicate address detection. It delays neighbor discovery on a new interface, such as the pod bridge, by a second. */
+const ACCEPT_DAD = "/proc/sys/net/ipv6/conf/default/accept_dad";
 
 /**
- * Mounts the /proc of a machine's own processes for a single program. All other mounts are the host's, and new ones reach the host if
- * it shares its mounts. The new /proc never does.
+ * Mounts the /proc of the node's PID namespace for one process. All other mounts are the host's, and new ones propagate to the host if its
+ * mounts are shared. The new /proc never does.
  */
-const OWN_PROC = ["unshare", "--mount", "--propagation", "unchanged", "--mount-proc", "--"];
+const MOUNT_PROC = ["unshare", "--mount", "--propagation", "unchanged", "--mount-proc", "--"];
 
 /**
- * Makes machines from network namespaces. Each is joined by a pair of virtual network cards (veth) to a bridge in the
- * cluster's outer namespace:
+ * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's outer namespace:
  *
  *   outer namespace:  [bridge machines, 172.30.0.1]
  *                       │ m-cp1          │ m-worker1
  *                     [eth0 of cp1]    [eth0 of worker1]
  *
- * Owns `<run>/ns/outer.net` and `<run>/ns/<machine>.{net,uts}`. A namespace is mounted on each of these files, which keeps
- * it alive. Without root it also owns a process that holds the user and mount namespaces in which these mounts exist.
- * Invariants:
- * 1. Nothing is created outside of the outer namespace. The way from there to the host is a `WayOut`.
- * 2. These namespaces need no process in them, so flotillad and all components may die without harm to the network.
- * 3. `<run>/ns/<machine>.making` exists while the machine's network is made. If that was interrupted, it is made anew.
+ * Owns `<run>/ns/outer.net` and `<run>/ns/<node>.{net,uts}`. A namespace is bind-mounted on each of these files, which keeps it alive. When
+ * rootless, it also owns a process that holds the user and mount namespaces in which these mounts exist. Invariants:
+ * 1. Nothing is created outside the outer namespace. An `Uplink` connects that to the host.
+ * 2. These namespaces need no running process, so the network survives a crash of flotillad or any component.
+ * 3. `<run>/ns/<node>.making` exists while the node's network is being created. If that was interrupted, it is recreated.
  */
 export class NetnsDriver implements Driver {
   private readonly folder: string;
@@ -54,10 +52,10 @@ export class NetnsDriver implements Driver {
   private readonly log: Logger;
   private readonly processNamespaces: ProcessNamespaces;
 
-  constructor(folder: string, isRoot: boolean, ports: { log: Logger }) {
+  constructor(folder: string, isRoot: boolean, deps: { log: Logger }) {
     this.folder = folder;
     this.isRoot = isRoot;
-    this.log = ports.log;
+    this.log = deps.log;
     this.processNamespaces = new ProcessNamespaces(join(folder, "processes"), () => this.enter(undefined));
   }
 
@@ -65,7 +63,7 @@ export class NetnsDriver implements Driver {
     mkdirSync(this.folder, { recursive: true });
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
-      // The kernel removes a namespace's cards only some time later, and a new card can't have the same name until then.
+      // The kernel deletes a namespace's interfaces asynchronously, and until then their names can't be reused.
       await run([...this.enter(undefined), "ip", "link", "delete", `m-${name}`]).catch((error) =>
         this.log.debug("an incomplete network had no veth pair to delete", { name, error }),
       );
@@ -74,7 +72,7 @@ export class NetnsDriver implements Driver {
     const pinned = await this.pinned();
     const missing = machines.filter((machine) => !pinned.has(this.file(machine.name, "net")));
     const outer = pinned.has(this.file("outer", "net")) ? [] : this.outerScript(network);
-    // The shell creates all machines at the same time, and then waits for each. It fails if one of them has failed.
+    // The shell creates all nodes in parallel and then waits for each. It fails if any of them fails.
     const each = missing.flatMap((machine) => ["(", ...this.machineScript(machine, network), ") &", 'jobs="$jobs $!"']);
     const script = [...outer, "jobs=", ...each, "for job in $jobs; do wait $job; done"];
     if (outer.length + missing.length > 0) await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
@@ -117,7 +115,7 @@ export class NetnsDriver implements Driver {
     const network = [...this.privileged(), "nsenter", `--net=${this.file(machine.name, "net")}`, `--uts=${this.file(machine.name, "uts")}`];
     if (!view) return network;
     const inside = [...network, `--pid=${this.processes(machine)}`];
-    return view === "visitor" ? [...inside, ...OWN_PROC] : [...inside, "--no-fork", ...BELOW_SHELL];
+    return view === "visitor" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...BELOW_SHELL];
   }
 
   processes(machine: MachineSpec): string {
@@ -126,7 +124,7 @@ export class NetnsDriver implements Driver {
 
   network(machine: MachineSpec): string | undefined {
     try {
-      // Without root, the namespace is only mounted on this file for the processes in the cluster's mount namespace.
+      // When rootless, this mount is only visible in the cluster's mount namespace.
       const root = this.isRoot ? "" : `/proc/${readRecord(this.holderFile)?.pid}/root`;
       return `net:[${statSync(root + this.file(machine.name, "net")).ino}]`;
     } catch (error) {
@@ -139,7 +137,7 @@ export class NetnsDriver implements Driver {
     return this.file(machine?.name ?? "outer", "net");
   }
 
-  cardTo({ name }: MachineSpec): CardTo {
+  cardTo({ name }: MachineSpec): BridgePort {
     return { network: this.networkFile(undefined), device: `m-${name}` };
   }
 
@@ -151,12 +149,12 @@ export class NetnsDriver implements Driver {
   private async unpin(name: string): Promise<void> {
     const files = [this.file(name, "net"), this.file(name, "uts")];
     const pinned = await this.pinned();
-    // The kernel removes the namespace with its network card, and then the card's other end on the bridge.
+    // The kernel deletes the namespace with its eth0, and then the veth peer on the bridge.
     for (const file of files) if (pinned.has(file)) await run([...this.privileged(), "umount", file]);
     for (const file of [...files, this.file(name, "making")]) rmSync(file, { force: true });
   }
 
-  /** The names of machines, and "outer", whose networks are incomplete. */
+  /** Returns the names of the nodes, and "outer", whose networks are incomplete. */
   private interrupted(): string[] {
     return readdirSync(this.folder).flatMap((name) => (name.endsWith(".making") ? [name.slice(0, -".making".length)] : []));
   }
@@ -168,7 +166,7 @@ export class NetnsDriver implements Driver {
     if (!this.isRoot) {
       signal(holder, "SIGKILL");
     } else {
-      // The kernel removes the bridge and all network cards once their namespaces are no longer mounted anywhere.
+      // The kernel deletes the bridge and all interfaces once their namespaces are no longer mounted anywhere.
       for (const file of await this.pinned()) await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
     }
     rmSync(this.folder, { recursive: true, force: true });
@@ -211,7 +209,7 @@ export class NetnsDriver implements Driver {
       `: > ${net}`,
       `: > ${uts}`,
       `unshare --net=${net} --uts=${uts} hostname ${machine.name}`,
-      // ip has no escapes in a batch, so it gets the namespace as an open file.
+      // ip's batch mode has no escaping, so the namespace is passed as a file descriptor.
       `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - 3< ${net} <<'END'`,
       `link add ${veth} type veth peer name eth0 netns /proc/self/fd/3`,
       `link set ${veth} master machines up`,
@@ -231,7 +229,7 @@ export class NetnsDriver implements Driver {
           ]
         : []),
       "END",
-      ...(hasIPv6 ? [`echo 1 > ${FORWARD_IPV6}`, `echo 0 > ${SEARCH_FOR_DUPLICATES}`] : []),
+      ...(hasIPv6 ? [`echo 1 > ${FORWARD_IPV6}`, `echo 0 > ${ACCEPT_DAD}`] : []),
       "echo 1 > /proc/sys/net/ipv4/ip_forward",
       masqueradePods(network),
       "OUT",
@@ -252,7 +250,7 @@ export class NetnsDriver implements Driver {
     return join(this.folder, "holder.json");
   }
 
-  /** Start of a command line for privileged commands. Without root they run in a user namespace in which this user is root. */
+  /** The command prefix for privileged commands. When rootless, they run in a user namespace that maps this user to root. */
   private privileged(): string[] {
     if (this.isRoot) return [];
     return ["nsenter", `--target=${this.holder().pid}`, "--user", "--preserve-credentials", "--mount", "--net"];

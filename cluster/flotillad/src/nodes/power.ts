@@ -1,10 +1,10 @@
-/** Switches a machine on and off. Each command can be repeated without harm. */
+/** Powers a node on and off. All methods are idempotent. */
 export interface Power {
   readonly state: PowerState;
   start(): Promise<void>;
   /**
-   * The first half of `stop`: ends the scheduler and the controller manager while there still is an API server. They release their
-   * leader leases then. Otherwise the next start would have to wait until the leases expire.
+   * The first half of `stop`: stops the scheduler and the controller manager while an API server is still up, so that they release their
+   * leader leases. Otherwise the next start would have to wait for the leases to expire.
    */
   quiesce(): Promise<void>;
   stop(): Promise<void>;

@@ -12,7 +12,7 @@ import { ProcessNamespaces } from "./process-namespaces.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 
-test("a program joins the processes of its machine, is found by its number on the host, and ends with the machine", { skip }, async () => {
+test("a process joins its node's PID namespace, is found by its host pid, and is killed with the node", { skip }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-processes-"));
   const namespaces = new ProcessNamespaces(folder, () => []);
   try {

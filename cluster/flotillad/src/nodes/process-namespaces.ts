@@ -5,38 +5,37 @@ import { installPause } from "@flotilla/cri/pause.ts";
 import { isAlive, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
 
-/** The shell's first child becomes process 1 of the new namespace. The shell itself stays outside, and prints the child's number. */
+/** The shell's first child becomes PID 1 of the new namespace. The shell stays outside and prints the child's pid. */
 const START = '"$@" < /dev/null > /dev/null 2>&1 & echo $!';
 
 /**
- * The process namespaces of machines (pid_namespaces(7)), because of which `ps` on a machine only lists what runs there.
+ * The nodes' PID namespaces (pid_namespaces(7)), so that `ps` on a node only lists what runs there.
  *
- * Such a namespace exists as long as its process 1, which is a tiny program that waits for ever. Owns the file
- * `<folder>/<machine>.json` with the number of this process.
+ * A namespace lives as long as its PID 1, which is a pause process. Owns the file `<dir>/<node>.json` with that process's pid.
  */
 export class ProcessNamespaces {
   private readonly folder: string;
   private readonly enterNetwork: () => string[];
 
-  /** @param enterNetwork the start of a command line that runs a program in the network between the machines */
+  /** @param enterNetwork returns the command prefix that runs a process in the node network */
   constructor(folder: string, enterNetwork: () => string[]) {
     this.folder = folder;
     this.enterNetwork = enterNetwork;
   }
 
-  /** Returns the file of a machine's namespace, which is created if it doesn't exist. @throws Error if this fails */
+  /** Returns the file of a node's namespace, creating it if needed. @throws Error if that fails */
   open(machine: string): string {
     const before = this.first(machine);
     return `/proc/${(before ?? this.create(machine)).pid}/ns/pid`;
   }
 
-  /** Returns process 1 of a machine, with its number on this host. */
+  /** Returns a node's PID 1, identified by its host pid. */
   first(machine: string): ProcessId | undefined {
     const record = readRecord(this.file(machine));
     return isAlive(record) ? record : undefined;
   }
 
-  /** Ends everything that still runs in a machine's namespace. */
+  /** Kills everything in a node's namespace. */
   remove(machine: string): void {
     signal(this.first(machine), "SIGKILL");
     rmSync(this.file(machine), { force: true });

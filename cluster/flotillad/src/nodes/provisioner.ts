@@ -8,39 +8,39 @@ import { removeTree, replaceFile } from "@flotilla/process";
 import { CLUSTER_WEIGHT, MACHINE_WEIGHT, removeCgroups, unmountForRemoval, weighCgroup } from "@flotilla/supervisor";
 import { loadAuthorities } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
-import { containerdCgroup, type MachineFacts, machineLabels } from "./components.ts";
-import { removeContainerdTraces, writeContainerdFiles } from "./containerd.ts";
+import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
+import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
 import { removeContainers } from "./docker.ts";
 import type { MachineHosts } from "./driver.ts";
-import { Machine, type MachinePorts } from "./machine.ts";
+import { Machine, type MachineDeps } from "./machine.ts";
 import { type Prepared, prepareMachine } from "./prepare.ts";
 import { machineResolvConf } from "./resolv-conf.ts";
 
-export interface MakerPorts extends MachinePorts {
+export interface ProvisionerDeps extends MachineDeps {
   hosts: MachineHosts;
   install: Install;
   cniBinDir: string;
   registries: RegistryAccess;
 }
 
-/** Makes the machines of a cluster: their files, and the processes that run on them. */
-export class MachineMaker {
+/** Provisions a cluster's nodes: their files and their processes. */
+export class NodeProvisioner {
   private readonly layout: Layout;
   private readonly spec: () => ClusterSpec;
-  private readonly ports: MakerPorts;
+  private readonly ports: ProvisionerDeps;
 
   /** @param spec returns the current spec, which a later `flotilla up` may change */
-  constructor(layout: Layout, spec: () => ClusterSpec, ports: MakerPorts) {
+  constructor(layout: Layout, spec: () => ClusterSpec, deps: ProvisionerDeps) {
     this.layout = layout;
     this.spec = spec;
-    this.ports = ports;
+    this.ports = deps;
   }
 
   authorities(): ClusterAuthorities {
     return loadAuthorities(this.layout, this.env());
   }
 
-  /** Writes what all machines read: the programs of the components, and where names are looked up. */
+  /** Writes the files that all nodes share: the component images and resolv.conf. */
   async prepareAll(): Promise<void> {
     const { run, logs, images, resolvConf, cgroup } = this.layout;
     for (const folder of [run, logs, images]) mkdirSync(folder, { recursive: true });
@@ -50,8 +50,8 @@ export class MachineMaker {
   }
 
   /**
-   * Writes a machine's certificates and manifests according to the current spec.
-   * @param restore whether to write a manifest again that a user has removed
+   * Writes a node's certificates and manifests according to the current spec.
+   * @param restore whether to rewrite manifests that the user has removed
    */
   prepare(name: string, restore: boolean): Prepared {
     const { install, cniBinDir } = this.ports;
@@ -61,7 +61,8 @@ export class MachineMaker {
       writeContainerdFiles(layout, install, cniBinDir, spec.network);
       weighCgroup(containerdCgroup(this.layout, name), MACHINE_WEIGHT);
     }
-    const [authorities, env] = [this.authorities(), this.env()];
+    const authorities = this.authorities();
+    const env = this.env();
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
     return prepareMachine({
       spec,
@@ -79,18 +80,18 @@ export class MachineMaker {
     return new Machine(this.facts(name), this.ports);
   }
 
-  /** Removes what a machine has left behind, after its processes were ended. */
+  /** Deletes a node's data. Its processes must have exited. */
   async erase(name: string): Promise<void> {
     const { clock, log } = this.ports;
     const folder = this.layout.machine(name);
     await this.removeContainers(name);
     await unmountForRemoval(folder.root, log);
-    removeContainerdTraces(folder);
+    removeContainerdLeftovers(folder);
     await removeCgroups(clock, containerdCgroup(this.layout, name));
     await removeTree(folder.root);
   }
 
-  /** Removes the Docker containers of a machine's pods. */
+  /** Removes the Docker containers of a node's pods. */
   async removeContainers(name: string): Promise<void> {
     if (this.spec().runtime === "docker") await removeContainers(this.ports, machineLabels(this.facts(name)));
   }
@@ -99,7 +100,7 @@ export class MachineMaker {
     return { now_ms: this.ports.clock.now(), random: this.ports.random };
   }
 
-  /** Returns the machine with this name. @throws Error that lists the machines, if there is none */
+  /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */
   find(name: string): MachineSpec {
     const all = machinesOf(this.spec());
     const found = all.find((machine) => machine.name === name);
@@ -107,16 +108,16 @@ export class MachineMaker {
     return found;
   }
 
-  private facts(name: string): MachineFacts {
-    const maker = this;
+  private facts(name: string): MachineContext {
+    const provisioner = this;
     const { install, cniBinDir, registries, hosts } = this.ports;
     return {
       ...{ layout: this.layout, install, cniBinDir, registries, hosts },
       get spec() {
-        return maker.spec();
+        return provisioner.spec();
       },
       get machine() {
-        return maker.find(name);
+        return provisioner.find(name);
       },
     };
   }

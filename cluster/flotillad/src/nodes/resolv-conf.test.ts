@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { machineResolvConf } from "./resolv-conf.ts";
 
-test("machines ask the relay instead of the host's name servers, and keep the search domains", () => {
+test("nodes use the relay as their nameserver, and keep the host's search domains", () => {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-resolv-"));
   const file = join(folder, "resolv.conf");
   writeFileSync(file, "# comment\nnameserver 127.0.0.53\noptions edns0\nsearch example.com\n");

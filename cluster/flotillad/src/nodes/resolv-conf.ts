@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 
 /**
- * The host's resolv.conf(5) for use in machines. The host's name server may only answer the host itself, as 127.0.0.53 of
- * systemd-resolved and 127.0.0.11 of Docker do, so machines ask the relay, which passes the question on to it.
+ * Adapts the host's resolv.conf(5) for nodes. The host's nameserver may only be reachable from the host, like systemd-resolved's 127.0.0.53
+ * and Docker's 127.0.0.11, so nodes query the relay, which forwards to it.
  */
 export function machineResolvConf(relay: string, resolvConf = "/etc/resolv.conf"): string {
   const lines = existsSync(resolvConf) ? readFileSync(resolvConf, "utf8").split("\n") : [];

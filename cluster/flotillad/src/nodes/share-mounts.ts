@@ -4,8 +4,8 @@ import { run } from "@flotilla/process/command.ts";
 import { mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 
 /**
- * Makes a folder a shared mount, so that drivers for storage can mount volumes there from their containers (mountPropagation
- * Bidirectional). Upstream's kubelet does this with its own folder. `unmountAll` takes it back.
+ * Makes a directory a shared mount, so that CSI drivers can mount volumes there from their containers (mountPropagation: Bidirectional).
+ * Upstream's kubelet does this with its root directory. `unmountAll` reverts it.
  */
 export async function shareMounts(folder: string, log: Logger): Promise<void> {
   if (mountOf(mountTable(readFileSync("/proc/self/mountinfo", "utf8")), folder)?.shared) return;

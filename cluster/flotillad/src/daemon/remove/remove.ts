@@ -9,8 +9,8 @@ import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { removeCgroups, unmountForRemoval } from "@flotilla/supervisor";
 import { removeSharedImages } from "../../cluster/index.ts";
 import { readState } from "../../config/index.ts";
-import type { WayOut } from "../../egress/index.ts";
-import { clusterLabels, type Docker, removeContainerdTraces, removeContainers } from "../../nodes/index.ts";
+import type { Uplink } from "../../egress/index.ts";
+import { clusterLabels, type Docker, removeContainerdLeftovers, removeContainers } from "../../nodes/index.ts";
 import { acquireSingletonLock, singletonLockName } from "../singleton-lock.ts";
 import { findDaemon, findInNamespaces, findSupervised, killAll, machineNames } from "./processes.ts";
 
@@ -20,7 +20,7 @@ export interface RemovalDeps {
   /** @param endpoint the one that the cluster was created with, if that is still known */
   docker: (endpoint: string | undefined) => Docker;
   /** The cluster's link to the host. Undefined without root. */
-  hostLink: Pick<WayOut, "close"> | undefined;
+  hostLink: Pick<Uplink, "close"> | undefined;
 }
 
 const LOCK_ATTEMPTS = 5;
@@ -53,7 +53,7 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
   await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
   await unmountForRemoval(layout.state, log);
-  for (const name of machineNames(layout)) removeContainerdTraces(layout.machine(name));
+  for (const name of machineNames(layout)) removeContainerdLeftovers(layout.machine(name));
   await removeCgroups(clock, layout.cgroup);
   await removeSharedImages(layout, log, docker);
   await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);

@@ -2,7 +2,7 @@ import { type Clock, sleep } from "@flotilla/base";
 import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
-import { ComponentFailure, type Machine } from "../../nodes/index.ts";
+import { ComponentFailedError, type Machine } from "../../nodes/index.ts";
 import { pollUntil, readyzOnNode } from "./wait.ts";
 
 const KUBELET_GRACE_MS = 5000;
@@ -68,5 +68,5 @@ async function restartKubelet(cluster: Cluster, clock: Clock, machine: Machine):
   if (kubelet.restartCount === restarts) return;
   const status = (await machine.components()).find(({ component }) => component === "kubelet");
   const why = cluster.lastWords(status!);
-  throw new ComponentFailure(`the kubelet of ${machine.name} can't start${why ? `: ${why}` : ""}`);
+  throw new ComponentFailedError(`the kubelet of ${machine.name} can't start${why ? `: ${why}` : ""}`);
 }

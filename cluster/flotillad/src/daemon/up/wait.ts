@@ -6,7 +6,7 @@ import { type Clock, familyOf, joinHostPort, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { decode, encode, RECURSION_DESIRED } from "dns-packet";
-import { ComponentFailure } from "../../nodes/index.ts";
+import { ComponentFailedError } from "../../nodes/index.ts";
 
 const API_PORT = 6443;
 
@@ -104,7 +104,7 @@ export async function nodesReady(
     return missing.length === 0 ? true : undefined;
   };
   await pollUntil(clock, deadline_ms, 150, poll, checkAbort).catch((error) => {
-    if (error instanceof ComponentFailure || error instanceof StartupAbortedError) throw error;
+    if (error instanceof ComponentFailedError || error instanceof StartupAbortedError) throw error;
     throw new Error(`${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``, {
       cause: error,
     });

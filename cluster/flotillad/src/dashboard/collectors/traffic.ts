@@ -8,7 +8,7 @@ import { ApiServerReader } from "../api-server-reader.ts";
 
 const METRICS_PATH = "/metrics?name[]=apiserver_request_total&name[]=apiserver_longrunning_requests";
 
-/** How many requests each API server answers. Reading its counters takes it a few milliseconds, so this is only done while somebody watches. */
+/** Collects each API server's request rate. A scrape costs the server a few milliseconds, so it only runs while the dashboard is open. */
 export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const servers = new Map<string, ApiServerReader>();
   const before = new Map<string, RequestCounts & { at_ms: number }>();
@@ -21,7 +21,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
       const at_ms = clock.monotonic();
       const last = before.get(name);
       before.set(name, { ...counts, at_ms });
-      // A server that was restarted counts from 0 again.
+      // Counters reset when the server restarts.
       if (!last || counts.reads < last.reads) return;
       const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (at_ms - last.at_ms));
       live.set(key, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
