@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { availableParallelism, cpus, setPriority, tmpdir } from "node:os";
+import { availableParallelism, cpus, getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROOT } from "../lib/repository.ts";
@@ -55,7 +55,8 @@ function start(job: Job, env: NodeJS.ProcessEnv, streamOutput: boolean): { child
     stdio: ["ignore", "pipe", "pipe"],
     detached: isSimulation,
   });
-  if (kind === "default" && child.pid) setPriority(child.pid, DEFAULT_NICENESS);
+  // Only root may lower the niceness, which would happen if this process already runs under `nice`.
+  if (kind === "default" && child.pid && getPriority() < DEFAULT_NICENESS) setPriority(child.pid, DEFAULT_NICENESS);
   const output: Buffer[] = [];
   const onData = (data: Buffer) => (streamOutput ? process.stdout.write(data) : output.push(data));
   for (const stream of [child.stdout, child.stderr]) stream.on("data", onData);
