@@ -131,6 +131,7 @@ class RuleChecks {
 
   private rule(schema: Structural, rule: Rule, at: string, { root, occurrences, uncorrelated, unchanged }: Place): void {
     const errors = this.errors;
+    if (errors.isFull) return; // the definition is rejected already
     const found = this.compiled(rule, `${at}.rule`, "", () => compileCheck(schema, rule, root));
     if (found) {
       const cost = found.cost * (occurrences ?? occurrencesMax(schema));
