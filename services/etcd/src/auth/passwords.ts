@@ -1,5 +1,5 @@
 import { timingSafeEqual } from "node:crypto";
-import type { Random } from "@flotilla/base";
+import { Mutex, type Random } from "@flotilla/base";
 import { rpcError } from "../errors.ts";
 
 export interface Bcrypt {
@@ -29,8 +29,7 @@ export class Passwords {
   private readonly bcrypt: Bcrypt;
   private readonly random: Random;
   private readonly cost: number;
-  private last: Promise<unknown> = Promise.resolve();
-  private waiting = 0;
+  private readonly mutex = new Mutex();
 
   constructor(bcrypt: Bcrypt, random: Random, cost: number) {
     this.bcrypt = bcrypt;
@@ -56,11 +55,7 @@ export class Passwords {
   }
 
   private enqueue(password: string, setting: string): Promise<string> {
-    if (this.waiting >= WAITING_MAX) return Promise.reject(rpcError("tooManyRequests"));
-    this.waiting++;
-    const result = this.last.then(() => this.bcrypt.hash(password.slice(0, PASSWORD_LENGTH_MAX), setting));
-    // The caller gets the error. The next hash only waits for this one to finish.
-    this.last = result.catch(() => {}).finally(() => this.waiting--);
-    return result;
+    if (this.mutex.pending >= WAITING_MAX) return Promise.reject(rpcError("tooManyRequests"));
+    return this.mutex.runExclusive(() => this.bcrypt.hash(password.slice(0, PASSWORD_LENGTH_MAX), setting));
   }
 }
