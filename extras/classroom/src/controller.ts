@@ -1,13 +1,4 @@
-import {
-  ConfigMaps,
-  controllerOf,
-  type KubeObject,
-  type ResourceType,
-  Secrets,
-  Services,
-  StatefulSets,
-  undefinedIfGone,
-} from "@flotilla/api";
+import { ConfigMaps, controllerOf, type KubeObject, type ResourceType, Secrets, Services, StatefulSets, undefinedIfGone, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
 import { controllerKey, ownKey, Reconciler, semanticEqual } from "@flotilla/controller";
@@ -72,7 +63,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
 }
 
 /** Writes and removes clusters. A cluster that can't be written doesn't keep the others from it. @throws the first error */
-async function carryOut(context: ClassroomContext, classroom: Classroom, plan: ClassroomPlan): Promise<void> {
+async function carryOut(context: ClassroomContext, classroom: Stored<Classroom>, plan: ClassroomPlan): Promise<void> {
   const { client, recorder, namespace } = context;
   const errors: unknown[] = [];
   for (const cluster of plan.write) {
@@ -96,12 +87,12 @@ async function carryOut(context: ClassroomContext, classroom: Classroom, plan: C
 }
 
 /** Whether the controller has created an object for a student's cluster. The results of "ana" aren't part of the cluster of "ana-results". */
-function isPartOfCluster(object: KubeObject, { metadata }: Classroom): boolean {
+function isPartOfCluster(object: KubeObject, { metadata }: Stored<Classroom>): boolean {
   const student = object.metadata.labels?.[STUDENT] ?? "";
   return controllerOf(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name!, student);
 }
 
-async function write({ client, namespace }: ClassroomContext, classroom: Classroom, cluster: ClusterWrite): Promise<void> {
+async function write({ client, namespace }: ClassroomContext, classroom: Stored<Classroom>, cluster: ClusterWrite): Promise<void> {
   const writes = objectsToApply(cluster).map((object) => {
     const type = KINDS.find(({ kind }) => kind === object.kind);
     if (!type) throw new Error(`the template of clusters has a ${object.kind}, which a Classroom can't make`);
@@ -120,7 +111,7 @@ async function write({ client, namespace }: ClassroomContext, classroom: Classro
 }
 
 /** The StatefulSet comes last, because its pod needs the others. */
-function objectsToApply({ objects, replicas }: ClusterWrite): KubeObject[] {
+function objectsToApply({ objects, replicas }: ClusterWrite): Stored[] {
   const others = objects.filter(({ kind }) => kind !== "StatefulSet");
   const sets = objects.filter(({ kind }) => kind === "StatefulSet");
   return [...others, ...sets.map((set) => ({ ...set, spec: { ...(set["spec"] as object), replicas } }))];

@@ -1,7 +1,7 @@
 // The tokens in the students' links, and how requests prove that they know one.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import type { StatefulSet } from "@flotilla/api";
+import type { StatefulSet, Stored } from "@flotilla/api";
 import { LINK_VERSION } from "./types.ts";
 
 const hmac = (key: string, text: string): string => createHmac("sha256", key).update(text).digest("base64url");
@@ -10,7 +10,7 @@ const hmac = (key: string, text: string): string => createHmac("sha256", key).up
 export const pageToken = (key: string, cluster: string, version = 0): string =>
   hmac(key, version === 0 ? cluster : `${cluster}/${version}`);
 
-export const tokenOf = (key: string, { metadata, spec }: StatefulSet): string =>
+export const tokenOf = (key: string, { metadata, spec }: Stored<StatefulSet>): string =>
   pageToken(key, metadata.name!, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
 
 /** The cookie that the dashboard sets for a token (`Access` in flotillad). */

@@ -1,8 +1,8 @@
-import { type Int64, type KubeObject, resourceType } from "@flotilla/api";
+import { type Int64, type KubeObject, resourceType, type Namespaced } from "@flotilla/api";
 import type { StatusCondition } from "@flotilla/controller";
 
 /** A cluster for each student of a class. deploy/helm/flotilla/crds/classrooms.yaml describes the fields. */
-export interface Classroom extends KubeObject {
+export interface Classroom extends Namespaced<KubeObject> {
   spec: {
     students: string[];
     controlPlanes: number;

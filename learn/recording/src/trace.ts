@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import type { Key } from "./entries.ts";
 import type { ClusterEvent, PodCreated, RequestServed } from "./events.ts";
 import { entriesOf, type Table } from "./frame.ts";
@@ -17,7 +18,7 @@ const WORKLOADS: Record<string, string> = {
 
 /** Returns the key of the object that a request wrote. Objects without an entry are named "configmaps/default/settings". */
 export function subjectOf({ resource, namespace, name }: RequestServed): Key | string {
-  const plain = resource.split("/")[0]!;
+  const plain = beforeFirst(resource, "/");
   if (plain === "pods") return `pod/${namespace}/${name}`;
   if (plain === "services") return `service/${namespace}/${name}`;
   if (plain === "nodes") return `machine/${name}`;

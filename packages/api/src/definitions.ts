@@ -31,7 +31,12 @@ export function createDefinitions(definitions: readonly ResourceDefinition[]): D
   for (const def of definitions) add(def);
   return {
     find: (group, version, resource) => byResource.get(key(group, version, resource)),
-    findKind: (group, version, kind) => byKind.get(key(group, version, kind)),
+    get(group, version, resource) {
+const found = byResource.get(key(group, version, resource));
+assert(found, `the resource ${resource} of ${group}/${version} isn't registered`);
+return found;
+},
+findKind: (group, version, kind) => byKind.get(key(group, version, kind)),
     all: () => ordered,
     groups: () => groupsOf(ordered),
     add,

@@ -1,3 +1,4 @@
+import { getOrInsert } from "@flotilla/base";
 import { escapedAsInGo } from "./json-text.ts";
 import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "./limits.ts";
 import { type ApiError, apiError, type StatusCause } from "./status.ts";
@@ -116,8 +117,7 @@ export class FieldErrors {
     const stored = new Map<string, Set<unknown>>();
     const storedAt = (path: readonly string[]): Set<unknown> => {
       const key = JSON.stringify(path);
-      if (!stored.has(key)) stored.set(key, new Set(valuesAt(old, path)));
-      return stored.get(key)!;
+      return getOrInsert(stored, key, () => new Set(valuesAt(old, path)));
     };
     for (const error of this.list) {
       const { mayStay } = error;

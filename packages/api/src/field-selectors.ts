@@ -64,7 +64,8 @@ function splitTerm(text: string, part: string): { label: string; equal: boolean;
 /** @throws ApiError BadRequest if objects of this kind can't be selected by the field */
 function readerOf(def: ResourceDefinition, label: string): Term["read"] {
   if (label === "metadata.name") return (obj) => obj.metadata.name ?? "";
-  if (Object.hasOwn(def.selectableFields, label)) return def.selectableFields[label]!;
+  const read = Object.hasOwn(def.selectableFields, label) ? def.selectableFields[label] : undefined;
+if (read) return read;
   const hasOwnList = def.custom !== undefined || Object.keys(def.selectableFields).length > 0;
   // Kinds without a list of their own share one that has the namespace, even if their objects have none.
   if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) return (obj) => obj.metadata.namespace ?? "";

@@ -39,7 +39,7 @@ function tokens(text: string): Token[] {
   let at = 0;
   while (at < text.length) {
     if (found.length > TOKENS_MAX) throw new SyntaxProblem(`the selector has more than ${TOKENS_MAX} tokens`);
-    const char = text[at]!;
+    const char = text.charAt(at);
     if (/\s/.test(char)) {
       at++;
     } else if (SYMBOLS.includes(char)) {
@@ -49,7 +49,7 @@ function tokens(text: string): Token[] {
       at += symbol.length;
     } else {
       let end = at;
-      while (end < text.length && !SYMBOLS.includes(text[end]!) && !/\s/.test(text[end]!)) end++;
+      while (end < text.length && !SYMBOLS.includes(text.charAt(end)) && !/\s/.test(text.charAt(end))) end++;
       found.push({ type: "identifier", text: text.slice(at, end) });
       at = end;
     }
@@ -108,7 +108,7 @@ class Parser {
     values.forEach((value, index) => {
       check(`values[${index}][${key}]`, value, labelValueErrors(value));
     });
-    if ((operator === "gt" || operator === "lt") && !/^[+-]?[0-9]+$/.test(values[0]!)) {
+    if ((operator === "gt" || operator === "lt") && !values.every((value) => /^[+-]?[0-9]+$/.test(value))) {
       throw new SyntaxProblem(
         `values[0]: Invalid value: ${JSON.stringify(values[0])}: for 'Gt', 'Lt' operators, the value must be an integer`,
       );

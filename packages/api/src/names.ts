@@ -3,6 +3,8 @@
  * is wrong, or an empty list if the name is valid.
  */
 
+import { split } from "@flotilla/base";
+
 const LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const QUALIFIED = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const DNS1035 = "[a-z]([-a-z0-9]*[a-z0-9])?";
@@ -71,9 +73,9 @@ export function dns1035LabelErrors(value: string): string[] {
 /** Checks label keys, annotation keys and condition types, which have the form `[prefix/]name`. */
 export function qualifiedNameErrors(value: string): string[] {
   const errors: string[] = [];
-  const parts = value.split("/");
-  let name = parts[0]!;
-  if (parts.length === 2) {
+  const parts = split(value, "/");
+let name = parts[0];
+if (parts.length === 2 && parts[1] !== undefined) {
     const prefix = parts[0]!;
     name = parts[1]!;
     if (prefix === "") errors.push("prefix part must be non-empty");

@@ -39,13 +39,12 @@ export type WithSpec<T extends { spec?: unknown }> = T & { spec: NonNullable<T["
  * An object that has an identity: a name, a uid and, if its kind is `Namespaced`, a namespace. Besides stored objects, these are the
  * objects that validating admission sees and the kubelet's static pods.
  */
-export type Identified<T = KubeObject> = T & { metadata: { name: string; uid: string } } & NamespaceOf<T>;
+export type Identified<T = KubeObject> = T & { metadata: ObjectMeta & { name: string; uid: string } } & NamespaceOf<T>;
 
 /** An object that the API server has stored. Clients, informers and listers return this type. Write requests take the plain `T`. */
 export type Stored<T = KubeObject> = Identified<T> & { metadata: { resourceVersion: string; creationTimestamp: string } };
 
-// `string extends keyof T` holds for KubeObject, whose index signature says nothing about the scope.
-type NamespaceOf<T> = string extends keyof T ? unknown : "_namespaced" extends keyof T ? { metadata: { namespace: string } } : unknown;
+type NamespaceOf<T> = Required<T> extends { _namespaced: true } ? { metadata: { namespace: string } } : unknown;
 
 export type ObjectMeta = Wire<k8s.V1ObjectMeta>;
 export type OwnerReference = Wire<k8s.V1OwnerReference>;

@@ -17,6 +17,7 @@ export { readJson } from "./json/read.ts";
 export { incremented, isInt64, wholeNumber } from "./json/whole-number.ts";
 export * from "./lists.ts";
 export * from "./logger.ts";
+export * from "./maps.ts";
 export * from "./mutex.ts";
 export { Queue } from "./queue.ts";
 export * from "./random.ts";

@@ -6,7 +6,7 @@ export type NonEmpty<T> = [T, ...T[]];
 export type Tuple<T, N extends number, Items extends T[] = []> = Items["length"] extends N ? Items : Tuple<T, N, [...Items, T]>;
 
 /** The positions 0 to N - 1 of a list. */
-type Indexes<T, N extends number> = Omit<Tuple<T, N>, keyof T[]>;
+export type Indexes<T, N extends number> = Omit<Tuple<T, N>, keyof T[]>;
 
 export function isNonEmpty<T>(list: T[]): list is NonEmpty<T>;
 export function isNonEmpty<T>(list: readonly T[]): list is Readonly<NonEmpty<T>>;

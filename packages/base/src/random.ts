@@ -1,3 +1,5 @@
+import { assert } from "./assert.ts";
+
 /** Source of randomness. Programs use the system's generator; tests use one that repeats the same sequence for a seed. */
 export interface Random {
   /** Uniform in [0, 1). */
@@ -9,6 +11,12 @@ export interface Random {
 /** Uniform integer in [0, bound). */
 export function randomInt(random: Random, bound: number): number {
   return Math.floor(random.next() * bound);
+}
+
+/** Returns a uniformly chosen item. @throws InvariantError if the list is empty */
+export function randomItem<T>(random: Random, list: readonly T[]): T {
+assert(list.length > 0, "cannot choose from an empty list");
+return list[randomInt(random, list.length)]!;
 }
 
 /** Lengthens `base` by a random part of up to `factor` times itself, as wait.Jitter in apimachinery does. */

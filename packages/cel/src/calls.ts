@@ -2,6 +2,7 @@
  * Compiles calls of functions, methods and operators. The known types narrow down the overloads, and the values decide about the
  * rest at run time.
  */
+import { zip } from "@flotilla/base";
 import type { Node } from "./ast.ts";
 import type { Compiled, Compiler } from "./compiler.ts";
 import { equal } from "./equal.ts";
@@ -47,7 +48,7 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   const matching = overloads.flatMap((overload) => {
     const bindings: Bindings = new Map();
     if (overload.parameters.length !== args.length) return [];
-    if (!overload.parameters.every((parameter, index) => assignable(parameter, args[index]!.type, bindings))) return [];
+    if (!zip(overload.parameters, args).every(([parameter, { type }]) => assignable(parameter, type, bindings))) return [];
     return [{ overload, result: substitute(overload.result, bindings) }];
   });
   const [first] = matching;
@@ -57,7 +58,7 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   const candidates = matching.map(({ overload }) => overload);
   compiler.calls.set(node, { name, overloads: candidates, namespaced });
   const same = matching.every(({ result }) => typeText(result) === typeText(first.result));
-  const certain = matching.length === 1 && args.every(({ type }, index) => isCertain(type, first.overload.parameters[index]!));
+  const certain = matching.length === 1 && zip(args, first.overload.parameters).every(([{ type }, parameter]) => isCertain(type, parameter));
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };

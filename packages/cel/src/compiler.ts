@@ -2,6 +2,7 @@
  * Checks the types in a syntax tree and turns it into closures, both in one pass. It collects all errors, so that the author sees
  * them at once.
  */
+import type { NonEmpty } from "@flotilla/base";
 import { compileList, compileMap, compileMessage, join } from "./aggregates.ts";
 import type { Node } from "./ast.ts";
 import { compileBind, compileOptMap } from "./bindings.ts";
@@ -68,7 +69,7 @@ export class Compiler {
   /** The types that `Name{…}` can create. */
   readonly messages: MessageTypes | undefined;
   /** The variables of all scopes, with the innermost scope last. */
-  private readonly scopes: Map<string, Variable>[];
+  private readonly scopes: NonEmpty<Map<string, Variable>>;
   private slotCount: number;
 
   constructor(
@@ -170,9 +171,9 @@ export class Compiler {
   }
 
   private find(name: string): Variable | undefined {
-    if (name.startsWith(".")) return this.scopes[0]!.get(name.slice(1));
+    if (name.startsWith(".")) return this.scopes[0].get(name.slice(1));
     for (let depth = this.scopes.length - 1; depth >= 0; depth--) {
-      const found = this.scopes[depth]!.get(name);
+      const found = this.scopes[depth]?.get(name);
       if (found) return found;
     }
     return undefined;
@@ -181,7 +182,7 @@ export class Compiler {
   private identifier(name: string, at: number): Compiled {
     const variable = this.find(name);
     const bare = name.replace(/^\./, "");
-    if (variable && this.scopes[0]!.get(bare) === variable) this.spokenOf.add(bare);
+    if (variable && this.scopes[0].get(bare) === variable) this.spokenOf.add(bare);
     if (!variable) return this.typeName(name) ?? this.issue(at, `undeclared reference to '${name}' (in container '')`);
     const { slot, type } = variable;
     return {
@@ -196,7 +197,7 @@ export class Compiler {
   }
 
   private typeName(name: string): Compiled | undefined {
-    const type = Object.hasOwn(TYPE_NAMES, name) ? TYPE_NAMES[name]! : undefined;
+    const type = Object.hasOwn(TYPE_NAMES, name) ? TYPE_NAMES[name] : undefined;
     if (type === undefined) return undefined;
     const value = new TypeValue(type);
     return { type: TYPE, run: () => value };
@@ -206,7 +207,7 @@ export class Compiler {
     // A variable's name may contain a dot: authorizer.requestResource.
     const dotted = node.operand.kind === "ident" && !node.optional ? `${node.operand.name}.${node.field}` : "";
     const qualified = this.qualifiedName(node);
-    const found = this.scopes[0]!.has(dotted) ? this.identifier(dotted, node.at) : qualified && this.typeName(qualified);
+    const found = this.scopes[0].has(dotted) ? this.identifier(dotted, node.at) : qualified && this.typeName(qualified);
     if (found) {
       this.names.add(node);
       return found;
@@ -273,7 +274,7 @@ export class Compiler {
     const terms = node.terms.map((term) => this.compile(term));
     const wrong = terms.findIndex((term) => !assignable(BOOL, term.type, new Map()));
     if (wrong >= 0) {
-      const types = wrong === 0 ? [terms[0]!, terms[1]!] : [terms[wrong - 1]!, terms[wrong]!];
+      const types = wrong === 0 ? terms.slice(0, 2) : terms.slice(wrong - 1, wrong + 1);
       const shown = types.map(({ type }) => typeText(type)).join(", ");
       return this.issue(node.at, `found no matching overload for '${node.kind === "and" ? "_&&_" : "_||_"}' applied to '(${shown})'`);
     }

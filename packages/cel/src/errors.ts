@@ -51,8 +51,9 @@ function reportAll(expression: string, issues: readonly Issue[]): string {
   let chars = 0;
   for (const issue of issues) {
     if (reports.length >= REPORTS_MAX || chars >= REPORTS_CHARS_MAX) break;
-    reports.push(report(expression, issue));
-    chars += Math.max(reports.at(-1)!.length, expression.length);
+    const text = report(expression, issue);
+reports.push(text);
+chars += Math.max(text.length, expression.length);
   }
   if (reports.length < issues.length) reports.push(`${issues.length - reports.length} more errors were truncated`);
   return reports.join("\n");

@@ -1,4 +1,5 @@
 /** Declares functions: a signature for the type checker and the code to run. */
+import { captures, assert } from "@flotilla/base";
 import type { Evaluation } from "./evaluation.ts";
 import type { CelType } from "./types.ts";
 import * as types from "./types.ts";
@@ -14,11 +15,12 @@ export interface Overload {
    * Runs the function. It must charge `evaluation` for work that grows with the arguments.
    * @throws EvaluationError
    */
-  run(args: any[], evaluation: Evaluation): Value;
+  run: Run;
 }
 
 export type Library = readonly Overload[];
 
+// biome-ignore lint/suspicious/noExplicitAny: the types of the arguments come from a signature text, which CEL's checker enforces
 type Run = (args: any[], evaluation: Evaluation) => Value;
 
 /** Declares a function: `fn("size", "list<A> -> int", …)`. */
@@ -63,11 +65,13 @@ const SIMPLE: Record<string, CelType> = {
 };
 
 function typeOf(text: string): CelType {
-  const inner = /^(list|map|optional)<(.*)>$/.exec(text);
+  const inner = captures(/^(list|map|optional)<(.*)>$/, text, 2);
   if (inner) {
-    const [first, second] = splitTop(inner[2]!).map(typeOf);
-    if (inner[1] === "list") return types.listOf(first!);
-    return inner[1] === "map" ? types.mapOf(first!, second!) : types.optionalOf(first!);
+    const [kind, parameters] = inner;
+const [first, second] = splitTop(parameters).map(typeOf);
+assert(first, `${text} has no parameter`);
+if (kind === "map" && second) return types.mapOf(first, second);
+return kind === "list" ? types.listOf(first) : types.optionalOf(first);
   }
   if (/^[A-Z]$/.test(text)) return { kind: "param", name: text };
   return SIMPLE[text] ?? types.opaque(text);

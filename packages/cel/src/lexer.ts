@@ -1,4 +1,5 @@
 /** Splits text into tokens (CEL language definition, "Syntax"). */
+import { split } from "@flotilla/base";
 import { CompileError, type Issue } from "./errors.ts";
 import { bytesOf, textOf } from "./literals.ts";
 import { Uint, type Value } from "./values.ts";
@@ -68,7 +69,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     } else if ((found = take(OPERATOR))) {
       at += found[0].length;
       tokens.push({ kind: "op", text: found[0], at: start });
-    } else if ("=&|".includes(text[at]!)) {
+    } else if ("=&|".includes(text.charAt(at))) {
       // The lexer expects the same character again, and then skips what it finds instead.
       skip(Math.min(at + 2, text.length));
     } else skip(at + String.fromCodePoint(text.codePointAt(at)!).length);

@@ -24,7 +24,7 @@ export function checkLiterals(compiler: Compiler, name: string, at: number, args
   const [index, parse] = PARSERS.get(name) ?? [];
   const text = index === undefined ? undefined : textOf(args[index]);
   try {
-    if (text !== undefined) parse!(text);
+    if (text !== undefined) parse?.(text);
   } catch {
     // The parsers have different error classes, and each only fails for malformed text.
     compiler.issue(args[index!]!.at, `invalid ${name} argument`);

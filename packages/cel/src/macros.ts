@@ -1,4 +1,5 @@
 /** Recognizes macros, which look like method calls: comprehensions, cel.bind and optMap. */
+import { type Tuple, hasLength, hasAtLeast } from "@flotilla/base";
 import type { Macro, Node } from "./ast.ts";
 import type { Issue } from "./errors.ts";
 
@@ -38,14 +39,14 @@ const misused = ({ at }: Node, message: string): Issue => ({ at, message });
  * @param binds whether cel.bind is a macro
  */
 export function memberMacro(target: Node, name: string, args: readonly Node[], at: number, binds: boolean): Node | Issue | undefined {
-  if (binds && target.kind === "ident" && target.name === "cel" && name === "bind" && args.length === 3) return bind(args, at);
-  if ((name === "optMap" || name === "optFlatMap") && args.length === 2) {
+  if (binds && target.kind === "ident" && target.name === "cel" && name === "bind" && hasLength(args, 3)) return bind(args, at);
+  if ((name === "optMap" || name === "optFlatMap") && hasLength(args, 2)) {
     const [variable, body] = args;
     if (variable!.kind !== "ident") return misused(variable!, `${name}() variable name must be a simple identifier`);
     return { kind: "optMap", at, target, name: variable.name, body: body!, flat: name === "optFlatMap" };
   }
   const shape = SHAPES[`${name}/${args.length}`];
-  if (!shape) return undefined;
+  if (!shape || !hasAtLeast(args, 2)) return undefined;
   const [first, second] = args;
   if (first!.kind !== "ident") return misused(first!, "argument must be a simple name");
   if (shape.variables === 2 && second!.kind !== "ident") return misused(second!, "argument must be a simple name");
@@ -64,7 +65,7 @@ export function memberMacro(target: Node, name: string, args: readonly Node[], a
   };
 }
 
-function bind([variable, value, body]: readonly Node[], at: number): Node | Issue {
+function bind([variable, value, body]: Tuple<Node, 3>, at: number): Node | Issue {
   if (variable!.kind !== "ident") return misused(variable!, "cel.bind() variable names must be simple identifiers");
   return { kind: "bind", at, name: variable.name, value: value!, body: body! };
 }

@@ -296,7 +296,7 @@ class Parser {
   private isMessage(): boolean {
     let at = this.next;
     while (this.tokens[at]?.text === "." && this.tokens[at + 1]?.kind === "ident") at += 2;
-    return this.tokens[at]?.kind === "op" && this.tokens[at]!.text === "{";
+    return this.tokens[at]?.kind === "op" && this.tokens[at]?.text === "{";
   }
 
   private message(first: Token): Node {

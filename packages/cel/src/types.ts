@@ -68,7 +68,10 @@ export function objectType(name: string, fields: Record<string, CelType>): Objec
   return {
     kind: "object",
     name,
-    field: (field) => (Object.hasOwn(fields, field) ? { type: fields[field]!, json: field } : undefined),
+    field: (field) => {
+const type = Object.hasOwn(fields, field) ? fields[field] : undefined;
+return type && { type, json: field };
+},
   };
 }
 

@@ -22,8 +22,7 @@ const NAMESPACE = " namespace";
  */
 export class Indexer<T> implements Lister<T> {
   private readonly objects = new Map<string, Stored<T>>();
-  private readonly indexers = new Map<string, IndexFunction<T>>();
-  private readonly indexes = new Map<string, Map<string, Map<string, Stored<T>>>>();
+  private readonly indexes = new Map<string, { index: IndexFunction<T>; entries: Map<string, Map<string, Stored<T>>> }>();
 
   constructor() {
     this.addIndexer(NAMESPACE, (object) => [meta(object).namespace ?? ""]);
@@ -31,10 +30,9 @@ export class Indexer<T> implements Lister<T> {
 
   /** Adds an index, which also covers the objects already stored. */
   addIndexer(name: string, index: IndexFunction<T>): void {
-    if (this.indexers.has(name)) return;
-    this.indexers.set(name, index);
+    if (this.indexes.has(name)) return;
     const entries = new Map<string, Map<string, Stored<T>>>();
-    this.indexes.set(name, entries);
+    this.indexes.set(name, { index, entries });
     for (const [key, object] of this.objects) insert(entries, index(object), key, object);
   }
 
@@ -54,7 +52,7 @@ export class Indexer<T> implements Lister<T> {
     const key = objectKey(meta(object));
     const old = this.remove(key);
     this.objects.set(key, object);
-    for (const [name, index] of this.indexers) insert(this.indexes.get(name)!, index(object), key, object);
+    for (const { index, entries } of this.indexes.values()) insert(entries, index(object), key, object);
     return old;
   }
 
@@ -62,8 +60,7 @@ export class Indexer<T> implements Lister<T> {
     const old = this.objects.get(key);
     if (old === undefined) return undefined;
     this.objects.delete(key);
-    for (const [name, index] of this.indexers) {
-      const entries = this.indexes.get(name)!;
+    for (const { index, entries } of this.indexes.values()) {
       for (const value of index(old)) {
         const members = entries.get(value);
         members?.delete(key);
@@ -85,7 +82,7 @@ export class Indexer<T> implements Lister<T> {
   }
 
   byIndex(index: string, key: string): Stored<T>[] {
-    const entries = this.indexes.get(index);
+    const entries = this.indexes.get(index)?.entries;
     if (!entries) throw new Error(`no index named ${index}`);
     return [...(entries.get(key)?.values() ?? [])];
   }

@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, type KubeObject, type ResourceType } from "@flotilla/api";
+import { controllerOf, isOfType, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import { type EventHandler, type Lister, objectKey } from "@flotilla/client";
 
 type Meta = Pick<KubeObject, "metadata">;
@@ -13,31 +13,30 @@ export interface EventSource<T> {
 }
 
 /** Returns the keys of the objects that must be reconciled because of this object. */
-export type KeysOf<T> = (object: T) => string | Iterable<string> | undefined;
+export type KeysOf<T> = (object: Stored<T>) => string | Iterable<string> | undefined;
 
 export interface WatchOptions<T> {
   /** Kinds of events that count. By default all do. */
   on?: readonly (keyof EventHandler<T>)[];
   /** Whether an update counts. By default each one does. */
-  changed?(object: T, old: T): boolean;
+  changed?(object: Stored<T>, old: Stored<T>): boolean;
   /** Delay before the key is due. Further events within that time are handled together with the first. */
   settle_ms?: number;
 }
 
 /** Returns the object's own key. */
-export const ownKey: KeysOf<Meta> = ({ metadata }) => objectKey(metadata);
+export const ownKey = ({ metadata }: Meta): string => objectKey(metadata);
 
 /** Returns the key of the object's controller (owner reference), if that is of this type. */
 export const controllerKey =
-  (type: ResourceType<unknown>): KeysOf<Meta> =>
-  (object) => {
+  (type: ResourceType<unknown>) => (object: Meta): string | undefined => {
     const owner = controllerOf(object);
     return owner && isOfType(owner, type) ? objectKey({ namespace: object.metadata.namespace, name: owner.name }) : undefined;
   };
 
 /** Returns the keys of all objects in the same namespace for which `concerns` returns true. */
 export const keysAround =
-  <T extends Meta, O extends Meta>(lister: Lister<T>, concerns: (candidate: T, object: O) => boolean): KeysOf<O> =>
+  <T extends Meta, O extends Meta>(lister: Lister<T>, concerns: (candidate: Stored<T>, object: Stored<O>) => boolean): KeysOf<O> =>
   (object) =>
     lister
       .list({ namespace: object.metadata.namespace })
@@ -52,7 +51,7 @@ export const claimantKeys =
   <T extends Meta, O extends Meta>(
     type: ResourceType<unknown>,
     lister: Lister<T>,
-    adopts: (candidate: T, object: O) => boolean,
+    adopts: (candidate: Stored<T>, object: Stored<O>) => boolean,
   ): KeysOf<O> =>
   (object) =>
     controllerOf(object) ? controllerKey(type)(object) : keysAround(lister, adopts)(object);
@@ -67,14 +66,14 @@ export function keyEvents<T>(
   enqueue: (key: string) => void,
   { on = ["add", "update", "delete"], changed }: WatchOptions<T> = {},
 ): () => void {
-  const add = (...states: T[]) => {
+  const add = (...states: Stored<T>[]) => {
     // A worker may begin with a key at once. If the key came a second time after that, the object would be reconciled twice.
     const keys = new Set(states.flatMap((object) => listOf(keysOf(object))));
     for (const key of keys) enqueue(key);
   };
   return source.subscribe({
-    ...(on.includes("add") ? { add: (object: T) => add(object) } : {}),
-    ...(on.includes("delete") ? { delete: (object: T) => add(object) } : {}),
+    ...(on.includes("add") ? { add: (object) => add(object) } : {}),
+    ...(on.includes("delete") ? { delete: (object) => add(object) } : {}),
     ...(on.includes("update")
       ? {
           update(object, old) {

@@ -1,4 +1,4 @@
-import type { KubeObject } from "@flotilla/api";
+import type { KubeObject, Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 
 /**
@@ -6,28 +6,28 @@ import type { Informer } from "@flotilla/client";
  * count the same one again until then.
  * Invariant: it only remembers objects of which the cache has an older version, so it never outgrows the cache.
  */
-export class OwnWrites<T extends { metadata: KubeObject["metadata"] }> {
+export class OwnWrites<T> {
   private readonly informer: Informer<T>;
-  private readonly newer = new Map<string, T>();
+  private readonly newer = new Map<string, Stored<T>>();
 
   constructor(informer: Informer<T>) {
     this.informer = informer;
-    const forgetOlder = (object: T) => void this.latest(object);
+    const forgetOlder = (object: Stored<T>) => void this.latest(object);
     informer.subscribe({ update: forgetOlder, delete: (object) => this.newer.delete(object.metadata.uid!) });
   }
 
   /** Remembers an object that the server returned for a write. */
-  wrote(object: T): void {
+  wrote(object: Stored<T>): void {
     const { name, namespace, uid } = object.metadata;
     const cached = this.informer.lister.get(name!, namespace);
-    if (cached?.metadata.uid === uid && isOlder(cached!, this.newer.get(uid!) ?? object)) this.newer.set(uid!, object);
+    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid!) ?? object)) this.newer.set(uid!, object);
   }
 
   /**
    * Returns the newest versions of objects that were read earlier, without those that have been deleted. This is needed after
    * each `await`, because the cache may have been updated meanwhile.
    */
-  current(objects: T[]): T[] {
+  current(objects: Stored<T>[]): Stored<T>[] {
     return objects.flatMap((object) => {
       const { name, namespace, uid } = object.metadata;
       const cached = this.informer.lister.get(name!, namespace);
@@ -38,7 +38,7 @@ export class OwnWrites<T extends { metadata: KubeObject["metadata"] }> {
   }
 
   /** Returns the object from the cache or the one last written, whichever is newer. */
-  latest(cached: T): T {
+  latest(cached: Stored<T>): Stored<T> {
     const own = this.newer.get(cached.metadata.uid!);
     if (!own) return cached;
     if (isOlder(cached, own)) return own;
@@ -48,5 +48,5 @@ export class OwnWrites<T extends { metadata: KubeObject["metadata"] }> {
 }
 
 /** The resourceVersions of one resource are increasing numbers (KEP-5504). */
-const isOlder = (a: { metadata: KubeObject["metadata"] }, b: typeof a): boolean =>
+const isOlder = (a: Stored<unknown>, b: Stored<unknown>): boolean =>
   Number(a.metadata.resourceVersion) < Number(b.metadata.resourceVersion);

@@ -1,5 +1,5 @@
 import { BlockList } from "node:net";
-import type { Clock } from "@flotilla/base";
+import { type Clock, deleteOldest } from "@flotilla/base";
 import { splitHostPort } from "./dial.ts";
 import type { Gate, SourceAddresses, TrackedConnection } from "./ports.ts";
 import { allBackends, type Rule } from "./rule.ts";
@@ -52,9 +52,9 @@ export class Balancer {
     this.affinity_ms = affinity_ms;
     this.allowed = sources && rangesOf(sources);
     this.visible = this.addresses && visible && rangesOf(visible);
-    for (const backend of this.suspects?.keys() ?? []) if (!this.has(backend)) this.suspects!.delete(backend);
+    for (const backend of this.suspects?.keys() ?? []) if (!this.has(backend)) this.suspects?.delete(backend);
     if (affinity_ms === undefined) this.sticky = undefined;
-    for (const [client, { backend }] of this.sticky ?? []) if (!this.has(backend)) this.sticky!.delete(client);
+    for (const [client, { backend }] of this.sticky ?? []) if (!this.has(backend)) this.sticky?.delete(client);
   }
 
   /** Whether the choice depends on the client's address. */
@@ -114,7 +114,7 @@ export class Balancer {
     this.sticky ??= new Map();
     this.sticky.delete(clientIp);
     this.sticky.set(clientIp, { backend, used_ms: this.clock.monotonic() });
-    if (this.sticky.size > AFFINITY_LIMIT) this.sticky.delete(this.sticky.keys().next().value!);
+    if (this.sticky.size > AFFINITY_LIMIT) deleteOldest(this.sticky);
   }
 
   failed(backend: string): void {
@@ -127,7 +127,7 @@ export class Balancer {
     const entry = this.sticky?.get(clientIp);
     if (!entry) return undefined;
     if (this.clock.monotonic() - entry.used_ms < this.affinity_ms!) return entry.backend;
-    this.sticky!.delete(clientIp);
+    this.sticky?.delete(clientIp);
     return undefined;
   }
 }

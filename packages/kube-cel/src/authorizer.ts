@@ -98,7 +98,11 @@ class DecisionValue extends Step {
   }
 }
 
-const [A, P, G, R, D] = ["Authorizer", "PathCheck", "GroupCheck", "ResourceCheck", "Decision"].map((name) => `${NAMESPACE}.${name}`);
+const A = `${NAMESPACE}.Authorizer`;
+const P = `${NAMESPACE}.PathCheck`;
+const G = `${NAMESPACE}.GroupCheck`;
+const R = `${NAMESPACE}.ResourceCheck`;
+const D = `${NAMESPACE}.Decision`;
 
 export const AUTHORIZER = opaque(A!);
 export const RESOURCE_CHECK = opaque(R!);

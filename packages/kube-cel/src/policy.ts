@@ -3,6 +3,7 @@
  * the types that they must return. When a policy is created, its objects may be of any kind. A type checker later uses the real
  * kinds.
  */
+import { getOrInsert } from "@flotilla/base";
 import type { FieldErrors } from "@flotilla/api";
 import {
   type CelType,
@@ -108,8 +109,7 @@ export class PolicyCompiler {
     const compiled = this.compile(expression, []);
     // An invalid variable is reported itself, so expressions that use it need no error of their own.
     const field = { json: name, type: "program" in compiled ? variableType(compiled.program.type) : DYN };
-    if (!this.variables.has(name)) this.variables.set(name, []);
-    this.variables.get(name)!.push({ index: this.declared++, field });
+    getOrInsert(this.variables, name, () => []).push({ index: this.declared++, field });
     return compiled;
   }
 

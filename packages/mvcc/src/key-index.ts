@@ -1,3 +1,4 @@
+import { split } from "@flotilla/base";
 import type { Bytes } from "./types.ts";
 import type { Version } from "./version.ts";
 
@@ -39,18 +40,18 @@ export class KeyIndex {
   private atEnd = false;
 
   get(key: Bytes): Version | undefined {
-    return this.find(key) ? this.leaves[this.leaf]!.heads[this.place] : undefined;
+    return this.find(key) ? this.currentLeaf.heads[this.place] : undefined;
   }
 
   set(key: Bytes, head: Version): void {
     if (!this.find(key)) this.insert(key, head);
-    else this.leaves[this.leaf]!.heads[this.place] = head;
-    this.atEnd = this.place === this.leaves[this.leaf]!.keys.length - 1;
+    else this.currentLeaf.heads[this.place] = head;
+    this.atEnd = this.place === this.currentLeaf.keys.length - 1;
   }
 
   delete(key: Bytes): void {
     if (!this.find(key)) return;
-    const { keys, heads } = this.leaves[this.leaf]!;
+    const { keys, heads } = this.currentLeaf;
     keys.splice(this.place, 1);
     heads.splice(this.place, 1);
     this.size--;
@@ -107,7 +108,7 @@ export class KeyIndex {
 
   /** Returns whether the key is the last one of the present leaf or follows it directly, and sets its place then. */
   private isNext(key: Bytes): boolean {
-    const { keys } = this.leaves[this.leaf]!;
+    const { keys } = this.currentLeaf;
     const last = keys[keys.length - 1]!;
     this.isThere = key === last;
     this.place = this.isThere ? keys.length - 1 : keys.length;
@@ -115,10 +116,15 @@ export class KeyIndex {
     return key > last && (this.leaf === this.leaves.length - 1 || key < this.leaves[this.leaf + 1]!.keys[0]!);
   }
 
+  /** The leaf that the last search ended in. */
+  private get currentLeaf(): Leaf {
+    return this.leaves[this.leaf]!;
+  }
+
   /** Inserts a key at the place where `find` has looked for it. */
   private insert(key: Bytes, head: Version): void {
-    if (this.leaves[this.leaf]!.keys.length === LEAF_KEYS_MAX) this.split();
-    const { keys, heads } = this.leaves[this.leaf]!;
+    if (this.currentLeaf.keys.length === LEAF_KEYS_MAX) this.split();
+    const { keys, heads } = this.currentLeaf;
     if (this.place === keys.length) {
       keys.push(key);
       heads.push(head);
@@ -132,7 +138,7 @@ export class KeyIndex {
 
   /** Makes room at the present place, which may be in another leaf afterwards. */
   private split(): void {
-    const { keys, heads } = this.leaves[this.leaf]!;
+    const { keys, heads } = this.currentLeaf;
     // If keys come in their order, the full leaf stays full, and the next one begins with the new key.
     const from = this.place === LEAF_KEYS_MAX ? LEAF_KEYS_MAX : LEAF_KEYS_MAX / 2;
     this.leaves.splice(this.leaf + 1, 0, { keys: keys.splice(from), heads: heads.splice(from) });

@@ -1,4 +1,4 @@
-import { goArchitecture } from "@flotilla/base";
+import { goArchitecture, type NonEmpty } from "@flotilla/base";
 import { ImageError } from "./errors.ts";
 
 /** A reference to a blob (OCI image specification, "descriptor"). */
@@ -33,8 +33,8 @@ export interface ImageConfig {
   diffIds: string[];
 }
 
-const INDEX_TYPES = ["application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json"];
-const MANIFEST_TYPES = ["application/vnd.oci.image.manifest.v1+json", "application/vnd.docker.distribution.manifest.v2+json"];
+const INDEX_TYPES: NonEmpty<string> = ["application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json"];
+const MANIFEST_TYPES: NonEmpty<string> = ["application/vnd.oci.image.manifest.v1+json", "application/vnd.docker.distribution.manifest.v2+json"];
 export const ACCEPTED = [...INDEX_TYPES, ...MANIFEST_TYPES].join(", ");
 
 /** The most layers of an image, as in Docker. overlayfs supports no more. */
@@ -72,7 +72,7 @@ export function choosePlatform(manifests: readonly Descriptor[], { os, architect
   const fitting = manifests.filter(({ platform: p }) => p?.os === os && p.architecture === architecture);
   // If there are several variants (v8 and v9 of arm64, v2 and v3 of amd64), the lowest one runs on all machines.
   fitting.sort((a, b) => (a.platform?.variant ?? "").localeCompare(b.platform?.variant ?? ""));
-  const only = manifests.length === 1 && manifests[0]!.platform === undefined ? manifests[0] : undefined;
+  const only = manifests.length === 1 && manifests[0]?.platform === undefined ? manifests[0] : undefined;
   const chosen = fitting[0] ?? only;
   if (!chosen) throw new ImageError("not-found", `no match for platform in manifest: not found (wanted ${os}/${architecture})`);
   return chosen;
@@ -118,6 +118,6 @@ function descriptor(value: unknown, where: string): Descriptor {
   const { digest, size } = (value ?? {}) as Partial<Descriptor>;
   if (typeof digest !== "string" || !DIGEST.test(digest))
     throw invalid(`the ${where} names something by ${digest}, not by a sha256 digest`);
-  if (!Number.isSafeInteger(size) || size! < 0) throw invalid(`the ${where} gives ${digest} no size`);
+  if (size === undefined || !Number.isSafeInteger(size) || size < 0) throw invalid(`the ${where} gives ${digest} no size`);
   return value as Descriptor;
 }

@@ -1,3 +1,4 @@
+import { deleteOldest } from "@flotilla/base";
 import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Dial } from "./dial.ts";
@@ -126,5 +127,5 @@ function basicCredentials(header = ""): Credentials | undefined {
 function remember<T>(map: Map<string, T>, key: string, value: T): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size > REMEMBERED_MAX) map.delete(map.keys().next().value!);
+  if (map.size > REMEMBERED_MAX) deleteOldest(map);
 }

@@ -1,3 +1,4 @@
+import { captures } from "@flotilla/base";
 import { BlockList, isIP } from "node:net";
 
 /** The proxies from the usual environment variables. "" means that the variable isn't set. */
@@ -28,8 +29,8 @@ export function proxyFor(host: string, port: number, secure: boolean, proxies: P
 
 function isExempt(entry: string, name: string, port: number): boolean {
   if (entry === "*") return true;
-  const range = /^(.+)\/(\d+)$/.exec(entry);
-  if (range) return isIP(name) !== 0 && isIP(range[1]!) === isIP(name) && inRange(name, range[1]!, Number(range[2]));
+  const range = captures(/^(.+)\/(\d+)$/, entry, 2);
+  if (range) return isIP(name) !== 0 && isIP(range[0]) === isIP(name) && inRange(name, range[0], Number(range[1]));
   const [, address = "", wantedPort] = /^(.*?)(?::(\d+))?$/.exec(entry)!;
   if (isIP(entry) === 6) return entry === name;
   if (wantedPort !== undefined && Number(wantedPort) !== port) return false;

@@ -133,8 +133,9 @@ export class Repository {
       throw reply.status === 429 || reply.status >= 500 ? new PassingError(why) : new ImageError("denied", why);
     }
     const { token, access_token } = parseJson(text) as { token?: string; access_token?: string };
-    if (!token && !access_token) throw new ImageError("denied", "failed to authorize: the token server sent no token");
-    return (token || access_token)!;
+    const granted = token || access_token;
+if (!granted) throw new ImageError("denied", "failed to authorize: the token server sent no token");
+    return granted;
   }
 
   /** Turns an unexpected answer into an error with containerd's message. */

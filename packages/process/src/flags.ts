@@ -1,6 +1,6 @@
 import { accessSync, constants } from "node:fs";
 import { parseArgs } from "node:util";
-import { formatDuration, groupBy, parseDuration } from "@flotilla/base";
+import { formatDuration, groupBy, parseDuration, captures } from "@flotilla/base";
 
 /**
  * Parses command-line flags as upstream's components do (with pflag):
@@ -99,8 +99,8 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   // pflag allows --bool=false, but Node's parseArgs doesn't. These flags are read here, and the rest is left to parseArgs.
   const rest: string[] = [];
   for (const arg of argv) {
-    const match = /^--([^=]+)=(.*)$/s.exec(arg);
-    if (match && specs[match[1]!]?.type === "bool") yield [match[1]!, match[2]!];
+    const match = captures(/^--([^=]+)=(.*)$/s, arg, 2);
+if (match && specs[match[0]]?.type === "bool") yield [match[0], match[1]];
     else rest.push(arg);
   }
   let parsed: ReturnType<typeof parseArgs>;
@@ -112,7 +112,7 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   for (const token of parsed.tokens ?? []) {
     if (token.kind === "positional") throw new FlagError(`unknown argument: ${token.value}`);
     if (token.kind !== "option") continue;
-    if (token.value === undefined && specs[token.name] && specs[token.name]!.type !== "bool") {
+    if (token.value === undefined && specs[token.name] && specs[token.name]?.type !== "bool") {
       throw new FlagError(`flag needs an argument: --${token.name}`);
     }
     yield [token.name, token.value ?? "true"];

@@ -32,7 +32,7 @@ export function servePages(
 ): Promise<Listening> {
   const server = http.createServer(
     failingWith500(async (request, response) => {
-      const path = (request.url ?? "/").split("?")[0]!;
+      const path = beforeFirst(request.url ?? "/", "?");
       const { code, body, type = "text/plain; charset=utf-8", headers } = (await answer(path, request.headers.accept)) ?? NOT_FOUND;
       response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers }).end(body);
     }),

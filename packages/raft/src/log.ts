@@ -45,7 +45,7 @@ export class RaftLog {
   }
 
   get lastTerm(): number {
-    return this.entries.length ? this.entries[this.entries.length - 1]!.term : this.offsetTerm;
+    return this.entries.at(-1)?.term ?? this.offsetTerm;
   }
 
   /** Returns the term of the entry at `index`, or undefined if the entry is compacted or doesn't exist yet. */
@@ -127,13 +127,14 @@ export class RaftLog {
 
   /** Called when the disk has stored everything that it was given up to this token. */
   written(token: number): void {
-    while (this.writes.length > 0 && this.writes[0]!.token <= token) {
-      this.persisted = Math.max(this.persisted, this.writes.shift()!.last);
+    while (this.writes[0] && this.writes[0].token <= token) {
+this.persisted = Math.max(this.persisted, this.writes[0].last);
+this.writes.shift();
     }
   }
 
   hasUnappliedConf(): boolean {
-    for (let i = this.applied + 1; i <= this.committed; i++) if (this.entries[i - this.offset - 1]!.kind === "conf") return true;
+    for (let i = this.applied + 1; i <= this.committed; i++) if (this.entries[i - this.offset - 1]?.kind === "conf") return true;
     return false;
   }
 

@@ -1,4 +1,4 @@
-import { type Random, randomInt } from "@flotilla/base";
+import { type Random, randomInt, deleteOldest } from "@flotilla/base";
 import type { NodeId } from "./message.ts";
 
 /** How many ids below the highest one are remembered. Older ids count as duplicates. */
@@ -28,7 +28,7 @@ export class PassedOn {
   private windowOf(name: string): { highest: number; seen: Set<number> } {
     const known = this.series.get(name);
     if (known) return known;
-    if (this.series.size >= SERIES_MAX) this.series.delete(this.series.keys().next().value!);
+    if (this.series.size >= SERIES_MAX) deleteOldest(this.series);
     const window = { highest: 0, seen: new Set<number>() };
     this.series.set(name, window);
     return window;

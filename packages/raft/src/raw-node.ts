@@ -230,7 +230,7 @@ export class RawNode {
   persisted(token: number): void {
     const { core } = this;
     core.log.written(token);
-    while (this.toSelf.length > 0 && this.toSelf[0]!.token <= token) for (const m of this.toSelf.shift()!.messages) this.step(m);
+    while (this.toSelf[0] && this.toSelf[0].token <= token) for (const m of this.toSelf.shift()!.messages) this.step(m);
     if (core.role.kind === "leader") acknowledgeOwn(core, core.role);
   }
 

@@ -29,7 +29,7 @@ export class ReadLease {
 
   tick(): void {
     this.now_ticks++;
-    while (this.sent.length > 0 && this.sent[0]!.at_ticks + this.length_ticks <= this.now_ticks) this.sent.shift();
+    while (this.sent[0] && this.sent[0].at_ticks + this.length_ticks <= this.now_ticks) this.sent.shift();
   }
 
   /** Called when the heartbeats of this round are sent. */
@@ -39,7 +39,7 @@ export class ReadLease {
 
   /** Called when a majority has answered this round. */
   confirmed(round: number): void {
-    while (this.sent.length > 0 && this.sent[0]!.round <= round) this.until_ticks = this.sent.shift()!.at_ticks + this.length_ticks;
+    while (this.sent[0] && this.sent[0].round <= round) this.until_ticks = this.sent.shift()!.at_ticks + this.length_ticks;
   }
 
   /** Ends the lease, because its conditions have changed. Reads need a new confirmation. */

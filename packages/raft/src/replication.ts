@@ -31,8 +31,9 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
       commit: log.committed,
       entries,
     });
-    if (entries.length === 0) return;
-    progress.sent(entries[entries.length - 1]!.index, size(entries));
+    const last = entries.at(-1);
+if (!last) return;
+progress.sent(last.index, size(entries));
     first = false;
   }
 }

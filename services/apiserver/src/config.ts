@@ -174,7 +174,7 @@ function serviceRanges(text: string): IpRange[] {
     if (range && range.prefix >= widest && range.prefix <= narrowest) return range;
     throw refuse("want a CIDR of 8 to 30 bits, or of 64 to 126 bits for IPv6");
   });
-  if (ranges.length > 2 || (ranges[1] && ranges[0]!.bits === ranges[1].bits)) throw refuse("want one CIDR, or one of each IP family");
+  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits)) throw refuse("want one CIDR, or one of each IP family");
   return ranges;
 }
 

@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, deleteOldest } from "@flotilla/base";
 
 interface Entry {
   reply: Buffer;
@@ -43,7 +43,7 @@ export class ReplyCache {
     this.entries.delete(key);
     const now_ms = this.clock.monotonic();
     this.entries.set(key, { reply, ttls: ttlOffsets(reply), since_ms: now_ms, until_ms: now_ms + ttl_ms });
-    if (this.entries.size > this.limit) this.entries.delete(this.entries.keys().next().value!);
+    if (this.entries.size > this.limit) deleteOldest(this.entries);
   }
 }
 
@@ -53,8 +53,8 @@ const OPT = 41; // its TTL field contains flags
 function ttlOffsets(message: Buffer): number[] {
   let at = 12;
   const skipName = () => {
-    while (message[at]! > 0 && message[at]! < 0xc0) at += message[at]! + 1;
-    at += message[at]! >= 0xc0 ? 2 : 1;
+    while (message.readUInt8(at) > 0 && message.readUInt8(at) < 0xc0) at += message.readUInt8(at) + 1;
+    at += message.readUInt8(at) >= 0xc0 ? 2 : 1;
   };
   for (let i = message.readUInt16BE(4); i > 0; i--) {
     skipName();

@@ -66,7 +66,7 @@ class Writer {
   question(data: Buffer): void {
     let offset = 0;
     const labels: [label: string, at: number][] = [];
-    for (let size = data[0]!; size > 0; size = data[offset]!) {
+    for (let size = data.readUInt8(0); size > 0; size = data.readUInt8(offset)) {
       labels.push([data.toString("latin1", offset + 1, offset + 1 + size), this.at + offset]);
       offset += size + 1;
     }
@@ -157,8 +157,8 @@ function ipv6Bytes(text: string): number[] {
 export function questionBytes(query: Buffer): Buffer | undefined {
   let at = 12;
   while (at < query.length && query[at] !== 0) {
-    if (query[at]! > 63) return undefined;
-    at += query[at]! + 1;
+    if (query.readUInt8(at) > 63) return undefined;
+    at += query.readUInt8(at) + 1;
   }
   return at + 5 <= query.length ? query.subarray(12, at + 5) : undefined;
 }

@@ -54,7 +54,7 @@ export class Forwarder {
     const known = this.cache.get(key);
     const { cache } = this.ports.metrics;
     if (known) {
-      cache.hit((known[3]! & 15) === 3);
+      cache.hit((known.readUInt8(3) & 15) === 3);
       return withId(known, query);
     }
     cache.miss();
@@ -118,7 +118,7 @@ function withId(reply: Buffer, query: Buffer): Buffer {
   return copy;
 }
 
-const rcodeOf = (reply: Buffer): string => ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply[3]! & 15] ?? "other";
+const rcodeOf = (reply: Buffer): string => ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ?? "other";
 
 /**
  * How long a reply may be kept: the smallest TTL in it. For negative answers the SOA record says

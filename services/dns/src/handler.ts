@@ -34,8 +34,8 @@ export function createHandler(ports: HandlerPorts): Handler {
     const reply = await answer(ports, block, query, message, transport);
     const seconds = (clock.monotonic() - begun_ms) / 1000;
     const { type, name } = query.question;
-    metrics.handled({ transport, family, type, zone: `${block?.zones[0] ?? "dropped"}.`, rcode: reply[3]! & 15, seconds });
-    if (block?.settings.log) log.info("query", { name, type, transport, rcode: reply[3]! & 15, bytes: reply.length, seconds });
+    metrics.handled({ transport, family, type, zone: `${block?.zones[0] ?? "dropped"}.`, rcode: reply.readUInt8(3) & 15, seconds });
+    if (block?.settings.log) log.info("query", { name, type, transport, rcode: reply.readUInt8(3) & 15, bytes: reply.length, seconds });
     return reply;
   };
 }

@@ -73,7 +73,7 @@ const askTcp = askOver((to) => net.connect(to));
 
 /** Whether a message is a reply to the query: it must have the same id. */
 function answers(reply: Buffer, query: Buffer): boolean {
-  return reply.length >= 12 && reply.readUInt16BE(0) === query.readUInt16BE(0) && (reply[2]! & 0x80) !== 0;
+  return reply.length >= 12 && reply.readUInt16BE(0) === query.readUInt16BE(0) && (reply.readUInt8(2) & 0x80) !== 0;
 }
 
 /** Puts the message's length in front of it, as DNS over TCP requires (RFC 1035 section 4.2.2). */

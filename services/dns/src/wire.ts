@@ -26,21 +26,21 @@ export interface Query {
  * must be the error FORMERR.
  */
 export function decodeQuery(data: Buffer): Query | { malformed: number } | undefined {
-  if (data.length < 12 || (data[2]! & 0x80) !== 0) return undefined; // too short, or a reply
+  if (data.length < 12 || (data.readUInt8(2) & 0x80) !== 0) return undefined; // too short, or a reply
   const id = data.readUInt16BE(0);
   if (data.length > QUERY_BYTES_MAX || !hasPlausibleCounts(data)) return { malformed: id };
   try {
     const message = packet.decode(data);
     const question = message.questions?.[0];
     const raw = questionBytes(data);
-    if (!question || !raw || message.questions!.length !== 1) return { malformed: id };
+    if (!question || !raw || message.questions?.length !== 1) return { malformed: id };
     const opt = message.additionals?.find((a) => a.type === "OPT") as { udpPayloadSize?: number } | undefined;
     return {
       id,
       question: question as Question,
       raw,
-      recursionDesired: (data[2]! & 1) === 1,
-      opcode: (data[2]! >> 3) & 15,
+      recursionDesired: (data.readUInt8(2) & 1) === 1,
+      opcode: (data.readUInt8(2) >> 3) & 15,
       ...(opt ? { ednsSize_bytes: Math.max(PLAIN_SIZE_BYTES, opt.udpPayloadSize ?? 0) } : {}),
     };
   } catch {
@@ -84,7 +84,7 @@ export function replyLimit(query: Query, transport: "udp" | "tcp"): number {
 /** Returns a reply without its records, and with the flag TC. The client asks again over TCP then. */
 export function withoutRecords(reply: Buffer, query: Query): Buffer {
   const header = Buffer.from(reply.subarray(0, 12)).fill(0, 6);
-  header[2] = header[2]! | 2;
+  header[2] = header.readUInt8(2) | 2;
   return Buffer.concat([header, query.raw]);
 }
 

@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import type { Service } from "@flotilla/api";
 
 export interface Address {
@@ -17,4 +18,4 @@ export function publishedAddresses(service: Service | undefined): Address[] {
 }
 
 export const sameAddresses = (a: readonly Address[], b: readonly Address[]): boolean =>
-  a.length === b.length && a.every(({ ip, hostname }, i) => ip === b[i]!.ip && hostname === b[i]!.hostname);
+  a.length === b.length && zip(a, b).every(([one, other]) => one.ip === other.ip && one.hostname === other.hostname);

@@ -1,4 +1,4 @@
-import { type EndpointSlice, needsHealthCheck, type Service } from "@flotilla/api";
+import { type EndpointSlice, needsHealthCheck, type Service, type Stored } from "@flotilla/api";
 import { familyOf, joinHostPort, type Logger } from "@flotilla/base";
 import type { Page } from "@flotilla/process";
 import { endpointsOf } from "./endpoints.ts";
@@ -18,7 +18,7 @@ export interface HealthCheck {
  * endpoint. This function is pure.
  */
 export function planHealthChecks(
-  services: readonly Service[],
+  services: readonly Stored<Service>[],
   slices: readonly EndpointSlice[],
   nodeName: string,
 ): Map<number, HealthCheck> {

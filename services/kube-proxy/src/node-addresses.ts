@@ -1,7 +1,7 @@
 import net from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
 import os from "node:os";
-import type { IpFamily } from "@flotilla/base";
+import { type IpFamily, split } from "@flotilla/base";
 
 /** Returns all addresses of these network cards, without those that only have a meaning on one card (fe80::1). */
 export const ownAddresses = (interfaces: Record<string, NetworkInterfaceInfo[] | undefined>): string[] => {
@@ -26,7 +26,7 @@ export function nodePortAddresses(
 
 /** Whether the range `cidr` contains the address `ip`. @throws Error if `cidr` is invalid */
 export function inCIDR(ip: string, cidr: string): boolean {
-  const [base, bits] = cidr.split("/");
+  const [base, bits] = split(cidr, "/");
   const family = net.isIPv6(base!) ? "ipv6" : "ipv4";
   const list = new net.BlockList();
   list.addSubnet(base!, Number(bits), family);

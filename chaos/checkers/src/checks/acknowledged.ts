@@ -56,7 +56,7 @@ function checkRealTime(operations: readonly KvOperation[]): string | undefined {
     }
     const [before, now] = [newest?.output?.revision ?? 0, op.output!.revision!];
     if (now < before) {
-      return `client ${op.client} called at ${Math.round(op.call)} and got revision ${now}, after client ${newest!.client} had already got revision ${before}`;
+      return `client ${op.client} called at ${Math.round(op.call)} and got revision ${now}, after client ${newest?.client} had already got revision ${before}`;
     }
   }
   return undefined;

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import type { Model, Operation } from "./operation.ts";
 import { OperationSet } from "./visited.ts";
 
@@ -101,7 +102,7 @@ class Search<S, I, O> {
       const { input, output } = this.known[op]!;
       if (!this.model.isRead(input, output!)) continue;
       const states = this.model.step(this.state, input, output);
-      if (states.length !== 1 || (states[0] !== this.state && this.model.key(states[0]!) !== here)) continue;
+      if (!hasLength(states, 1) || (states[0] !== this.state && this.model.key(states[0]) !== here)) continue;
       this.doneKnown.add(op);
       this.stack.push({ op, unknown: false, before: this.state, others: [], final: true });
       this.list.lift(op);

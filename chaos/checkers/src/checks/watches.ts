@@ -1,3 +1,5 @@
+import { zip } from "@flotilla/base";
+
 /**
  * Compares watch streams with the history of revisions. A stream must deliver all matching events in order, none of them twice,
  * and none may be missing (etcd's watch guarantees: ordered, unique, reliable, atomic, resumable, bookmarkable).
@@ -95,7 +97,7 @@ function matches({ key, end, noPut, noDelete }: WatchStream, event: WatchedEvent
 /** Sorts events by revision, and those of one revision by key, since a transaction writes each key only once. */
 const inOrder = (events: readonly WatchedEvent[]) => [...events].sort((a, b) => a.mod - b.mod || (a.key < b.key ? -1 : 1));
 
-const ascending = (events: readonly WatchedEvent[]) => events.every((e, i) => i === 0 || events[i - 1]!.mod <= e.mod);
+const ascending = (events: readonly WatchedEvent[]) => zip(events, events.slice(1)).every(([event, next]) => event.mod <= next.mod);
 
 function same(a: WatchedEvent, b: WatchedEvent): boolean {
   if (a.mod !== b.mod || a.key !== b.key || a.type !== b.type) return false;

@@ -1,3 +1,4 @@
+import { afterLast } from "@flotilla/base";
 import { childrenOf, commandLine, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { ClockTask } from "@flotilla/rpc/control/agent";
 import type { AgentPorts, RunningFault } from "../agent.ts";
@@ -57,4 +58,4 @@ function familyOf(id: ProcessId): ProcessId[] {
   return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(familyOf)];
 }
 
-const nameOf = ({ pid }: ProcessId): string => commandLine(pid).split(/[\0 ]/)[0]!.split("/").at(-1)!;
+const nameOf = ({ pid }: ProcessId): string => afterLast(commandLine(pid).split(/[\0 ]/)[0]!, "/");

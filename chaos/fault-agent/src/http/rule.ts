@@ -7,7 +7,7 @@ export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 export function requestRule({ path, method, requestHeaders }: HttpFault): (request: Message) => boolean {
   const isPath = path === "" ? () => true : wildcard(path);
   return ({ url = "", method: used = "", headers }) =>
-    isPath(url.split("?")[0]!) && (method === "" || method.toUpperCase() === used) && hasHeaders(headers, requestHeaders);
+    isPath(beforeFirst(url, "?")) && (method === "" || method.toUpperCase() === used) && hasHeaders(headers, requestHeaders);
 }
 
 export interface Message {

@@ -1,4 +1,5 @@
-import { DaemonSets, Deployments, matchesLabels, type Service, Services, StatefulSets } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
+import { DaemonSets, Deployments, matchesLabels, type Service, Services, StatefulSets, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { ACTIONS, podFault, writeExperiment } from "./compose.ts";
 
@@ -67,12 +68,12 @@ type ServicePort = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
 function protocolOf({ protocol = "TCP", appProtocol, name = "", port, targetPort }: ServicePort): string {
   if (protocol !== "TCP") return protocol;
   if (appProtocol) return appProtocol;
-  const prefix = name.split("-")[0]!;
+  const prefix = beforeFirst(name, "-");
   if (prefix === "http" || Object.hasOwn(OTHER_PROTOCOLS, prefix)) return prefix;
   return Object.entries(OTHER_PROTOCOLS).find(([, ports]) => ports.some((each) => each === port || each === targetPort))?.[0] ?? "http";
 }
 
-function httpPortOf({ metadata, spec }: Service): App["http"] {
+function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
   const service = metadata.name!;
   const { clusterIP = "None", ports = [] } = spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };

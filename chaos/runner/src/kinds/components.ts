@@ -10,7 +10,7 @@ export const LEADER_LABEL = "flotilla.dev/leader";
 const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 
 export interface PodTarget {
-  pod: Pod;
+  pod: Stored<Pod>;
   /** Set if the pod is a component of the control plane, which runs as a static pod. */
   component: Component | undefined;
 }
@@ -28,7 +28,7 @@ export function podTargets(
   key: SelectorKey = ".",
 ): PodTarget[] {
   const components = new Map(context.components.map((component) => [component.name, component]));
-  const componentOf = ({ metadata }: Pod) => (metadata.namespace === "kube-system" ? components.get(metadata.name!) : undefined);
+  const componentOf = ({ metadata }: Stored<Pod>) => (metadata.namespace === "kube-system" ? components.get(metadata.name!) : undefined);
   const labelled = context.pods.map((pod) => (componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod));
   const selected = context.chosen
     ? chosenPods(targets.selector, context, key)
@@ -43,14 +43,14 @@ export function podTargets(
 }
 
 /** Users can edit the records of chosen targets, so only pods in the namespaces that the author was authorized for count. */
-function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: FaultContext, key: SelectorKey): Pod[] {
+function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: FaultContext, key: SelectorKey): Stored<Pod>[] {
   const namespaces = new Set(namespacesOf(selector, namespace));
   const ids = new Set(chosen.filter(({ selectorKey }) => selectorKey === key).map(({ id }) => id));
   return pods.filter((pod) => namespaces.has(pod.metadata.namespace!) && ids.has(idOf(pod)));
 }
 
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
-export const placeOf = (pod: Pod): PodPlace => ({
+export const placeOf = (pod: Stored<Pod>): PodPlace => ({
   machine: pod.spec?.nodeName ?? "",
   uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid!,
 });
@@ -83,7 +83,7 @@ export function requireContainers(pod: Pod, names: readonly string[]): void {
   if (missing !== undefined) throw new NoTargetError(`${idOf(pod)} has no container "${missing}"; it has ${own.join(", ")}`);
 }
 
-const withLabel = (pod: Pod, key: string, value: string): Pod => ({
+const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> => ({
   ...pod,
   metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, [key]: value } },
 });

@@ -1,4 +1,4 @@
-import type { FieldErrors, Node, Pod } from "@flotilla/api";
+import type { FieldErrors, Node, Pod, Stored } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
@@ -14,8 +14,8 @@ export interface FaultContext {
   /** The targets that were chosen when the fault began. If set, no others are chosen, whatever the selectors find now. */
   chosen?: readonly { id: string; selectorKey: string }[];
   api: ApiClient;
-  pods: readonly Pod[];
-  nodes: readonly Node[];
+  pods: readonly Stored<Pod>[];
+  nodes: readonly Stored<Node>[];
   services: readonly ServiceAddresses[];
   machines: readonly Machine[];
   components: readonly Component[];

@@ -96,14 +96,14 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
 }
 
 /** @param containers their names; none means all */
-function containerFault(pod: Pod, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
+function containerFault(pod: Stored<Pod>, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
   const { machine, uid: podUid } = placeOf(pod);
   const state = effect === "pause" ? ProcessFault_State.PAUSED : ProcessFault_State.DOWN;
   return { kind: { $case: "container", value: { machine, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
 }
 
 async function deletePod(
-  { metadata: { name, namespace, uid } }: Pod,
+  { metadata: { name, namespace, uid } }: Stored<Pod>,
   gracePeriodSeconds: number,
   { api, now }: FaultContext,
 ): Promise<Done> {

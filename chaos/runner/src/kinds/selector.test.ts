@@ -1,17 +1,18 @@
+import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Node, Pod } from "@flotilla/api";
+import type { Node, Pod, Stored } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { choose, type PodSelector, selectPods } from "./selector.ts";
 
-const pod = (name: string, namespace: string, node: string, labels = {}, phase = "Running"): Pod =>
-  ({ metadata: { name, namespace, labels }, spec: { nodeName: node, containers: [] }, status: { phase } }) as unknown as Pod;
+const pod = (name: string, namespace: string, node: string, labels = {}, phase = "Running"): Stored<Pod> =>
+  asStored(({ metadata: { name, namespace, labels }, spec: { nodeName: node, containers: [] }, status: { phase } }) as unknown as Pod);
 const pods = [
   pod("web-1", "default", "worker1", { app: "web" }),
   pod("web-2", "default", "worker2", { app: "web" }, "Pending"),
   pod("db-1", "data", "worker2", { app: "db" }),
 ];
-const nodes = [{ metadata: { name: "worker2", labels: { disk: "ssd" } } }] as unknown as Node[];
+const nodes = [{ metadata: { name: "worker2", labels: { disk: "ssd" } } }] as unknown as Stored<Node>[];
 
 const CASES: [string, PodSelector, string[]][] = [
   ["an empty selector finds the pods of the own namespace", {}, ["web-1", "web-2"]],

@@ -1,4 +1,4 @@
-import type { LabelSelector, Node, Pod } from "@flotilla/api";
+import type { LabelSelector, Node, Pod, Stored } from "@flotilla/api";
 import { matchesLabelSelector, matchesLabels } from "@flotilla/api";
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type Random, randomInt } from "@flotilla/base";
@@ -98,7 +98,7 @@ export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, own: s
 }
 
 /** @param own the namespace in which to look if the selector names none */
-export function selectPods(pods: readonly Pod[], nodes: readonly Node[], selector: PodSelector, own: string): Pod[] {
+export function selectPods(pods: readonly Stored<Pod>[], nodes: readonly Stored<Node>[], selector: PodSelector, own: string): Stored<Pod>[] {
   const named = new Map(Object.entries(selector.pods ?? {}));
   if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace!)?.includes(metadata.name!));
   const namespaces = namespacesOf(selector, own);
@@ -116,7 +116,7 @@ export function selectPods(pods: readonly Pod[], nodes: readonly Node[], selecto
 }
 
 /** The nodes that `nodes` names or `nodeSelectors` finds; undefined if both are absent. */
-function nodesOf(nodes: readonly Node[], { nodes: named = [], nodeSelectors = {} }: PodSelector): Set<string> | undefined {
+function nodesOf(nodes: readonly Stored<Node>[], { nodes: named = [], nodeSelectors = {} }: PodSelector): Set<string> | undefined {
   const hasLabels = Object.keys(nodeSelectors).length > 0;
   if (named.length === 0 && !hasLabels) return undefined;
   const found = hasLabels ? nodes.filter((node) => matchesLabels(nodeSelectors, node.metadata.labels)) : [];

@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod, Stored } from "@flotilla/api";
 import { parseDuration } from "@flotilla/base";
 import type { Component, Fault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
@@ -45,7 +45,7 @@ function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, componen
   return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "lasting", fault };
 }
 
-function faultOf(pod: Pod, component: Component | undefined, containers: string[], offsetMs: number): Fault {
+function faultOf(pod: Stored<Pod>, component: Component | undefined, containers: string[], offsetMs: number): Fault {
   // Members of the store have a wrong clock on every platform, since they change it themselves.
   if (component?.component === "etcd") {
     const faults = { disk: undefined, network: undefined, clock: { offsetMs, driftPpm: 0 } };

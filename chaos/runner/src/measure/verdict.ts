@@ -1,4 +1,4 @@
-import { parseDuration } from "@flotilla/base";
+import { parseDuration, beforeFirst } from "@flotilla/base";
 import type { HistoryVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
@@ -99,7 +99,7 @@ export function judge(run: RunResult, expect: Expectations): Judgement {
 const unmeasured = (name: MetricName): string =>
   name === "recovery" ? 'no probe measured "recovery" after a fault' : `nothing was hit that "${name}" could measure`;
 
-const firstLine = (text: string): string => text.split("\n")[0]!;
+const firstLine = (text: string): string => beforeFirst(text, "\n");
 
 /** The verdict about several runs is that of the worst. */
 export function overall(judgements: readonly Judgement[]): Judgement {

@@ -1,4 +1,4 @@
-import type { Pod, ResourceType } from "@flotilla/api";
+import type { Pod, ResourceType, Stored } from "@flotilla/api";
 import { FieldErrors, isMirrorPod, Pods, undefinedIfGone } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
@@ -97,7 +97,7 @@ export class FaultController {
     }
   }
 
-  private async reconcile(object: ChaosObject): Promise<Result> {
+  private async reconcile(object: Stored<ChaosObject>): Promise<Result> {
     const { clock, events } = this.ports;
     const injections = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
@@ -151,7 +151,7 @@ export class FaultController {
   }
 
   /** Chooses the targets at the first time, and finds the same ones again afterwards. */
-  private async find(object: ChaosObject, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
+  private async find(object: Stored<ChaosObject>, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
     if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
@@ -231,7 +231,7 @@ export class FaultController {
     return `${this.kind.name} ${key}`;
   }
 
-  private async injectionsOf(object: ChaosObject): Promise<Injections> {
+  private async injectionsOf(object: Stored<ChaosObject>): Promise<Injections> {
     const key = ownKey(object) as string;
     const uid = object.metadata.uid!;
     const known = this.injections.get(key);
@@ -263,7 +263,7 @@ export class FaultController {
     return undefined;
   }
 
-  private async patch({ metadata }: ChaosObject, body: object): Promise<void> {
+  private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
     const options = { namespace: metadata.namespace! };
     const written = await this.ports.api.patch(this.type, metadata.name!, { type: "merge", body }, options).catch(undefinedIfGone);
     if (written) this.ownWrites.wrote(written);

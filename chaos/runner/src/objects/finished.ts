@@ -1,10 +1,10 @@
-import { isConditionTrue } from "@flotilla/api";
+import { isConditionTrue, type Stored } from "@flotilla/api";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { wishOf } from "./life.ts";
 import type { ChaosObject, WorkflowObject } from "./types.ts";
 
 /** Whether a fault will never have an effect again: it struck at once, its time is over and it is healed, or it found no target. */
-export function isFaultFinished(kind: string, object: ChaosObject, now_ms: number): boolean {
+export function isFaultFinished(kind: string, object: Stored<ChaosObject>, now_ms: number): boolean {
   const { status, spec } = object;
   if (!status) return false;
   const records = status.experiment.containerRecords;

@@ -1,3 +1,4 @@
+import type { Stored } from "@flotilla/api";
 import { parseDuration, rfc3339 } from "@flotilla/base";
 import type { SelectorKey } from "../kinds/fault-kind.ts";
 import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type TargetRecord } from "./types.ts";
@@ -15,7 +16,7 @@ export type Wish = { phase: "Run"; end_ms?: number } | { phase: "Stop"; why: "de
  * Decides what an object asks for. A duration counts from the creation of the object, and a pause doesn't make it longer.
  * @param now_ms Unix time
  */
-export function wishOf({ metadata, spec }: ChaosObject, isInstant: boolean, now_ms: number): Wish {
+export function wishOf({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, now_ms: number): Wish {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
   const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp!) + parseDuration(spec.duration)!;

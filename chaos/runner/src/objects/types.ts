@@ -1,4 +1,4 @@
-import { type KubeObject, type ResourceType, resourceType } from "@flotilla/api";
+import { type KubeObject, type ResourceType, resourceType, type Namespaced } from "@flotilla/api";
 import type { StatusCheckStatus } from "../flow/status-check.ts";
 import type { ScheduleSpec, StatusCheckSpec, StepFields, Workflow } from "../flow/types.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
@@ -7,7 +7,7 @@ export const GROUP = "chaos-mesh.org";
 export const VERSION = "v1alpha1";
 
 /** A fault as an object of the API, in the form of Chaos Mesh. */
-export interface ChaosObject extends KubeObject {
+export interface ChaosObject extends Namespaced<KubeObject> {
   spec: { duration?: string; [field: string]: unknown };
   status?: ChaosStatus;
 }
@@ -42,7 +42,7 @@ export const CHAOS_TYPES: ReadonlyMap<string, ResourceType<ChaosObject>> = new M
   FAULT_KINDS.map(({ name }) => [name, resourceType<ChaosObject>(GROUP, VERSION, name.toLowerCase(), name)]),
 );
 
-export interface ScheduleObject extends KubeObject {
+export interface ScheduleObject extends Namespaced<KubeObject> {
   spec: ScheduleSpec;
   status?: { active?: Reference[]; time?: string };
 }
@@ -55,12 +55,12 @@ export interface Reference {
   uid: string;
 }
 
-export interface StatusCheckObject extends KubeObject {
+export interface StatusCheckObject extends Namespaced<KubeObject> {
   spec: StatusCheckSpec;
   status?: StatusCheckStatus;
 }
 
-export interface WorkflowObject extends KubeObject {
+export interface WorkflowObject extends Namespaced<KubeObject> {
   spec: Workflow;
   status?: WorkflowStatus;
 }
@@ -73,7 +73,7 @@ export interface WorkflowStatus {
 }
 
 /** One step of a workflow that runs or has run. */
-export interface WorkflowNodeObject extends KubeObject {
+export interface WorkflowNodeObject extends Namespaced<KubeObject> {
   spec: StepFields & {
     templateName: string;
     workflowName: string;

@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import type { ShortHistory } from "@flotilla/checkers";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { escapeXml as e } from "./machine.ts";
@@ -19,7 +20,7 @@ export function historySection(histories: readonly HistoryResult[]): string {
   const parts = histories.map((history) => {
     const problems = [
       ...history.watches,
-      ...history.violations.map((violation) => violation.split("\n")[0]!),
+      ...history.violations.map((violation) => beforeFirst(violation, "\n")),
       history.undecided ?? [],
     ].flat();
     return `<p>${e(historyLine(history))}</p>${list(problems)}${history.shortest ? drawing(history.shortest) : ""}`;

@@ -1,4 +1,4 @@
-import { type EndpointSlice, EndpointSlices, type Node, Nodes, type Pod, Pods, type Service, Services } from "@flotilla/api";
+import { type EndpointSlice, EndpointSlices, type Node, Nodes, type Pod, Pods, type Service, Services, type Stored } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { FaultContext } from "../kinds/fault-kind.ts";
@@ -8,9 +8,9 @@ import type { Control } from "./control.ts";
 
 /** The objects among which faults look for their targets. */
 export interface Objects {
-  pods: readonly Pod[];
-  nodes: readonly Node[];
-  services: readonly Service[];
+  pods: readonly Stored<Pod>[];
+  nodes: readonly Stored<Node>[];
+  services: readonly Stored<Service>[];
   slices: readonly EndpointSlice[];
 }
 

@@ -1,3 +1,4 @@
+import { afterLast } from "@flotilla/base";
 import { stripVTControlCharacters } from "node:util";
 
 /** Reports keep this many characters of what a check has printed. */
@@ -27,6 +28,6 @@ export function boundedOutput(text: string): string {
 
 /** Appends the last line of a check's output to a message: "exit code 1: lost 443 of 570 writes". */
 export function withLastLine(message: string, output: string): string {
-  const line = boundedOutput(output).split("\n").at(-1)!;
+  const line = afterLast(boundedOutput(output), "\n");
   return line ? `${message}: ${line.slice(0, LINE_LENGTH_MAX).toWellFormed()}` : message;
 }

@@ -1,3 +1,4 @@
+import { split } from "@flotilla/base";
 import { connect } from "node:net";
 import {
   DaemonSets,
@@ -88,7 +89,7 @@ type WithConditions = KubeObject & { status?: { conditions?: { type: string; sta
 
 function conditionAttempt(condition: NonNullable<Probe["condition"]>, api: ApiClient): Attempt {
   const { resource, namespace, name, labelSelector, type, status } = condition;
-  const [plural, version, ...group] = resource.split(".");
+  const [plural, version, ...group] = split(resource, ".");
   const kind = resourceType<WithConditions>(group.join("."), version!, plural!, plural!, namespace !== undefined);
   return async (signal) => {
     const { items } = await api.list(kind, { ...fromCache(labelSelector, signal), ...(namespace ? { namespace } : {}) });

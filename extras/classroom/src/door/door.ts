@@ -8,7 +8,7 @@ import {
 } from "node:http";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { Logger } from "@flotilla/base";
+import { type Logger, beforeFirst } from "@flotilla/base";
 import { type Listening, listenOn } from "@flotilla/process";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { isAuthenticated } from "../links.ts";
@@ -121,7 +121,7 @@ export class Door {
   }
 }
 
-const clusterOf = ({ headers }: IncomingMessage): string => (headers.host ?? "").split(".")[0]!;
+const clusterOf = ({ headers }: IncomingMessage): string => beforeFirst(headers.host ?? "", ".");
 
 function refuseUpgrade(socket: Duplex, code: number): void {
   socket.end(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\nConnection: close\r\n\r\n`, () => socket.destroy());

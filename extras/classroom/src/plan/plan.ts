@@ -1,12 +1,12 @@
-import { controllerOf, type StatefulSet } from "@flotilla/api";
+import { controllerOf, type StatefulSet, type Stored } from "@flotilla/api";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { type Classroom, type ClassroomStatus, clusterName, LAST_USED, MADE_FROM, type StudentCluster } from "../types.ts";
 import type { ClusterObjects } from "./template.ts";
 
 export interface ClassroomView {
-  classroom: Classroom;
+  classroom: Stored<Classroom>;
   /** All StatefulSets of the namespace, also those that don't belong to the classroom. */
-  sets: readonly StatefulSet[];
+  sets: readonly Stored<StatefulSet>[];
   /** Makes the objects of a student's cluster. */
   objectsOf: (student: string) => ClusterObjects;
   /** How many labs of the classroom a student has completed. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ConfigMap, KubeObject } from "@flotilla/api";
+import type { ConfigMap, KubeObject, Stored } from "@flotilla/api";
 import { controllerRef } from "@flotilla/controller";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { pageToken } from "../links.ts";
@@ -31,7 +31,7 @@ export const readTemplate = (text: string): ClusterTemplate =>
  * makes.
  * @param key the secret from which the tokens of all live pages follow
  */
-export function clusterMaker(template: ClusterTemplate, key: string, classroom: Classroom): (student: string) => ClusterObjects {
+export function clusterMaker(template: ClusterTemplate, key: string, classroom: Stored<Classroom>): (student: string) => ClusterObjects {
   // All clusters of a classroom have the same size. Names and tokens have no characters that JSON writes differently.
   const text = JSON.stringify(template.map((object) => withMachines(object, classroom)));
   const versions = new Map(Object.entries(classroom.spec.linkVersions ?? {}));

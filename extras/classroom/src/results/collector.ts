@@ -1,4 +1,4 @@
-import { ConfigMaps, type StatefulSet, StatefulSets } from "@flotilla/api";
+import { ConfigMaps, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, InformerFactory } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
@@ -54,7 +54,7 @@ export class ResultsCollector {
   }
 
   /** Asks one cluster. If it doesn't answer, it is asked again in the next round. */
-  private async collect(set: StatefulSet, server: string): Promise<void> {
+  private async collect(set: Stored<StatefulSet>, server: string): Promise<void> {
     const { client, clock, informers, log } = this.ports;
     const { name, labels, ownerReferences } = set.metadata;
     try {

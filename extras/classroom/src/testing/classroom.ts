@@ -1,7 +1,7 @@
-import { type StatefulSet, StatefulSets } from "@flotilla/api";
+import { type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
-import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { FakeApiClient, asStored } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { startClassroomController } from "../controller.ts";
 import { readTemplate } from "../plan/template.ts";
@@ -32,9 +32,9 @@ spec:
 export const KEY = "key";
 export const NAMESPACE = "school";
 
-export const classroom = (students: string[], more: Partial<Classroom["spec"]> = {}): Classroom => ({
-  metadata: { name: "math", namespace: NAMESPACE, uid: "u-math", generation: 1 },
-  spec: { students, controlPlanes: 1, workers: 2, idleTimeout: "30m", ...more },
+export const classroom = (students: string[], more: Partial<Classroom["spec"]> = {}) => asStored<Classroom>({
+metadata: { name: "math", namespace: NAMESPACE, uid: "u-math", generation: 1 },
+spec: { students, controlPlanes: 1, workers: 2, idleTimeout: "30m", ...more },
 });
 
 /** Starts the controller with virtual time and an API server in memory. */
@@ -52,7 +52,7 @@ export function startWithClassroom(spec: Classroom) {
   const run = async (delta_ms: number) => {
     for (let i = 0; i < 10; i++) await clock.advanceAsync(delta_ms / 10);
   };
-  const sets = () => new Map(api.all(StatefulSets).map((set): [string, StatefulSet] => [set.metadata.name!, set]));
+  const sets = () => new Map(api.all(StatefulSets).map((set): [string, Stored<StatefulSet>] => [set.metadata.name!, set]));
   const found = () => api.all(Classrooms)[0]!;
   return { api, clock, run, stop, sets, found };
 }

@@ -1,12 +1,12 @@
-import { type Condition, type KubeObject, resourceType } from "@flotilla/api";
+import { type Condition, type KubeObject, resourceType, type Namespaced } from "@flotilla/api";
 
 /** Offers the Service of the same name to all clusters of the federation (KEP-1645). */
-export interface ServiceExport extends KubeObject {
+export interface ServiceExport extends Namespaced<KubeObject> {
   status?: { conditions?: Condition[] };
 }
 
 /** A Service that other clusters offer (KEP-1645). */
-export interface ServiceImport extends KubeObject {
+export interface ServiceImport extends Namespaced<KubeObject> {
   spec: {
     type: "ClusterSetIP" | "Headless";
     ips?: string[];

@@ -1,12 +1,4 @@
-import {
-  type Condition,
-  type KubeObject,
-  type LabelSelector,
-  type ResourceList,
-  resourceType,
-  type Taint,
-  type Toleration,
-} from "@flotilla/api";
+import { type Condition, type KubeObject, type LabelSelector, type ResourceList, resourceType, type Taint, type Toleration, type Namespaced } from "@flotilla/api";
 
 /** A cluster that belongs to the federation (cluster.karmada.io/v1alpha1). */
 export interface Cluster extends KubeObject {
@@ -201,7 +193,7 @@ export interface AggregatedStatusItem {
 }
 
 /** An object as one cluster should have it (work.karmada.io/v1alpha1). It is in the namespace karmada-es-CLUSTER. */
-export interface Work extends KubeObject {
+export interface Work extends Namespaced<KubeObject> {
   spec: { workload: { manifests: KubeObject[] } };
   status?: {
     conditions?: Condition[];

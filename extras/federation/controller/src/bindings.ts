@@ -1,4 +1,4 @@
-import type { ResourceType } from "@flotilla/api";
+import type { ResourceType, Stored } from "@flotilla/api";
 import { type Informer, type InformerFactory, splitKey } from "@flotilla/client";
 import { ClusterResourceBindings, type ResourceBinding, ResourceBindings } from "@flotilla/federation-api";
 
@@ -9,7 +9,7 @@ export const bindingType = (namespace: string | undefined): ResourceType<Resourc
 /** The caches of both kinds of bindings. */
 export interface Bindings {
   informers: readonly Informer<ResourceBinding>[];
-  get(name: string, namespace: string | undefined): ResourceBinding | undefined;
+  get(name: string, namespace: string | undefined): Stored<ResourceBinding> | undefined;
   /** @param key "namespace/name", or only the name */
   byKey(key: string): ResourceBinding | undefined;
 }

@@ -38,7 +38,7 @@ export const attach = command({
     const name = containerNamed(() => containerOf(pod!, flags.container, flags.quiet ? () => {} : complain));
     const isExtra = spec!.ephemeralContainers?.some((container) => container.name === name) ?? false;
     const all = [...spec!.containers, ...(spec!.initContainers ?? []), ...(spec!.ephemeralContainers ?? [])];
-    const hasTerminal = all.find((container) => container.name === name)!.tty ?? false;
+    const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
     if (flags.tty && !hasTerminal && !flags.quiet) complain(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
     const isTyped = flags.stdin && hasTerminal && env.terminal !== undefined;
     if (flags.stdin && hasTerminal && !isTyped && !flags.quiet)

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import type { Pod } from "@flotilla/api";
 import { type Call, command } from "../command.ts";
 import { packFiles } from "../copy/pack.ts";
@@ -25,7 +26,7 @@ export const cp = command({
   ],
   flags: FLAGS,
   async run(call) {
-    if (call.args.length !== 2) throw new CommandError("source and destination are required");
+    if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
     const [from, to] = [placeOf(call.args[0]!), placeOf(call.args[1]!)];
     if (from.pod && to.pod) throw new CommandError("one of src or dest must be a local file specification");
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { type ApiError, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
 import { differences, patchTypeOf } from "../apply/client-side.ts";
 import { type Call, command } from "../command.ts";
@@ -39,7 +40,7 @@ export const edit = command({
   async run(call) {
     const { found, errors } = await findTargets(call, call.args, { subresource: call.flags.subresource });
     throwAll(errors);
-    if (found.length !== 1) throw new CommandError("this kubectl edits one object at a time");
+    if (!hasLength(found, 1)) throw new CommandError("this kubectl edits one object at a time");
     await editUntilValid(call, found[0]!);
   },
 });

@@ -1,3 +1,4 @@
+import { split } from "@flotilla/base";
 import { isNotFound } from "@flotilla/api";
 import { command } from "../command.ts";
 import { CommandError, PlainError } from "../errors.ts";
@@ -58,7 +59,7 @@ export const explain = command({
 
 /** The name of a kind may contain dots, as in "widgets.example.com.spec". So the longest name that fits is taken. */
 async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: string[] }> {
-  const parts = text.split(".");
+  const parts = split(text, ".");
   for (let length = parts.length; length > 1; length--) {
     const kind = await kinds.find(parts.slice(0, length).join("."));
     if (kind) return { kind, path: parts.slice(length) };

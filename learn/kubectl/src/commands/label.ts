@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { labelValueErrors } from "@flotilla/api";
 import { command } from "../command.ts";
 import { CommandError } from "../errors.ts";
@@ -28,7 +29,7 @@ export const label = command({
   },
 });
 
-const listed = (texts: readonly string[]): string => (texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
+const listed = (texts: readonly string[]): string => (hasLength(texts, 1) ? texts[0] : `[${texts.join(", ")}]`);
 
 /** @throws CommandError */
 export function parseLabels(specs: readonly string[]): Pairs {

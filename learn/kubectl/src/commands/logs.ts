@@ -1,3 +1,4 @@
+import { hasAtLeast } from "@flotilla/base";
 import type { Pod } from "@flotilla/api";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll, usageError } from "../errors.ts";
@@ -72,7 +73,7 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   const object = await namedObject(call, args[0]!).catch((error) => Promise.reject(inNamespace(error, namespace)));
   const pods = await podsOf(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
-  if (pods.length > 1) call.complain(`Found ${pods.length} pods, using pod/${pods[0]!.metadata.name}\n`);
+  if (hasAtLeast(pods, 2)) call.complain(`Found ${pods.length} pods, using pod/${pods[0]!.metadata.name}\n`);
   return pods.slice(0, 1);
 }
 

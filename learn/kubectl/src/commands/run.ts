@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import type { KubeObject, Pod } from "@flotilla/api";
 import { envVarNameErrors } from "@flotilla/api/names.ts";
 import { type Call, command } from "../command.ts";
@@ -83,7 +84,7 @@ function check({ args, dash, flags, path }: RunCall, attach: boolean): void {
 function podOf({ args, flags }: RunCall): KubeObject {
   const [name, ...words] = args;
   const labels = flags.labels === "" ? { run: name! } : labelsOf(flags.labels);
-  const annotations = Object.fromEntries(flags.annotations.map((pair) => [pair.split("=")[0]!, pair.slice(pair.indexOf("=") + 1)]));
+  const annotations = Object.fromEntries(flags.annotations.map((pair) => [beforeFirst(pair, "="), pair.slice(pair.indexOf("=") + 1)]));
   const container = {
     ...{ name, image: flags.image },
     ...(words.length === 0 ? {} : { [flags.command ? "command" : "args"]: words }),

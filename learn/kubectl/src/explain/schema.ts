@@ -1,3 +1,4 @@
+import { afterLast } from "@flotilla/base";
 import { isObject } from "@flotilla/api";
 
 /** The part of an OpenAPI schema that `kubectl explain` shows. */
@@ -41,7 +42,7 @@ export function typeOf(schema: Schema, document: Document): string {
   if (schema.allOf?.length === 1 && !schema.properties) return typeOf(schema.allOf[0]!, document);
   if (schema.$ref) {
     const { type, $ref } = resolved(schema, document);
-    return $ref === undefined && type && type !== "object" ? type : schema.$ref.split("/").at(-1)!.split(".").at(-1) || "Object";
+    return $ref === undefined && type && type !== "object" ? type : afterLast(schema.$ref, "/").split(".").at(-1) || "Object";
   }
   return !schema.type || schema.type === "object" ? "Object" : schema.type;
 }

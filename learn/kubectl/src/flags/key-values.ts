@@ -1,4 +1,5 @@
 /** The data of ConfigMaps and Secrets, from flags and files. */
+import { afterLast } from "@flotilla/base";
 import type { Environment } from "../environment.ts";
 import { CommandError } from "../errors.ts";
 import { list, repeated } from "./flag.ts";
@@ -56,7 +57,7 @@ export async function readValues({ files }: Environment, flags: Sources, check: 
 
 function fileSource(source: string): [key: string, path: string] {
   const [first = "", second, ...more] = source.split("=");
-  if (second === undefined) return [source.split("/").at(-1)!, source];
+  if (second === undefined) return [afterLast(source, "/"), source];
   if (more.length > 0) throw new CommandError("key names or file paths cannot contain '='");
   if (first === "") throw new CommandError(`key name for file path ${second} missing`);
   if (second === "") throw new CommandError(`file path for key name ${first} missing`);

@@ -66,7 +66,7 @@ function longFlag(flags: Flags, token: string, next: string | undefined): Settin
 function shortFlags(flags: Flags, token: string, next: string | undefined): Setting[] {
   const settings: Setting[] = [];
   for (let rest = token.slice(1); rest !== ""; ) {
-    const short = rest[0]!;
+    const short = rest.charAt(0);
     const [name, flag] = Object.entries(flags).find(([, each]) => each.short === short) ?? [];
     if (name === undefined || flag === undefined) throw new CommandError(`unknown shorthand flag: '${short}' in -${rest}`);
     const text = rest[1] === "=" ? rest.slice(2) : flag.bare === undefined && rest.length > 1 ? rest.slice(1) : undefined;

@@ -12,7 +12,7 @@ export async function printObjects(call: GetCall, wanted: readonly Wanted[]): Pr
   const print = await objectPrinter(call);
   const read = await readAll(server, wanted, { chunk: flags["sort-by"] ? 0 : flags["chunk-size"], subresource: flags.subresource });
   const errors = flags["ignore-not-found"] ? read.errors.filter((error) => !isNotFound(error)) : read.errors;
-  const single = wanted.length === 1 && wanted[0]!.type === "one";
+  const single = wanted.length === 1 && wanted[0]?.type === "one";
   if (single) throwAll(errors);
   if (read.found.length === 0 && flags["ignore-not-found"]) return throwAll(errors);
   const objects = read.found.map(({ object }) => object);

@@ -61,7 +61,7 @@ function groups(tables: readonly KindTable[]): KindTable[][] {
   const result: KindTable[][] = [];
   for (const each of tables) {
     const last = result.at(-1);
-    if (last && last[0]!.kind === each.kind) last.push(each);
+    if (last?.[0]?.kind === each.kind) last.push(each);
     else result.push([each]);
   }
   return result;

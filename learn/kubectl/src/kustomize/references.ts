@@ -107,5 +107,5 @@ function findReferral(
   );
   if (found.length < 2) return found[0];
   const same = found.filter(({ affixes }) => affixes === referrer.affixes);
-  return same[0] ?? (found.every(({ now }) => now.name === found[0]!.now.name) ? found[0] : undefined);
+  return same[0] ?? (found.every(({ now }) => now.name === found[0]?.now.name) ? found[0] : undefined);
 }

@@ -1,4 +1,5 @@
 /** Copies values from one object into others, as the field `replacements` says. */
+import { isNonEmpty, assert } from "@flotilla/base";
 import { cloneJson, isObject } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 import type { FieldOptions, Replacement, Selector } from "./kustomization.ts";
@@ -42,8 +43,9 @@ const textOf = ({ kind = "", name = "", namespace }: Selector): string =>
 
 function sourceValue(resources: readonly Resource[], { source, sourceValue: given }: Replacement): unknown {
   if (given !== undefined) return given;
-  const found = resources.filter((one) => isSelected(one, source!)); // the caller has checked it
-  if (found.length === 0) throw new CommandError(`nothing selected by ${textOf(source!)}:${source!.fieldPath ?? DEFAULT_PATH}`);
+  assert(source, "a replacement without a value has a source");
+const found = resources.filter((one) => isSelected(one, source));
+  if (!isNonEmpty(found)) throw new CommandError(`nothing selected by ${textOf(source!)}:${source!.fieldPath ?? DEFAULT_PATH}`);
   if (found.length > 1) throw new CommandError(`multiple matches for selector ${textOf(source!)}:${source!.fieldPath ?? DEFAULT_PATH}`);
   const path = source!.fieldPath || DEFAULT_PATH;
   const [place] = placesOf(found[0]!.object, partsOf(path), false);

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 
 /** What the arguments of a command name: types such as "pods,services", with names or without. */
@@ -22,7 +23,7 @@ export function readArguments(given: readonly string[]): Named {
   const types = distinct(given[0] ?? "");
   const args = given.length >= 2 && types.length > 1 ? types.flatMap((type) => given.slice(1).map((name) => `${type}/${name}`)) : given;
   const combined = args.filter((arg) => arg.includes("/"));
-  if (combined.length === 0) return { types: args.length === 0 ? [] : distinct(args[0]!), names: args.slice(1), pairs: [] };
+  if (combined.length === 0) return { types: isNonEmpty(args) ? distinct(args[0]) : [], names: args.slice(1), pairs: [] };
   if (combined.length < args.length)
     throw new CommandError(
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get resource resource/<resource_name>'",

@@ -25,7 +25,7 @@ export async function findTargets(
     const wanted = await select(kinds, readArguments(args), { ...options, namespace });
     return {
       ...(await readAll(server, wanted, { subresource: options.subresource })),
-      single: wanted.length === 1 && wanted[0]!.type === "one",
+      single: wanted.length === 1 && wanted[0]?.type === "one",
     };
   }
   const files = await readFiles(env, kinds, flags, context);

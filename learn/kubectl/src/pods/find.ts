@@ -1,5 +1,5 @@
-import { isNotFound, isPodReady, type Pod } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { isNotFound, isPodReady, type Pod, type LabelSelector, type Stored } from "@flotilla/api";
+import { sleep, type NonEmpty, isNonEmpty } from "@flotilla/base";
 import type { Call } from "../command.ts";
 import { CommandError, messageOf } from "../errors.ts";
 import { readArguments } from "../objects/arguments.ts";
@@ -25,24 +25,24 @@ export async function namedObject({ server, kinds, namespace }: FindCall, name: 
  * Returns the pods of an object, the best ones first. If there are none yet, it waits for one.
  * @throws CommandError if the object has no pods
  */
-export async function podsOf(call: FindCall, { kind, object }: Found, timeout_ms: number, what: string): Promise<Pod[]> {
-  if (kind.kind === "Pod") return [object as Pod];
-  const selector = (object["spec"] as { selector?: any } | undefined)?.selector;
+export async function podsOf(call: FindCall, { kind, object }: Found, timeout_ms: number, what: string): Promise<NonEmpty<Stored<Pod>>> {
+  if (kind.kind === "Pod") return [object as Stored<Pod>];
+  const selector = (object["spec"] as { selector?: LabelSelector & Record<string, string> } | undefined)?.selector;
   if (!selector) throw new CommandError(`cannot ${what} ${kind.kind}: selector for ${kind.kind} not implemented`);
   const isPlain = kind.kind === "Service" || kind.kind === "ReplicationController";
   const labelSelector = selectorText(isPlain ? { matchLabels: selector } : selector);
   const left_ms = deadline(call.env, timeout_ms);
   for (;;) {
     const path = `/api/v1/namespaces/${object.metadata.namespace}/pods`;
-    const { items = [] } = await call.server.ask<{ items?: Pod[] }>(path, { query: { labelSelector } });
-    if (items.length > 0) return items.toSorted(byUse);
+    const { items = [] } = await call.server.ask<{ items?: Stored<Pod>[] }>(path, { query: { labelSelector } });
+    if (isNonEmpty(items)) return items.sort(byUse);
     if (left_ms() <= 0) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);
   }
 }
 
 /** Pods that are ready come first, and among them the oldest. */
-function byUse(a: Pod, b: Pod): number {
+function byUse(a: Stored<Pod>, b: Stored<Pod>): number {
   const rank = (pod: Pod) => Number(!pod.spec?.nodeName) * 4 + Number(pod.status?.phase !== "Running") * 2 + Number(!isPodReady(pod));
   return rank(a) - rank(b) || Date.parse(a.metadata.creationTimestamp!) - Date.parse(b.metadata.creationTimestamp!);
 }

@@ -1,3 +1,4 @@
+import { hasLength, beforeFirst } from "@flotilla/base";
 import type { Container, Pod, Service } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 
@@ -46,7 +47,7 @@ const isNumber = (text: string): boolean => /^[-+]?\d+$/.test(text);
 
 function split(text: string): [local: string, remote: string] {
   const parts = text.split(":");
-  return parts.length === 2 ? [parts[0]!, parts[1]!] : [parts[0]!, parts[0]!];
+return hasLength(parts, 2) ? parts : [beforeFirst(text, ":"), beforeFirst(text, ":")];
 }
 
 const containersOf = ({ spec }: Pod): Container[] => [...spec!.containers, ...(spec!.initContainers ?? [])];

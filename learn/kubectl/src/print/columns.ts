@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 import { goText } from "./go-text.ts";
 import { findAll, type Part, relaxedTemplate } from "./json-path/index.ts";
@@ -28,7 +29,7 @@ export function parseColumnFile(text: string): CustomColumn[] {
   const [left, right] = [words(headers), words(paths)];
   if (left.length !== right.length)
     throw new CommandError(`number of headers (${left.length}) and field specifications (${right.length}) don't match`);
-  return left.map((header, at) => ({ header, path: relaxedTemplate(right[at]!) }));
+  return zip(left, right).map(([header, path]) => ({ header, path: relaxedTemplate(path) }));
 }
 
 export const columnHeaders = (columns: readonly CustomColumn[]): string => `${columns.map(({ header }) => header).join("\t")}\n`;

@@ -51,12 +51,12 @@ export function escapedCode(code: number): string {
 }
 
 const ESCAPES: Record<string, string> = { "\n": "\\n", "\t": "\\t", "\r": "\\r", "\x07": "\\a", "\b": "\\b", "\f": "\\f", "\v": "\\v" };
-const UNESCAPED = Object.fromEntries(Object.entries(ESCAPES).map(([char, written]) => [written[1]!, char]));
+const UNESCAPED = Object.fromEntries(Object.entries(ESCAPES).map(([char, written]) => [written.charAt(1), char]));
 const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3})|(.))/gsu;
 
 /** Reads a text that stands in quotes of any kind in Go. Returns undefined if it has a wrong escape sequence. */
 export function unquoted(text: string): string | undefined {
-  const mark = text[0]!;
+  const mark = text.charAt(0);
   const inside = text.slice(1, -1);
   if (mark === "`") return inside.replaceAll("\r", "");
   let isRight = true;

@@ -1,4 +1,5 @@
 /** The formats of -o that print whole objects. */
+import { afterLast } from "@flotilla/base";
 import { groupOf, isObject, type KubeObject, schemaOf } from "@flotilla/api";
 import { deeplySorted, inGoOrder } from "@flotilla/api/patch/go-order.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
@@ -77,7 +78,7 @@ export const noPrinter = (output: string, formats: readonly string[]): CommandEr
 function asDeclared(object: object): object {
   if ("items" in object && Array.isArray(object.items)) return { ...object, items: object.items.map(asDeclared) };
   const { apiVersion = "", kind = "" } = object as KubeObject;
-  const type = findStruct(schemaOf({ group: groupOf(apiVersion), version: apiVersion.split("/").at(-1)!, kind }));
+  const type = findStruct(schemaOf({ group: groupOf(apiVersion), version: afterLast(apiVersion, "/"), kind }));
   return type ? inGoOrder(type, object as Record<string, unknown>) : object;
 }
 

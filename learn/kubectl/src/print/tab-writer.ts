@@ -65,7 +65,7 @@ export class TabWriter {
 }
 
 const lineOf = (cells: readonly string[], widths: readonly number[]): string =>
-  cells.map((cell, at) => (at < widths.length ? cell + " ".repeat(widths[at]! - lengthOf(cell)) : cell)).join("");
+  cells.map((cell, at) => (widths[at] !== undefined ? cell + " ".repeat(widths[at] - lengthOf(cell)) : cell)).join("");
 
 /** Counts characters and not their halves, of which emoji have two. */
 const lengthOf = (text: string): number => (/[\ud800-\udbff]/.test(text) ? [...text].length : text.length);

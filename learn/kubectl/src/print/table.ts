@@ -1,4 +1,5 @@
 /** Prints the tables with which the API server answers `kubectl get`. */
+import { afterLast } from "@flotilla/base";
 import type { Column, KubeObject, Table } from "@flotilla/api";
 import { jsonEqual } from "@flotilla/api";
 import { goText } from "./go-text.ts";
@@ -46,7 +47,7 @@ export class TablePrinter {
     return [
       ...(withNamespace ? ["NAMESPACE"] : []),
       ...this.columns.filter((_, at) => shown[at]).map(({ name }) => name.toUpperCase()),
-      ...columnLabels.map((label) => label.split("/").at(-1)!.toUpperCase()),
+      ...columnLabels.map((label) => afterLast(label, "/").toUpperCase()),
       ...(showLabels ? ["LABELS"] : []),
     ];
   }

@@ -110,7 +110,7 @@ function folded(text: string, indent: number, column: number, quote = 0): string
   let at = column + quote;
   let spaces = false;
   for (let i = 0; i < text.length; i++) {
-    const char = text[i]!;
+    const char = text.charAt(i);
     const inside = quote === 0 || (i > 0 && i < text.length - 1);
     if (char === " " && !spaces && at > WIDTH && inside && text[i + 1] !== " ") {
       out += `\n${" ".repeat(indent)}`;

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import type { ResourceType } from "@flotilla/api";
 import { ALL_GROUPS, type GroupDiscoveryList, type ServedKind, servedKinds } from "@flotilla/client/rest/served-kinds.ts";
 import { CommandError } from "../errors.ts";
@@ -79,7 +80,7 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
     const found = kinds.filter((kind) => matches(kind) && wanted(kind));
     return found.find(exact) ?? found[0];
   };
-  if (rest.length === 0) return among(() => true);
+  if (!isNonEmpty(rest)) return among(() => true);
   const [version, group] = [rest[0]!, rest.slice(1).join(".")];
   return (
     (rest.length > 1 ? among((kind) => kind.version === version && kind.group === group) : undefined) ??

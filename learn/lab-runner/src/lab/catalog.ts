@@ -1,3 +1,4 @@
+import { afterLast } from "@flotilla/base";
 import { type Guide, type Lab, type Language, readGuide, readLab } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
 
@@ -24,7 +25,7 @@ export function readFolder(folder: string, language: Language, readFile: (path: 
   return { folder, number: /^\d+/.exec(nameOf(folder))?.[0] ?? "", lab, guide };
 }
 
-const nameOf = (folder: string): string => folder.split("/").at(-1)!;
+const nameOf = (folder: string): string => afterLast(folder, "/");
 
 /** Makes sure that the text has a section for each step and a sentence for each question. */
 function checked(guide: Guide, { spec }: Lab): Guide {

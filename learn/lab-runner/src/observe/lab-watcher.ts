@@ -1,6 +1,6 @@
 import type { KubeObject, ResourceType } from "@flotilla/api";
 import * as kinds from "@flotilla/api/kinds/types.ts";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { type Clock, type Logger, type Random, beforeFirst } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
 import type { Lab, Observation, Step } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
@@ -93,7 +93,7 @@ export class LabWatcher {
         signal,
       );
     };
-    const machineOf = (identity: string) => identity.split("_")[0]!;
+    const machineOf = (identity: string) => beforeFirst(identity, "_");
     if (uses("storeLeader") || uses("term")) {
       poll("storeLeader", STORE_MS, async () => {
         const [storeLeader = "", term] = (await control.leader("etcd")).split("_");

@@ -28,7 +28,7 @@ export function spansVersions(def: ResourceDefinition, obj: KubeObject, old?: Ku
 function hasForeignManagers({ group, version, versions }: ResourceDefinition, obj: KubeObject): boolean {
   const own = groupVersion(group, version);
   if (obj.metadata.managedFields?.some(({ apiVersion }) => apiVersion !== own)) return true;
-  return versions!.mayHaveChanged === true && hasPartOwners(versions!, obj);
+  return versions?.mayHaveChanged === true && hasPartOwners(versions, obj);
 }
 
 /** Does what `trackManagedFields` does. If the object can't be converted, the write still succeeds, but without any managers. */
@@ -68,7 +68,7 @@ async function inVersionsOf(
 ): Promise<Map<string, KubeObject>> {
   const converted = new Map<string, KubeObject>();
   for (const apiVersion of new Set(managers.map((entry) => entry.apiVersion))) {
-    if (apiVersion === groupVersion(group, version) || !versions!.find(apiVersion)) continue;
+    if (apiVersion === groupVersion(group, version) || !versions?.find(apiVersion)) continue;
     converted.set(apiVersion, obj ? await convert(versions!, obj, apiVersion) : { metadata: {} });
   }
   return converted;

@@ -1,4 +1,5 @@
 /** Checks an applied configuration against the schema, with the messages of upstream's structured-merge-diff. */
+import { hasLength } from "@flotilla/base";
 import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "../limits.ts";
 import { concat, goFormat, goType } from "../patch/go-format.ts";
 import { isObject } from "../schema/conform.ts";
@@ -119,4 +120,4 @@ function goSyntax(value: unknown): string {
 
 /** Returns one problem as it is, and several problems as a list. */
 export const problemText = (problems: readonly string[]): string =>
-  problems.length === 1 ? problems[0]! : `errors:${problems.map((problem) => `\n  ${problem}`).join("")}`;
+  hasLength(problems, 1) ? problems[0] : `errors:${problems.map((problem) => `\n  ${problem}`).join("")}`;

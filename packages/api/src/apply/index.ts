@@ -4,7 +4,7 @@
  * another manager owns it, too.
  */
 
-import { rfc3339 } from "@flotilla/base";
+import { rfc3339, hasLength } from "@flotilla/base";
 import { bodyText } from "../decode/json.ts";
 import { duplicateKeysError, readYaml, type YamlText } from "../decode/yaml-text.ts";
 import { decodeTree, groupVersion } from "../decode.ts";
@@ -249,7 +249,7 @@ function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource
 export function managersGiven(obj: KubeObject, old: KubeObject | undefined, subresource: string | undefined): ManagerEntry[] {
   const given = obj.metadata.managedFields as Partial<ManagerEntry>[] | undefined;
   if (subresource !== undefined || given === undefined) return managersOf(old);
-  if (given.length === 0 || (given.length === 1 && Object.keys(given[0]!).length === 0)) return [];
+  if (given.length === 0 || (hasLength(given, 1) && Object.keys(given[0]).length === 0)) return [];
   if (!given.every(isEntry)) return managersOf(old);
   return managersOf(obj).map((entry) => (entry.fieldsV1 ? entry : { ...entry, fieldsV1: {} }));
 }
@@ -285,6 +285,5 @@ export function changesWithin(
   subresource: string | undefined,
   { added, modified, removed }: Comparison,
 ): Comparison {
-  const [a, m, r] = [added, modified, removed].map((fields) => within(def, subresource, fields));
-  return { added: a!, modified: m!, removed: r! };
+  return { added: within(def, subresource, added), modified: within(def, subresource, modified), removed: within(def, subresource, removed) };
 }

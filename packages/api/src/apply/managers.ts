@@ -1,5 +1,5 @@
 /** Reads and writes metadata.managedFields, which say what manager owns which fields, and by which operation. */
-import { rfc3339 } from "@flotilla/base";
+import { rfc3339, hasLength } from "@flotilla/base";
 import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
 import { type FieldSet, inOrder, isEmptySet, union } from "./field-set.ts";
@@ -111,7 +111,7 @@ function asOne(entries: readonly ManagerEntry[]): ManagerEntry {
 
 /** Unites the halves of the list, because adding one entry after the other would copy the growing set each time. */
 export function fieldsOfAll(entries: readonly ManagerEntry[]): FieldSet {
-  if (entries.length === 1) return entries[0]!.fieldsV1;
+  if (hasLength(entries, 1)) return entries[0].fieldsV1;
   const half = entries.length >> 1;
   return union(fieldsOfAll(entries.slice(0, half)), fieldsOfAll(entries.slice(half)));
 }

@@ -101,8 +101,7 @@ function follow(
   out: Thread[],
 ): void {
   const stack = [first];
-  while (stack.length > 0) {
-    const thread = stack.pop()!;
+  for (let thread = stack.pop(); thread; thread = stack.pop()) {
     const { pc, start, captures } = thread;
     if (seen[pc]) continue;
     seen[pc] = 1;

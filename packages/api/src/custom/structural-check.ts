@@ -41,7 +41,7 @@ const INT_AND_STRING = [{ type: "integer" }, { type: "string" }];
 const COUNTS_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-kubernetes-validations"];
 
 const isIntAndString = (anyOf: JsonSchema[] | undefined): boolean =>
-  jsonEqual(anyOf, INT_AND_STRING) && !anyOf!.some((one) => COUNTS_EMPTY.some((key) => hasSentEmpty(one, key)));
+  jsonEqual(anyOf, INT_AND_STRING) && !anyOf?.some((one) => COUNTS_EMPTY.some((key) => hasSentEmpty(one, key)));
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === "" || value === false || (Array.isArray(value) && value.length === 0);

@@ -47,7 +47,7 @@ function syntaxMessage(text: string, error: SyntaxError): string {
   const at = /position (\d+)/.exec(error.message)?.[1] ?? text.indexOf(/^Unexpected token '(.+?)', /su.exec(error.message)?.[1] ?? "\0");
   if (/end of JSON input|Unterminated/.test(error.message) || Number(at) < 0 || Number(at) >= text.length)
     return "unexpected end of JSON input";
-  const char = text[Number(at)]!;
+  const char = text.charAt(Number(at));
   const shown = char === "'" ? `'\\''` : char === '"' ? `'"'` : `'${char}'`;
   return `invalid character ${shown} looking for beginning of value`;
 }
@@ -116,7 +116,7 @@ function visitMembers(text: string, visit: (path: string, repeated: boolean, dep
   const stack: Frame[] = [];
   let key = "";
   for (let at = 0; at < text.length; at++) {
-    const char = text[at]!;
+    const char = text.charAt(at);
     const top = stack.at(-1);
     if (char === "{" || char === "[") {
       const parent = top === undefined ? "" : top.keys ? join(top.path, key) : `${top.path}[${top.index}]`;

@@ -28,7 +28,7 @@ const FLOAT = /^[-+]?(?:[0-9][0-9_]*(?:\.[0-9_]*)?|\.[0-9][0-9_]*)(?:[eE][-+]?[0
 export function plainScalar(text: string): YamlScalar {
   const word = text.length <= WORD_CHARS_MAX ? WORDS.get(text) : undefined;
   if (word !== undefined) return word;
-  if (text[0]! > "9") return text;
+  if (text.charAt(0) > "9") return text;
   if (DECIMAL.test(text)) return Number(text);
   const number = INTEGER.test(text) ? integerOf(text) : FLOAT.test(text) ? Number(text.replaceAll("_", "")) : Number.NaN;
   // As in Go, a number that is too large for a float is a string.

@@ -102,7 +102,7 @@ class ActionReader {
 
   private until(ends: RegExp): string {
     const start = this.at;
-    while (this.at < this.text.length && !ends.test(this.text[this.at]!)) this.at += this.text[this.at] === "\\" ? 2 : 1;
+    while (this.at < this.text.length && !ends.test(this.text.charAt(this.at))) this.at += this.text[this.at] === "\\" ? 2 : 1;
     return this.text.slice(start, this.at);
   }
 

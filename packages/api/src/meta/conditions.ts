@@ -33,5 +33,5 @@ export function replaceCondition<C extends Condition>(
 ): C[] {
   const old = findCondition(conditions, next.type);
   const set = { ...next, lastTransitionTime: transitionTime(old, next.status, now_ms) } as C;
-  return old ? conditions!.map((each) => (each === old ? set : each)) : [...(conditions ?? []), set];
+  return old && conditions ? conditions.map((each) => (each === old ? set : each)) : [...(conditions ?? []), set];
 }

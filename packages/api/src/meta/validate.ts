@@ -50,7 +50,7 @@ export function validateAnnotations(annotations: Record<string, string> | undefi
 
 export function areTooLarge(annotations: Record<string, string>): boolean {
   let size_bytes = 0;
-  for (const key of Object.keys(annotations)) size_bytes += byteLength(key) + byteLength(annotations[key]!);
+  for (const [key, value] of Object.entries(annotations)) size_bytes += byteLength(key) + byteLength(value);
   return size_bytes > ANNOTATIONS_BYTES_MAX;
 }
 

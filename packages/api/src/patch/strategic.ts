@@ -180,7 +180,7 @@ function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: strin
   const wanted = orderOf(order);
   if (wanted.length === 0) return wanted;
   const ranks = items.map(finderOf(wanted, mergeKey));
-  if (ranks.every((rank, at) => rank >= 0 && (at === 0 || ranks[at - 1]! <= rank))) return wanted;
+  if (ranks.every((rank, at) => rank >= (ranks[at - 1] ?? 0))) return wanted;
   const lists = `The order in patch list:\n${goFormat(items)}\n doesn't match $setElementOrder list:\n${goFormat(wanted)}\n`;
   throw errorWithoutReason(lists);
 }

@@ -96,7 +96,7 @@ function readEntry(map: Tree, field: Field, bytes: Uint8Array, budget: ValueBudg
 function readElement(field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): unknown {
   budget.charge(1);
   if (field.ref !== undefined) return decodeMessage(structOf(field.ref), reader.bytes(), budget, depth + 1);
-  switch (field.scalar!) {
+  switch (field.scalar) {
     case "string":
       return reader.text();
     case "bool":

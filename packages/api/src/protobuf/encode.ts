@@ -54,7 +54,7 @@ function writeItems(writer: Writer, number: number, items: readonly string[]): v
 
 function writeElement(writer: Writer, number: number, field: Field, value: unknown): void {
   if (field.ref !== undefined) return writeMessage(writer, number, structOf(field.ref), value as Tree);
-  switch (field.scalar!) {
+  switch (field.scalar) {
     case "string":
       return writeText(writer, number, value as string);
     case "bool":
@@ -77,7 +77,7 @@ function writeElement(writer: Writer, number: number, field: Field, value: unkno
 
 /** Writes values that are scalars in JSON but messages in protobuf. */
 function writeWellKnown(writer: Writer, field: Field, value: unknown): void {
-  switch (field.scalar!) {
+  switch (field.scalar) {
     case "intstr":
       writeInt(writer, 1, typeof value === "string" ? 1 : 0);
       writeInt(writer, 2, typeof value === "number" ? value : 0);

@@ -3,6 +3,7 @@
  * = 1, kind = 2}, raw = 2}.
  */
 
+import { split } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
@@ -66,7 +67,7 @@ export function encodeProtobuf(schema: string, obj: { apiVersion?: string; kind?
  * or a Scale, for example. Returns undefined for custom resources and for documents, which have no schema.
  */
 export function protobufSchemaOf(obj: { apiVersion?: string; kind?: string }): string | undefined {
-  const [group, version] = (obj.apiVersion ?? "").includes("/") ? obj.apiVersion!.split("/") : ["", obj.apiVersion ?? ""];
+  const [group, version] = obj.apiVersion?.includes("/") ? split(obj.apiVersion, "/") : ["", obj.apiVersion ?? ""];
   if (group === "meta.k8s.io") return found(`meta/v1.${obj.kind}`);
   if (group === "") return found(`core/${version}.${obj.kind}`) ?? found(`meta/${version}.${obj.kind}`);
   // The name of a package is the first label of the group: rbac.authorization.k8s.io is called rbac.

@@ -1,5 +1,5 @@
 /** Reads times of the API as Go's time.Parse does, with its messages. */
-import { rfc3339 } from "@flotilla/base";
+import { rfc3339, type Tuple } from "@flotilla/base";
 
 /** A part of a layout: its text in Go, the characters in front of it, and what it matches. */
 interface Part {
@@ -40,7 +40,7 @@ const ZERO = "0001-01-01T00:00:00Z";
 export function canonicalTime(text: string, micro: boolean): string | undefined {
   const stored = STORED.exec(text);
   if (stored && (stored[1] !== undefined) === micro && !text.startsWith("0001")) return text;
-  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(text, micro ? MICROSECONDS : SECONDS) as string[];
+  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(text, micro ? MICROSECONDS : SECONDS) as Tuple<string, 8>;
   const date = new Date(0);
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
   if (date.getUTCDate() !== Number(day)) throw outOfRange(text, "day");

@@ -4,5 +4,5 @@ import { quantityMilliValue, type ResourceList } from "../quantity.ts";
 export function fractionalByteWarnings(amounts: ResourceList | undefined, names: readonly string[], field: string): string[] {
   return names
     .filter((name) => quantityMilliValue(amounts?.[name]) % 1000 !== 0)
-    .map((name) => `${field}[${name}]: fractional byte value ${JSON.stringify(amounts![name])} is invalid, must be an integer`);
+    .map((name) => `${field}[${name}]: fractional byte value ${JSON.stringify(amounts?.[name])} is invalid, must be an integer`);
 }

@@ -30,7 +30,7 @@ export function cidrWarnings(text: string, field: string): string[] {
   if (!network) return [];
   const [said, better] = [JSON.stringify(text), JSON.stringify(formatCidr(network))];
   const warnings: string[] = [];
-  if (parseIp(address)!.value !== network.address) {
+  if (parseIp(address)?.value !== network.address) {
     const single = JSON.stringify(`${address}/${network.bits}`);
     warnings.push(`${field}: CIDR value ${said} is ambiguous in this context (should be ${better} or ${single}?)`);
   }

@@ -1,5 +1,5 @@
 /** Checks the IP addresses and networks in API objects. */
-import { formatIp, type IpRange, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
+import { formatIp, type IpRange, parseCidr, parseIp, rangeIncludes, beforeFirst } from "@flotilla/base";
 
 const INVALID_IP = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 const INVALID_CIDR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
@@ -26,12 +26,12 @@ export function cidrErrors(text: string): string[] {
     return [plain ? "must not have leading 0s in IP or prefix length" : INVALID_CIDR];
   }
   if (isMapped(ip)) return ["must not have an IPv4-mapped IPv6 address"];
-  return parseIp(ip)!.value === network.address ? [] : ["must not have bits set beyond the prefix length"];
+  return parseIp(ip)?.value === network.address ? [] : ["must not have bits set beyond the prefix length"];
 }
 
 /** Returns what is wrong with the address of a network card, which has the length of its network's prefix behind it. */
 export function interfaceAddressErrors(text: string): string[] {
-  const ip = text.split("/")[0]!;
+  const ip = beforeFirst(text, "/");
   if (!parseCidr(text)) return ["must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"];
   const canonical = `${formatIp(parseIp(ip)!)}/${Number(text.split("/")[1])}`;
   return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];

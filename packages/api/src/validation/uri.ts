@@ -1,11 +1,11 @@
-import { parseIp } from "@flotilla/base";
+import { parseIp, beforeFirst } from "@flotilla/base";
 
 /** Returns whether Go's url.ParseRequestURI accepts the text. These are absolute URLs, and absolute paths with or without a query. */
 export function isRequestUri(text: string): boolean {
   if (/[\x00-\x1f\x7f]/.test(text)) return false;
   if (text === "*") return true;
   const scheme = /^[a-zA-Z][a-zA-Z0-9+.-]*:/.exec(text)?.[0] ?? "";
-  const rest = text.slice(scheme.length).split("?", 1)[0]!;
+  const rest = beforeFirst(text.slice(scheme.length), "?");
   if (!rest.startsWith("/")) return scheme !== "";
   const [, authority = "", path = ""] = (scheme !== "" && /^\/\/([^/]*)(.*)$/s.exec(rest)) || [rest, "", rest];
   return isAuthority(authority, /^https?:$/i.test(scheme)) && !BAD_ESCAPE.test(path);

@@ -18,7 +18,7 @@ export function validateWebhookClient(client: WebhookClient | undefined, field: 
   const { url, service } = client ?? {};
   if ((url === undefined) === (service === undefined)) errors.required(field, "exactly one of url or service is required");
   else if (url !== undefined) validateUrl(url, `${field}.url`, errors);
-  else validateService(service!, `${field}.service`, errors);
+  else if (service) validateService(service, `${field}.service`, errors);
 }
 
 function validateUrl(text: string, field: string, errors: FieldErrors): void {

@@ -1,4 +1,5 @@
 /** The estimates for all functions that don't simply cost 1, by name. */
+import { type Indexes, hasAtLeast, assert } from "@flotilla/base";
 import { type CelType, typeText } from "../types.ts";
 import { type CallCost, type CallEstimator, compareCost, elementOf, patternCost, textCost } from "./calls.ts";
 import type { Estimate } from "./estimate.ts";
@@ -11,26 +12,39 @@ const ADDRESS_MAX = 16;
 /** The length of the longest regular expression that a named format uses. */
 const FORMAT_PATTERN_MAX = 128;
 
-const first = (args: readonly Estimate[]): string => typeText(args[0]!.type);
+type Overload = Parameters<CallEstimator>[1];
+
+/** Declares how many arguments an estimator needs. The type checker has already matched the call to one of the function's overloads. */
+function taking<N extends 1 | 2 | 3>(
+  count: N,
+  estimate: (args: readonly Estimate[] & Indexes<Estimate, N>, overload: Overload) => CallCost,
+): CallEstimator {
+  return (args, overload) => {
+    assert(hasAtLeast(args, count), "a call has fewer arguments than its overload");
+    return estimate(args, overload);
+  };
+}
+
+const isNamed = (type: CelType | undefined, name: string): boolean => type !== undefined && typeText(type) === name;
 const isText = (name: string): boolean => name === "string" || name === "bytes";
 
 /** For functions that read their whole first argument. */
-const reads: CallEstimator = ([text]) => ({ cost: textCost(text!) });
+const reads = taking(1, ([text]) => ({ cost: textCost(text) }));
 /** For functions that read their whole first argument and return a text of the same length. */
-const rewrites: CallEstimator = ([text]) => ({ cost: textCost(text!), size: text!.size });
-const matches: CallEstimator = ([text, pattern]) => ({ cost: patternCost(text!, pattern!) });
-const finds: CallEstimator = ([text, pattern]) => ({ cost: patternCost(text!, pattern!), size: upTo(text!.size.max) });
-const compares: CallEstimator = (args, { parameters }) => ({
-  cost: parameters.every((type) => isText(typeText(type))) ? compareCost(args[0]!, args[1]!) : 1,
-});
+const rewrites = taking(1, ([text]) => ({ cost: textCost(text), size: text.size }));
+const matches = taking(2, ([text, pattern]) => ({ cost: patternCost(text, pattern) }));
+const finds = taking(2, ([text, pattern]) => ({ cost: patternCost(text, pattern), size: upTo(text.size.max) }));
+const compares = taking(2, (args, { parameters }) => ({
+  cost: parameters.every((type) => isText(typeText(type))) ? compareCost(args[0], args[1]) : 1,
+}));
 
 /** For functions that look at each element once. Strings and bytes cost more, because comparing reads them. */
-const walks: CallEstimator = ([list]) => {
-  const { type, max } = elementOf(list!);
-  if (!type) return { cost: textCost(list!) }; // the indexOf of strings
+const walks = taking(1, ([list]) => {
+  const { type, max } = elementOf(list);
+  if (!type) return { cost: textCost(list) }; // the indexOf of strings
   const each = isText(typeText(type)) ? plus(1, scaled(max ?? MAX, TRAVERSAL)) : 1;
-  return { cost: times(list!.size.max, each) };
-};
+  return { cost: times(list.size.max, each) };
+});
 
 /** The cost of the call itself and of a new list for the result. */
 const NEW_LIST_COST = 11;
@@ -49,18 +63,18 @@ export const comparesAll = ({ size }: Estimate, item: CelType | undefined): Call
 /** For functions of sets, which are lists. They search for each element of one list in the other. */
 const crosses =
   (factor: number): CallEstimator =>
-  ([a, b]) => ({ cost: plus(scaled(times(a!.size.max, b!.size.max), factor), 1) });
+  taking(2, ([a, b]) => ({ cost: plus(scaled(times(a.size.max, b.size.max), factor), 1) }));
 
-const adds: CallEstimator = ([a, b], { result }) => {
-  const size = addSizes(a!.size, b!.size);
+const adds = taking(2, ([a, b], { result }) => {
+  const size = addSizes(a.size, b.size);
   if (result.kind === "list") return { cost: 1, size };
   return isText(typeText(result)) ? { cost: scaled(size.max, TRAVERSAL), size } : { cost: 1 };
-};
-
-const replaces: CallEstimator = ([text, old, by]) => ({
-  cost: textCost(text!, 2 * TRAVERSAL),
-  size: replaced(text!.size, old!.size, by!.size),
 });
+
+const replaces = taking(3, ([text, old, by]) => ({
+  cost: textCost(text, 2 * TRAVERSAL),
+  size: replaced(text.size, old.size, by.size),
+}));
 
 /** Returns the range of possible lengths: with as many replacements as fit, each with the shortest or longest texts. */
 function replaced(text: Size, old: Size, by: Size): Size {
@@ -81,53 +95,53 @@ function replaced(text: Size, old: Size, by: Size): Size {
 }
 
 /** Splitting at "" returns every character. A constant limit restricts the number of parts. */
-const splits: CallEstimator = ([text, , limit]) => {
-  const bound = typeof limit?.literal === "bigint" && limit.literal >= 0n ? Number(limit.literal) : text!.size.max;
-  return { cost: textCost(text!, 2 * TRAVERSAL), size: upTo(bound) };
-};
+const splits = taking(1, ([text, , limit]) => {
+  const bound = typeof limit?.literal === "bigint" && limit.literal >= 0n ? Number(limit.literal) : text.size.max;
+  return { cost: textCost(text, 2 * TRAVERSAL), size: upTo(bound) };
+});
 
-const joins: CallEstimator = ([list, separator]) => {
-  const { type, max = MAX } = elementOf(list!);
+const joins = taking(1, ([list, separator]) => {
+  const { type, max = MAX } = elementOf(list);
   // The elements of a value that isn't known to be a list count as empty.
-  const items = multiplySizes(list!.size, upTo(type ? max : 0));
-  const between = { min: Math.max(list!.size.min - 1, 0), max: Math.max(list!.size.max - 1, 0) };
+  const items = multiplySizes(list.size, upTo(type ? max : 0));
+  const between = { min: Math.max(list.size.min - 1, 0), max: Math.max(list.size.max - 1, 0) };
   const size = separator ? addSizes(items, multiplySizes(separator.size, between)) : items;
   return { cost: scaled(size.max, TRAVERSAL), size };
-};
-
-const contains: CallEstimator = ([text, part]) => ({ cost: times(textCost(text!), textCost(part!)) });
-const quotes: CallEstimator = ([text]) => ({
-  cost: textCost(text!),
-  size: { min: plus(text!.size.min, 2), max: plus(times(text!.size.max, 2), 2) },
 });
+
+const contains = taking(2, ([text, part]) => ({ cost: times(textCost(text), textCost(part)) }));
+const quotes = taking(1, ([text]) => ({
+  cost: textCost(text),
+  size: { min: plus(text.size.min, 2), max: plus(times(text.size.max, 2), 2) },
+}));
 
 /** For functions that compare two addresses. An argument that is a string has to be parsed first. */
 const containsAddress =
   (more: number): CallEstimator =>
-  (args, { parameters }) => ({
-    cost: plus(scaled(2 * ADDRESS_MAX, TRAVERSAL) + more, typeText(parameters[1]!) === "string" ? textCost(args[1]!) : 0),
-  });
+  taking(2, (args, { parameters }) => ({
+    cost: plus(scaled(2 * ADDRESS_MAX, TRAVERSAL) + more, isNamed(parameters[1], "string") ? textCost(args[1]) : 0),
+  }));
 
 /** string(bytes) and bytes(string) read their whole argument. A character takes up to four bytes. */
-const decodes: CallEstimator = (args, { parameters }) => {
-  if (typeText(parameters[0]!) !== "bytes") return { cost: 1 };
-  const { min, max } = args[0]!.size;
-  return { cost: textCost(args[0]!), size: { min: Math.floor(min / 4), max } };
-};
-const encodes: CallEstimator = (args, { parameters }) => {
-  if (typeText(parameters[0]!) !== "string") return { cost: 1 };
-  const { min, max } = args[0]!.size;
-  return { cost: textCost(args[0]!), size: { min, max: times(max, 4) } };
-};
+const decodes = taking(1, (args, { parameters }) => {
+  if (!isNamed(parameters[0], "bytes")) return { cost: 1 };
+  const { min, max } = args[0].size;
+  return { cost: textCost(args[0]), size: { min: Math.floor(min / 4), max } };
+});
+const encodes = taking(1, (args, { parameters }) => {
+  if (!isNamed(parameters[0], "string")) return { cost: 1 };
+  const { min, max } = args[0].size;
+  return { cost: textCost(args[0]), size: { min, max: times(max, 4) } };
+});
 
 export const FUNCTIONS: ReadonlyMap<string, CallEstimator> = new Map<string, CallEstimator>([
   ["_+_", adds],
   ...["_<_", "_<=_", "_>_", "_>=_"].map((name) => [name, compares] as const),
-  ["@in", ([, range], { parameters }) => ({ cost: parameters[1]!.kind === "list" ? range!.size.max : 1 })],
+  ["@in", taking(2, ([, range], { parameters }) => ({ cost: parameters[1]?.kind === "list" ? range.size.max : 1 }))],
   ["bytes", encodes],
   ["string", decodes],
-  ["startsWith", ([, part]) => ({ cost: textCost(part!) })],
-  ["endsWith", ([, part]) => ({ cost: textCost(part!) })],
+  ["startsWith", taking(2, ([, part]) => ({ cost: textCost(part) }))],
+  ["endsWith", taking(2, ([, part]) => ({ cost: textCost(part) }))],
   ["contains", contains],
   ["matches", matches],
   ["find", finds],
@@ -136,28 +150,28 @@ export const FUNCTIONS: ReadonlyMap<string, CallEstimator> = new Map<string, Cal
   ["upperAscii", rewrites],
   ["substring", rewrites],
   ["trim", rewrites],
-  ["reverse", ([list]) => makesList(list!.size)],
+  ["reverse", taking(1, ([list]) => makesList(list.size))],
   ["replace", replaces],
   ["split", splits],
   ["join", joins],
   ["strings.quote", quotes],
   ["format", reads],
   ...["isSorted", "sum", "min", "max", "indexOf", "lastIndexOf"].map((name) => [name, walks] as const),
-  ["distinct", ([list]) => comparesAll(list!, undefined)],
-  ["sort", ([list], { parameters: [type] }) => comparesAll(list!, type!.kind === "list" ? type!.element : undefined)],
-  ["slice", ([list, from, to]) => makesList(exactly(Math.max(numberOr(to!, list!.size.max) - numberOr(from!, 0), 0)))],
-  ["flatten", ([list, depth]) => makesList(list!.size, depth ? numberOr(depth, MAX) : 1)],
-  ["lists.range", ([count]) => makesList(exactly(numberOr(count!, MAX)))],
+  ["distinct", taking(1, ([list]) => comparesAll(list, undefined))],
+  ["sort", taking(1, ([list], { parameters: [type] }) => comparesAll(list, type?.kind === "list" ? type.element : undefined))],
+  ["slice", taking(3, ([list, from, to]) => makesList(exactly(Math.max(numberOr(to, list.size.max) - numberOr(from, 0), 0))))],
+  ["flatten", taking(1, ([list, depth]) => makesList(list.size, depth ? numberOr(depth, MAX) : 1))],
+  ["lists.range", taking(1, ([count]) => makesList(exactly(numberOr(count, MAX))))],
   ["sets.contains", crosses(1)],
   ["sets.intersects", crosses(1)],
   ["sets.equivalent", crosses(2)],
   ["url", rewrites],
   ...["isIP", "cidr", "isCIDR", "quantity", "isQuantity", "semver", "isSemver"].map((name) => [name, reads] as const),
-  ["ip", (args, overload) => (first(args) === "string" ? reads(args, overload) : { cost: 1 })],
-  ["ip.isCanonical", ([text]) => ({ cost: textCost(text!, 2 * TRAVERSAL) })],
+  ["ip", taking(1, (args, overload) => (typeText(args[0].type) === "string" ? reads(args, overload) : { cost: 1 }))],
+  ["ip.isCanonical", taking(1, ([text]) => ({ cost: textCost(text, 2 * TRAVERSAL) }))],
   ["containsIP", containsAddress(0)],
   ["containsCIDR", containsAddress(scaled(ADDRESS_MAX, TRAVERSAL) + 1)],
-  ["validate", ([, text]) => ({ cost: times(textCost(text!), FORMAT_PATTERN_MAX / 4) })],
+  ["validate", taking(2, ([, text]) => ({ cost: times(textCost(text), FORMAT_PATTERN_MAX / 4) }))],
   ["check", () => ({ cost: CHECK_COST })],
   ["size", () => ({ cost: 1, size: ONE })],
 ]);

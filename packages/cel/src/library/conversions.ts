@@ -44,7 +44,7 @@ function doubleOf(text: string): number {
   if (/^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?$/.test(text)) return Number(text);
   const named = /^([+-]?)(inf|infinity|nan)$/i.exec(text);
   if (!named) throw notConvertible("double");
-  return /nan/i.test(named[2]!) ? Number.NaN : named[1] === "-" ? -Infinity : Infinity;
+  return /nan/i.test(text) ? Number.NaN : named[1] === "-" ? -Infinity : Infinity;
 }
 
 /** Formats a double like Go's strconv with the format 'g' and the fewest digits. */
@@ -86,8 +86,9 @@ export const CONVERSIONS: Library = [
   fn("double", "string -> double", ([text]) => doubleOf(text)),
   fn("bool", "bool -> bool", ([value]) => value),
   fn("bool", "string -> bool", ([text]) => {
-    if (!Object.hasOwn(BOOLS, text)) throw notConvertible("bool");
-    return BOOLS[text]!;
+    const value = BOOLS[text];
+if (typeof value !== "boolean") throw notConvertible("bool");
+return value;
   }),
   fn("bytes", "bytes -> bytes", ([value]) => value),
   fn("bytes", "string -> bytes", ([text]) => ENCODER.encode(text)),

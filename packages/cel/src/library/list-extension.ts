@@ -1,4 +1,5 @@
 /** The list functions of cel-go (ext.Lists, version 3): slice, flatten, reverse, distinct, sort, sortBy and lists.range. */
+import { zip } from "@flotilla/base";
 import { compare, equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import { CALL_COST_MAX, Evaluation } from "../evaluation.ts";
@@ -58,9 +59,9 @@ export function sortedBy(items: readonly Value[], keys: readonly Value[], evalua
   chargeComparisons(evaluation, keys);
   const [first] = keys;
   if (first !== undefined && compare(first, first) === undefined) throw new EvaluationError("list elements must be comparable");
-  if (keys.some((key) => typeNameOf(key) !== typeNameOf(first!))) throw new EvaluationError("list elements must have the same type");
-  const order = keys.map((_, index) => index).sort((a, b) => compare(keys[a]!, keys[b]!)!);
-  return new ArrayList(order.map((index) => items[index]!));
+  if (first !== undefined && keys.some((key) => typeNameOf(key) !== typeNameOf(first))) throw new EvaluationError("list elements must have the same type");
+  const sorted = zip(keys, items).sort(([a], [b]) => compare(a, b)!);
+return new ArrayList(sorted.map(([, item]) => item));
 }
 
 function range(count: bigint, evaluation: Evaluation): ListValue {

@@ -1,5 +1,5 @@
 /** Kubernetes' functions for IP addresses and CIDR ranges (netip.Addr and netip.Prefix in Go). */
-import { formatIp, parseIp } from "@flotilla/base";
+import { formatIp, parseIp, beforeFirst } from "@flotilla/base";
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
 import { Opaque } from "../values.ts";
@@ -72,7 +72,7 @@ function ip(text: string): IpValue {
   const address = parseAddress(text);
   const shown = JSON.stringify(text);
   if (!address && parseIp(text)) throw new EvaluationError(`IPv4-mapped IPv6 address ${shown} is not allowed`);
-  if (!address && parseIp(text.split("%")[0]!)?.bits === 128)
+  if (!address && parseIp(beforeFirst(text, "%"))?.bits === 128)
     throw new EvaluationError(`IP address ${shown} with zone value is not allowed`);
   if (!address)
     throw new EvaluationError(`IP Address ${shown} parse error during conversion from string: ParseAddr(${shown}): unable to parse IP`);

@@ -2,6 +2,7 @@
  * Kubernetes' functions for semantic versions such as "1.2.3-rc.1+build", which are ordered according to semver.org (2.0.0,
  * section 11).
  */
+import { zip, split } from "@flotilla/base";
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
 import { Opaque } from "../values.ts";
@@ -51,10 +52,10 @@ function identifier(text: string): string | bigint {
 /** @throws EvaluationError */
 function parse(text: string): Version {
   if (text === "") throw wrong("Version string empty");
-  const [major, minor, ...rest] = text.split(".");
+  const [major, minor, ...rest] = split(text, ".");
   if (minor === undefined || rest.length === 0) throw wrong("No Major.Minor.Patch elements found");
   const [, patch = "", before, build] = /^([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(rest.join("."))!;
-  const numbers = [major!, minor, patch].map((part, index) => numberOf(part, PARTS[index]!));
+  const numbers = zip([major, minor, patch], PARTS).map(([part, name]) => numberOf(part, name));
   for (const part of build?.split(".") ?? []) {
     if (part === "") throw wrong("Build meta data is empty");
     if (!/^[0-9A-Za-z-]+$/.test(part)) throw wrong(`Invalid character(s) found in build meta data ${quoted(part)}`);
@@ -64,22 +65,22 @@ function parse(text: string): Version {
 
 /** Removes a leading v and leading zeros, and adds a missing minor or patch number. */
 function normalized(text: string): string {
-  const [major, minor, ...rest] = text.replace(/^v/, "").split(".");
+  const [major, minor, ...rest] = split(text.replace(/^v/, ""), ".");
   const parts = [major!, ...(minor === undefined ? [] : [minor]), ...(rest.length === 0 ? [] : [rest.join(".")])];
-  if (parts.length < 3 && /[+-]/.test(parts.at(-1)!)) throw wrong("short version cannot contain PreRelease/Build meta data");
+  if (parts.length < 3 && /[+-]/.test(minor ?? major)) throw wrong("short version cannot contain PreRelease/Build meta data");
   while (parts.length < 3) parts.push("0");
   return parts.map((part) => part.replace(/^0+(?=\d)/, "")).join(".");
 }
 
 /** Returns -1, 0 or 1. A pre-release is lower than its release, and build metadata is ignored. */
 function compareVersions(a: Version, b: Version): number {
-  for (const [index, number] of a.numbers.entries()) {
-    const order = sign(number, b.numbers[index]!);
+  for (const [left, right] of zip(a.numbers, b.numbers)) {
+const order = sign(left, right);
     if (order !== 0) return order;
   }
   if (a.before.length === 0 || b.before.length === 0) return Math.sign(b.before.length - a.before.length);
-  for (let index = 0; index < Math.min(a.before.length, b.before.length); index++) {
-    const order = compareIdentifiers(a.before[index]!, b.before[index]!);
+  for (const [left, right] of zip(a.before, b.before)) {
+const order = compareIdentifiers(left, right);
     if (order !== 0) return order;
   }
   return Math.sign(a.before.length - b.before.length);

@@ -1,3 +1,5 @@
+import { deleteOldest } from "@flotilla/base";
+
 /** An Event that the server has stored. Only this much of it is kept, since a component remembers thousands. */
 export interface KnownEvent {
   name: string;
@@ -98,7 +100,7 @@ class Lru<V> {
   set(key: string, value: V): void {
     this.entries.delete(key);
     this.entries.set(key, value);
-    if (this.entries.size > this.max) this.entries.delete(this.entries.keys().next().value!);
+    if (this.entries.size > this.max) deleteOldest(this.entries);
   }
 
   delete(key: string): void {

@@ -1,3 +1,4 @@
+import { assert } from "@flotilla/base";
 import { builtinDefinitions, customDefinitions, type Definitions, type ResourceDefinition, type ResourceType } from "@flotilla/api";
 
 let builtin: Definitions | undefined;
@@ -26,6 +27,7 @@ function customDefinitionOf({ group, version, resource, kind, namespaced }: Reso
   };
   const ports = { rules: () => undefined, converter: () => async (objects: readonly never[]) => objects };
   const [definition] = customDefinitions(crd as Parameters<typeof customDefinitions>[0], ports);
-  custom.set(key, definition!);
+  assert(definition, "the CustomResourceDefinition has one version");
+custom.set(key, definition!);
   return definition!;
 }

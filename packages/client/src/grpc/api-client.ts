@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
-import { Backoff, type Clock, type Logger, type Random } from "@flotilla/base";
+import { Backoff, type Clock, type Logger, type Random, beforeFirst } from "@flotilla/base";
 import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";
@@ -23,7 +23,7 @@ export interface GrpcPorts {
 /** Creates an ApiClient that uses gRPC (flotilla.api.v1) and switches between `config.grpcServers` if one fails. */
 export function createGrpcClient(ports: GrpcPorts, config: ClientConfig): ApiClient {
   const userAgent = config.userAgent ?? "flotilla";
-  const manager = userAgent.split("/")[0]!;
+  const manager = beforeFirst(userAgent, "/");
   const servers = ports.servers ?? new Servers(ports, config);
   const call: CallPorts = {
     clock: ports.clock,

@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import { type Clock, beforeFirst } from "@flotilla/base";
 import type { ApiClient, DeleteOptions, ListOptions, WriteOptions } from "../client.ts";
 import { deleteBody, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import type { TokenSource } from "../credentials.ts";
@@ -20,7 +20,7 @@ export function createRestClient(
   config: ClientConfig,
 ): ApiClient {
   const rest = restPorts(ports, config);
-  const manager = rest.userAgent.split("/")[0]!;
+  const manager = beforeFirst(rest.userAgent, "/");
 
   const write = <T>(method: "POST" | "PUT", type: ResourceType<T>, object: T, options: WriteOptions = {}) => {
     const meta = (object as KubeObject).metadata;

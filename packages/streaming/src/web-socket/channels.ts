@@ -84,8 +84,8 @@ class WebSocketChannels implements Channels {
   onMessage(listener: (channel: number, data: Buffer) => void): void {
     this.socket.on("message", (message: Buffer, isBinary) => {
       if (message.length === 0 || (!isBinary && !this.base64)) return;
-      if (this.base64) listener(message[0]! - DIGIT_ZERO, Buffer.from(message.toString("latin1", 1), "base64"));
-      else listener(message[0]!, message.subarray(1));
+      if (this.base64) listener(message.readUInt8(0) - DIGIT_ZERO, Buffer.from(message.toString("latin1", 1), "base64"));
+      else listener(message.readUInt8(0), message.subarray(1));
     });
   }
 

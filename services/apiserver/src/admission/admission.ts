@@ -15,7 +15,7 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
   const mutateOnce = async (attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined) => {
     for (const plugin of mutating) {
       // Most plug-ins return no promise. Awaiting them would only delay the request.
-      const pending = plugin.mutate!(attributes, object, old);
+      const pending = plugin.mutate?.(attributes, object, old);
       if (pending) await pending;
     }
   };
@@ -32,13 +32,13 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
         restoreManagers(attributes, object, managers);
       }
       for (const plugin of prechecking) {
-        const pending = plugin.precheck!(attributes, object, old);
+        const pending = plugin.precheck?.(attributes, object, old);
         if (pending) await pending;
       }
     },
     async validate(attributes, object, old) {
       for (const plugin of validating) {
-        const pending = plugin.validate!(attributes, object, old);
+        const pending = plugin.validate?.(attributes, object, old);
         if (pending) await pending;
       }
     },

@@ -123,7 +123,7 @@ const WAYS: Record<string, Way> = {
 const names = Object.keys(WAYS);
 let turn = 0;
 const seen = new Set<StructType>();
-for (const def of [definitions.find("", "v1", "pods")!, ...definitions.all().filter(({ resource }) => resource !== "pods")]) {
+for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filter(({ resource }) => resource !== "pods")]) {
   test(`${def.group}/${def.version} ${def.kind}`, async () => {
     const sample = SAMPLES.find(({ kind }) => kind === def.kind) ?? {};
     const metadata = { name: "x", ...(def.namespaced ? { namespace: "ns" } : {}) };

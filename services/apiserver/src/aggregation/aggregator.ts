@@ -162,7 +162,7 @@ export class Aggregator {
 
   /** Returns the names of the APIServices that use this Service. */
   private behind(namespace: string | undefined, name: string | undefined): string[] {
-    const names = [...this.byName].filter(([, { api }]) => api.spec!.service!.namespace === namespace && api.spec!.service!.name === name);
+    const names = [...this.byName].filter(([, { api }]) => api.spec?.service?.namespace === namespace && api.spec?.service?.name === name);
     return names.map(([apiService]) => apiService);
   }
 
@@ -202,7 +202,7 @@ export class Aggregator {
   }
 
   private get definition(): ResourceDefinition {
-    return this.kernel.definitions.find(OWN_GROUP, "v1", "apiservices")!;
+    return this.kernel.definitions.get(OWN_GROUP, "v1", "apiservices");
   }
 
   private async writeCondition(name: string, verdict: Verdict): Promise<void> {

@@ -30,7 +30,7 @@ export async function startAuthenticationConfig(
   signal: AbortSignal,
 ): Promise<void> {
   const { store, clock } = kernel;
-  const definition = kernel.definitions.find("", "v1", "configmaps")!;
+  const definition = kernel.definitions.get("", "v1", "configmaps");
   const written = Promise.withResolvers<void>();
 
   const controller = new Reconciler(kernel, {

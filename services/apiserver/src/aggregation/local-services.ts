@@ -22,7 +22,7 @@ const LEFT_TO_ADDONS = new Set(["metrics.k8s.io"]);
  */
 export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): void {
   const { store } = kernel;
-  const definition = kernel.definitions.find(OWN_GROUP, "v1", "apiservices")!;
+  const definition = kernel.definitions.get(OWN_GROUP, "v1", "apiservices");
   const own = kernel.definitions.all().filter(({ custom, group }) => !custom && group !== OWN_GROUP);
   const builtin = new Map(own.map(({ group, version }) => [`${version}.${group}`, { group, version }]));
   const made = new Set<string>();

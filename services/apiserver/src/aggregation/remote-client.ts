@@ -47,7 +47,7 @@ export class RemoteClient {
   }
 
   private tls({ spec }: APIService, servername: string): NonNullable<Destination["tls"]> {
-    const { caBundle, insecureSkipTLSVerify } = spec!;
+    const { caBundle, insecureSkipTLSVerify } = spec ?? {};
     return {
       ...this.client,
       servername,

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import { dns1123LabelErrors, dns1123SubdomainErrors, FieldErrors } from "@flotilla/api";
 import { validateDomainPath } from "@flotilla/api/validation/common.ts";
 import { checkOf } from "../authz/attributes.ts";
@@ -72,7 +73,7 @@ function extraProblem(key: string, values: readonly string[]): string | undefine
   if (key === "") return "impersonating the empty string key in extra is not allowed";
   const errors = new FieldErrors();
   validateDomainPath(key, "extra.key", errors);
-  if (!errors.empty) return `impersonating an invalid key in extra is not allowed: extra.key: ${errors.list[0]!.message}`;
+  if (isNonEmpty(errors.list)) return `impersonating an invalid key in extra is not allowed: extra.key: ${errors.list[0].message}`;
   if (values.length === 0) return "impersonating empty values in extra is not allowed";
   return values.includes("") ? "impersonating the empty string value in extra is not allowed" : undefined;
 }

@@ -87,7 +87,7 @@ export class NodeRelations {
     const drop = (key: string, node: string | undefined) => {
       const set = node === undefined ? undefined : podsOf.get(node);
       // Nodes without pods are removed. Otherwise the names of all nodes that ever existed would stay in memory.
-      if (set?.delete(key) && set.size === 0) podsOf.delete(node!);
+      if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node!);
     };
     const cache = this.store.cache("pods");
     for (const entry of cache.readable(folderPrefix("pods"))) add(entry.key, nodeNameOf(entry.object));

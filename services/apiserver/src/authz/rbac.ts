@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { type ClusterRole, type ClusterRoleBinding, labelSelectorMatcher, type RoleBinding } from "@flotilla/api";
 import type { User } from "../request/call.ts";
 import { cachedObjects } from "../storage/cached.ts";
@@ -156,4 +157,4 @@ function keyOfSubject({ kind, name }: { kind: string; name: string }, namespace:
 }
 
 /** Shows several errors as upstream does. */
-const aggregate = (messages: readonly string[]): string => (messages.length === 1 ? messages[0]! : `[${messages.join(", ")}]`);
+const aggregate = (messages: readonly string[]): string => (hasLength(messages, 1) ? messages[0] : `[${messages.join(", ")}]`);

@@ -45,7 +45,7 @@ export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyR
 export function compact(rules: readonly PolicyRule[]): PolicyRule[] {
   const groups = Map.groupBy(rules, ({ verbs, ...what }) => JSON.stringify([what, what.nonResourceURLs && verbs]));
   return [...groups.values()].map((same) =>
-    same[0]!.nonResourceURLs ? same[0]! : { ...same[0], verbs: same.flatMap(({ verbs }) => verbs ?? []) },
+    same[0]?.nonResourceURLs ? same[0] : { ...same[0], verbs: same.flatMap(({ verbs }) => verbs ?? []) },
   );
 }
 

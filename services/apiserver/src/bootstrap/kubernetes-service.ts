@@ -101,7 +101,7 @@ export class KubernetesService {
 
   private async ensureService(): Promise<void> {
     await ensureServiceRange(this.kernel, this.advertised.serviceRanges);
-    const definition = this.kernel.definitions.find("", "v1", "services")!;
+    const definition = this.kernel.definitions.get("", "v1", "services");
     if (cacheOf(this.kernel, definition).get(keyOf(definition, NAMESPACE, NAME))) return;
     const object: KubeObject = {
       kind: "Service",
@@ -139,7 +139,7 @@ export class KubernetesService {
   }
 
   private async write(group: string, resource: string, object: KubeObject): Promise<void> {
-    const definition = this.kernel.definitions.find(group, "v1", resource)!;
+    const definition = this.kernel.definitions.get(group, "v1", resource);
     const { metadata, ...content } = object;
     const change = (current: KubeObject) => {
       const next = {

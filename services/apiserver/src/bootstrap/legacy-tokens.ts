@@ -48,7 +48,7 @@ export class LegacyTokenUse {
 
   private async label(namespace: string, name: string, uid: string): Promise<void> {
     const { kernel } = this;
-    const definition = kernel.definitions.find("", "v1", "secrets")!;
+    const definition = kernel.definitions.get("", "v1", "secrets");
     await modifyStored(kernel, definition, namespace, name, (current) => {
       const { metadata } = current;
       if (metadata.uid !== uid || this.isRecent(metadata.labels?.[LAST_USED])) return undefined;
@@ -66,7 +66,7 @@ export class LegacyTokenUse {
  * observed for long enough.
  */
 export function startLegacyTokenTracking(kernel: LoadedKernel, signal: AbortSignal): void {
-  const definition = kernel.definitions.find("", "v1", "configmaps")!;
+  const definition = kernel.definitions.get("", "v1", "configmaps");
   const controller = new Reconciler(kernel, {
     name: "legacy_token_tracking_controller",
     reconcile: async () => {

@@ -26,7 +26,7 @@ export function keepNamespaces(kernel: LoadedKernel, signal: AbortSignal): void 
 
 /** Creates the namespaces that every cluster has. Several servers may do this at the same time. */
 export async function ensureNamespaces(kernel: LoadedKernel): Promise<void> {
-  const definition = kernel.definitions.find("", "v1", "namespaces")!;
+  const definition = kernel.definitions.get("", "v1", "namespaces");
   await Promise.all(
     NAMESPACES.map((name) =>
       ensure(kernel, definition, "", {

@@ -27,7 +27,7 @@ const metadataOf = (name: string, labels: Record<string, string> | undefined, na
 
 async function ensureRole(kernel: Kernel, role: BootstrapRole): Promise<void> {
   const resource = role.namespace ? "roles" : "clusterroles";
-  const definition = kernel.definitions.find(GROUP, "v1", resource)!;
+  const definition = kernel.definitions.get(GROUP, "v1", resource);
   const object: KubeObject = {
     kind: role.namespace ? "Role" : "ClusterRole",
     apiVersion: API_VERSION,
@@ -48,13 +48,13 @@ async function ensureRole(kernel: Kernel, role: BootstrapRole): Promise<void> {
 /** Returns the first rules of an aggregated role: those of the default roles that it selects. Later a controller updates them. */
 function gathered(role: BootstrapRole): PolicyRule[] {
   const matches = (other: BootstrapRole) =>
-    role.aggregate!.some((want) => Object.entries(want).every(([key, value]) => other.labels?.[key] === value));
+    role.aggregate?.some((want) => Object.entries(want).every(([key, value]) => other.labels?.[key] === value));
   return ROLES.filter((other) => other !== role && matches(other)).flatMap((other) => (other.aggregate ? gathered(other) : other.rules));
 }
 
 async function ensureBinding(kernel: Kernel, binding: BootstrapBinding): Promise<void> {
   const resource = binding.namespace ? "rolebindings" : "clusterrolebindings";
-  const definition = kernel.definitions.find(GROUP, "v1", resource)!;
+  const definition = kernel.definitions.get(GROUP, "v1", resource);
   const roleKind = binding.namespace && binding.localRole ? "Role" : "ClusterRole";
   const subjects = binding.subjects.map((subject) => ({ ...subject, ...(subject.kind === "ServiceAccount" ? {} : { apiGroup: GROUP }) }));
   const object: KubeObject = {

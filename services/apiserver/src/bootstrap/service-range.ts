@@ -8,7 +8,7 @@ const NAME = "kubernetes";
 /** Creates the ServiceCIDR with the server's own ranges (--service-cluster-ip-range), unless it exists already. */
 export async function ensureServiceRange(kernel: LoadedKernel, ranges: readonly IpRange[]): Promise<void> {
   if (cachedObject(kernel.store, "servicecidrs", "", NAME)) return;
-  const definition = kernel.definitions.find("networking.k8s.io", "v1", "servicecidrs")!;
+  const definition = kernel.definitions.get("networking.k8s.io", "v1", "servicecidrs");
   const ready = { type: "Ready", status: "True", reason: "", message: "Kubernetes default Service CIDR is ready" };
   await ensure(kernel, definition, "", {
     kind: "ServiceCIDR",

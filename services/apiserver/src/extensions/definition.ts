@@ -6,7 +6,7 @@ export const CRDS = "customresourcedefinitions";
 
 /** Returns the definition of the kind CustomResourceDefinition itself. */
 export const crdDefinition = ({ definitions }: Pick<Kernel, "definitions">): ResourceDefinition =>
-  definitions.find("apiextensions.k8s.io", "v1", CRDS)!;
+  definitions.get("apiextensions.k8s.io", "v1", CRDS);
 
 /**
  * Writes the status of a CustomResourceDefinition, with the server as its field manager.

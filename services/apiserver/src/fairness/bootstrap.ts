@@ -42,7 +42,7 @@ async function ensureAll(
 }
 
 async function removeRetired(kernel: Kernel): Promise<void> {
-  const definition = kernel.definitions.find(FLOW_GROUP, "v1", "flowschemas")!;
+  const definition = kernel.definitions.get(FLOW_GROUP, "v1", "flowschemas");
   for (const name of RETIRED_SCHEMAS) {
     const entry = cacheOf(kernel, definition).get(keyOf(definition, "", name));
     if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") await kernel.store.remove(entry.key, entry.revision);

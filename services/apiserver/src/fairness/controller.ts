@@ -23,7 +23,7 @@ const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfigurati
  */
 export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): void {
   const { store, clock } = kernel;
-  const definition = kernel.definitions.find(FLOW_GROUP, "v1", SCHEMAS)!;
+  const definition = kernel.definitions.get(FLOW_GROUP, "v1", SCHEMAS);
   /** Returns the schema with the right condition, or undefined if it has that already. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
     const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;

@@ -107,5 +107,5 @@ function requests({ levels }: Levels, details: boolean): Rows {
 function table(rows: Rows): string {
   const cells = rows.map((row) => row.map((value, i) => (i < row.length - 1 ? `${value},` : String(value))));
   const widths = cells[0]!.map((_, column) => Math.max(8, ...cells.map((row) => (row[column]?.length ?? 0) + 1)));
-  return cells.map((row) => `${row.map((cell, i) => (i < row.length - 1 ? cell.padEnd(widths[i]!) : cell)).join("")}\n`).join("");
+  return cells.map((row) => `${row.map((cell, i) => (i < row.length - 1 ? cell.padEnd(widths[i] ?? 0) : cell)).join("")}\n`).join("");
 }

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import type { IncomingMessage } from "node:http";
 import { apiError } from "@flotilla/api";
 
@@ -23,7 +24,7 @@ export function readBody(request: IncomingMessage): Promise<Buffer> {
         reject(tooLarge());
       } else chunks.push(chunk);
     });
-    request.on("end", () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)));
+    request.on("end", () => resolve(hasLength(chunks, 1) ? chunks[0] : Buffer.concat(chunks)));
     request.on("aborted", () => reject(apiError("BadRequest", "the request's body ended early")));
     request.on("error", reject);
   });

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
@@ -79,7 +80,7 @@ export function credentialsOf(
     ...certificate,
     ...protocolToken(headers),
     ...bearerOf(headers.authorization),
-    ...(user ? { frontProxy: { commonName: proxy!.commonName, user } } : {}),
+    ...(proxy && user ? { frontProxy: { commonName: proxy.commonName, user } } : {}),
     ...(impersonate ? { impersonate } : {}),
   };
 }
@@ -99,12 +100,13 @@ const TOKEN_PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "bearerToken"> {
   if (headers.upgrade?.toLowerCase() !== "websocket") return {};
   const offered = (headers["sec-websocket-protocol"] ?? "").split(",").map((name) => name.trim());
-  const [tokens, others] = [true, false].map((wanted) => offered.filter((name) => name.startsWith(TOKEN_PROTOCOL) === wanted));
-  if (tokens!.length === 0) return {};
+  const tokens = offered.filter((name) => name.startsWith(TOKEN_PROTOCOL));
+const others = offered.filter((name) => !name.startsWith(TOKEN_PROTOCOL));
+if (!isNonEmpty(tokens)) return {};
   headers["sec-websocket-protocol"] = others!.join(", ");
   // An empty token is refused later.
   if (tokens!.length > 1 || others!.length === 0) return { bearerToken: "" };
-  return { bearerToken: Buffer.from(tokens![0]!.slice(TOKEN_PROTOCOL.length), "base64url").toString() };
+  return { bearerToken: Buffer.from(tokens[0].slice(TOKEN_PROTOCOL.length), "base64url").toString() };
 }
 
 const EXTRA = "impersonate-extra-";

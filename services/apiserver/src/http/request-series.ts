@@ -1,3 +1,5 @@
+import { zip } from "@flotilla/base";
+
 export type Labels = Record<string, string>;
 
 interface Value {
@@ -52,7 +54,7 @@ export class RequestSeries {
       metricName: `${DURATION}_bucket`,
     });
     return [
-      ...BUCKETS_SECONDS.map((bound, i) => bucket(bound, (below += this.buckets[i]!))),
+      ...zip(BUCKETS_SECONDS, this.buckets).map(([bound, count]) => bucket(bound, (below += count))),
       bucket("+Inf", this.observed),
       { labels: this.labels, value: this.sum_seconds, metricName: `${DURATION}_sum` },
       { labels: this.labels, value: this.observed, metricName: `${DURATION}_count` },

@@ -1,4 +1,4 @@
-import type { Random } from "@flotilla/base";
+import { type Random, randomItem } from "@flotilla/base";
 import { type CacheReader, cachedObject, cachedObjects } from "../storage/cached.ts";
 
 export interface Address {
@@ -22,7 +22,7 @@ export function serviceEndpoint(
   const servicePort = spec.ports?.find((one) => one.port === port);
   if (!servicePort) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const pods = readyAddresses(store, namespace, name, servicePort.name ?? "");
-  if (pods.length > 0) return pods[Math.floor(random.next() * pods.length)]!;
+  if (pods.length > 0) return randomItem(random, pods);
   if (!spec.clusterIP || spec.clusterIP === "None" || spec.selector) {
     throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
   }

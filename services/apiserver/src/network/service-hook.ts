@@ -91,7 +91,7 @@ async function allocateAddresses(network: Reservations, service: Service, old: S
     addresses.push(has ? wanted : await allocateAddress(network, service, family as IpFamily, wanted, claims));
   }
   spec.clusterIPs = addresses;
-  spec.clusterIP = addresses[0]!;
+  spec.clusterIP = addresses[0];
 }
 
 /** Claims the address that the client asks for, or any free one. @throws ApiError Invalid if the address isn't available */

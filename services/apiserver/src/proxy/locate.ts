@@ -1,5 +1,5 @@
 import { apiError, type Node, type Pod, type Service } from "@flotilla/api";
-import { type Random, randomInt } from "@flotilla/base";
+import { type Random, randomInt, randomItem } from "@flotilla/base";
 import { type Address, readyAddresses } from "../network/service-endpoint.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { getEntry } from "../registry/reads/get.ts";
@@ -9,7 +9,7 @@ const DEFAULT_PORT = { http: 80, https: 443 } as const;
 
 /** Returns the pod's IP address, with the given port or else the pod's first container port. */
 export async function locatePod(kernel: Kernel, namespace: string, { scheme, name, port }: ProxyName): Promise<Address> {
-  const definition = kernel.definitions.find("", "v1", "pods")!;
+  const definition = kernel.definitions.get("", "v1", "pods");
   const pod = (await getEntry(kernel, definition, namespace, name)).object as Pod;
   const host = pod.status?.podIP;
   if (!host) throw apiError("BadRequest", "address not allowed");
@@ -20,16 +20,16 @@ export async function locatePod(kernel: Kernel, namespace: string, { scheme, nam
 
 /** Returns one of the service's ready endpoints, chosen at random, as kube-proxy does. */
 export async function locateService(kernel: Kernel, namespace: string, { name, port }: ProxyName): Promise<Address> {
-  const definition = kernel.definitions.find("", "v1", "services")!;
+  const definition = kernel.definitions.get("", "v1", "services");
   const service = (await getEntry(kernel, definition, namespace, name)).object as Service;
   const found = readyAddresses(kernel.store, namespace, name, servicePort(service, port));
   if (found.length === 0) throw apiError("ServiceUnavailable", `no endpoints available for service ${JSON.stringify(name)}`);
-  return pick(kernel.random, found);
+  return randomItem(kernel.random, found);
 }
 
 /** Returns a node's address, for ports other than the kubelet's. */
 export async function locateNode(kernel: Kernel, { name, port }: ProxyName): Promise<Address> {
-  const definition = kernel.definitions.find("", "v1", "nodes")!;
+  const definition = kernel.definitions.get("", "v1", "nodes");
   const node = (await getEntry(kernel, definition, "", name)).object as Node;
   const address = node.status?.addresses?.find(({ type }) => type === "InternalIP") ?? node.status?.addresses?.[0];
   if (!address) throw apiError("ServiceUnavailable", `node ${name} has no address`);
@@ -54,4 +54,3 @@ function portNumber(text: string): number {
   return port;
 }
 
-const pick = <T>(random: Random, items: readonly T[]): T => items[randomInt(random, items.length)]!;

@@ -14,7 +14,7 @@ export function modifyStored(
   def: ResourceDefinition,
   namespace: string,
   name: string,
-  change: (current: KubeObject) => KubeObject | undefined,
+  change: (current: Stored) => KubeObject | undefined,
 ): Promise<Entry> {
   return compareAndSwap<Entry>(kernel, def, namespace, name, async (stored) => {
     const object = change(stored.object);

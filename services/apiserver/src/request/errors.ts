@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { ApiError, apiError, BUILTIN_RESOURCES, type ResourceDefinition } from "@flotilla/api";
 import type { User } from "./call.ts";
 import type { RequestInfo } from "./request-info.ts";
@@ -79,5 +80,5 @@ export function accessDenied(user: User, info: Omit<RequestInfo, "rest" | "head"
 /** Joins messages as Go's errors.Aggregate does: a single one stays as it is, several stand in brackets. */
 export function aggregate(messages: readonly string[]): string {
   const unique = [...new Set(messages)];
-  return unique.length === 1 ? unique[0]! : `[${unique.join(", ")}]`;
+  return hasLength(unique, 1) ? unique[0] : `[${unique.join(", ")}]`;
 }

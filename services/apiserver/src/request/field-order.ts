@@ -16,7 +16,7 @@ export function sortByField(errors: FieldErrors, order: readonly string[]): void
 /** Compares the places in lists within an item. */
 function byInner(a: readonly number[], b: readonly number[]): number {
   const at = a.findIndex((place, index) => place !== b[index]);
-  return at < 0 || b[at] === undefined ? 0 : a[at]! - b[at];
+  return a[at] === undefined || b[at] === undefined ? 0 : a[at] - b[at];
 }
 
 const isWithin = (field: string, parent: string): boolean => field === parent || field.startsWith(`${parent}.`);

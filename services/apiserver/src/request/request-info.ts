@@ -53,9 +53,9 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   // The deprecated form /api/v1/watch/pods means ?watch=true.
   const watchPrefix = segments[0] === "watch" && segments.length > 1;
   if (watchPrefix) segments = segments.slice(1);
-  if (segments[0] === "namespaces" && segments.length > 1) {
+  if (segments[0] === "namespaces" && segments[1] !== undefined) {
     info.namespace = segments[1]!;
-    if (segments.length > 2 && !NAMESPACE_SUBRESOURCES.has(segments[2]!)) segments = segments.slice(2);
+    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2]!)) segments = segments.slice(2);
   }
   info.resource = segments[0]!;
   info.name = segments[1] ?? "";

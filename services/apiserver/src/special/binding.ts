@@ -1,13 +1,4 @@
-import {
-  apiError,
-  bindingProblem,
-  boundPod,
-  errorWithoutReason,
-  type KubeObject,
-  type Pod,
-  type ResourceDefinition,
-  removeSystemFields,
-} from "@flotilla/api";
+import { apiError, bindingProblem, boundPod, errorWithoutReason, type KubeObject, type Pod, type ResourceDefinition, removeSystemFields, type Stored } from "@flotilla/api";
 import type { Kernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
@@ -43,7 +34,7 @@ export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinitio
   });
   const { name = "" } = binding.metadata;
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
-  const pods = kernel.definitions.find("", "v1", "pods")!;
+  const pods = kernel.definitions.get("", "v1", "pods");
   const { namespace } = call.info;
   // A real write would find out whether the cache is outdated.
   if (options.dryRun) await kernel.store.fresh();
@@ -70,7 +61,7 @@ function nodeOf(binding: KubeObject): string {
 }
 
 /** A binding with a UID or a version is only meant for the pod that has them. */
-function unmetPrecondition({ metadata: { uid, resourceVersion } }: KubeObject, { metadata: pod }: KubeObject): string | undefined {
+function unmetPrecondition({ metadata: { uid, resourceVersion } }: KubeObject, { metadata: pod }: Stored): string | undefined {
   if (uid && uid !== pod.uid) return unexpected("UID", uid, pod.uid!);
   if (resourceVersion && resourceVersion !== pod.resourceVersion)
     return unexpected("ResourceVersion", resourceVersion, pod.resourceVersion!);

@@ -32,7 +32,7 @@ async function exec(verbs: string[], method: string, query: string, store = new 
   const admission = createAdmission([mutatingAdmissionPolicies({ store: store as unknown as EtcdStore, definitions, authorizer })]);
   const operation = connecting(authorizer, "PodExecOptions", async (_, { query: options }) => options.toString() as never);
   try {
-    const pods = definitions.find("", "v1", "pods")!;
+    const pods = definitions.get("", "v1", "pods");
     return (await operation({ admission } as unknown as Kernel, call as unknown as Call, pods)) as unknown as string;
   } catch (error) {
     return (error as Error).message;
@@ -73,7 +73,7 @@ test("an admission policy may refuse a request to a proxy because of its path", 
     const query = new URLSearchParams();
     const info = parseRequestInfo("GET", `/api/v1/nodes/n1/proxy${path}`, query);
     const call = { info, query, user: { name: "jane", groups: [] }, warnings: [], annotations: {} };
-    return proxying(async () => "forwarded" as never)(kernel, call as unknown as Call, definitions.find("", "v1", "nodes")!);
+    return proxying(async () => "forwarded" as never)(kernel, call as unknown as Call, definitions.get("", "v1", "nodes"));
   };
   assert.equal(await get("/metrics"), "forwarded");
   assert.equal(await get("/%6detrics"), "forwarded");

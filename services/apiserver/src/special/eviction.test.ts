@@ -25,7 +25,7 @@ function rig(budget: object, status: object) {
     spec: { selector: { matchLabels: { app: "web" } }, ...budget },
     status: { observedGeneration: 1, ...status },
   });
-  const pods = kernel.definitions.find("", "v1", "pods")!;
+  const pods = kernel.definitions.get("", "v1", "pods");
   const evict = async (name: string, query = "") => {
     const body = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
     const call = {

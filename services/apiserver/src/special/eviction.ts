@@ -123,7 +123,7 @@ async function permitFor(kernel: Kernel, namespace: string, pod: Pod, dryRun: bo
   const phase = pod.status?.phase ?? "";
   if (pod.metadata.deletionTimestamp || phase === "Succeeded" || phase === "Failed") return "any";
   if (phase === "Pending") return "unchanged";
-  const definition = kernel.definitions.find("policy", "v1", "poddisruptionbudgets")!;
+  const definition = kernel.definitions.get("policy", "v1", "poddisruptionbudgets");
   const entries = [...cacheOf(kernel, definition).scan(keyPrefix(definition, namespace))];
   const [budget, ...more] = entries.filter(({ object }) => covers(object as PodDisruptionBudget, pod));
   if (!budget) return "any";

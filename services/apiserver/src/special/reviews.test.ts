@@ -24,7 +24,7 @@ interface Answer {
 
 /** Sends a review. Returns its status, or the causes of the error. */
 async function ask(resource: string, spec: object, user: User = { name: "jane", groups: [] }, metadata: object = {}) {
-  const definition = kernel.definitions.find("authorization.k8s.io", "v1", resource)!;
+  const definition = kernel.definitions.get("authorization.k8s.io", "v1", resource);
   const call = {
     info: { verb: "create", namespace: definition.namespaced ? "ns" : "" },
     now_ms: 0,

@@ -29,7 +29,7 @@ export async function bindingOf(kernel: Kernel, namespace: string, account: stri
   const resource = groupVersion.startsWith("/") && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
   if (!resource) throw apiError("BadRequest", `cannot bind token to object of type ${groupVersion}, Kind=${kind}`);
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
-  const def = kernel.definitions.find("", "v1", resource)!;
+  const def = kernel.definitions.get("", "v1", resource);
   const target = (await getEntry(kernel, def, def.namespaced ? namespace : "", name)).object;
   const own = { name, uid: target.metadata.uid! };
   const binding =

@@ -34,7 +34,7 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
     annotations: {},
     body: async () => Buffer.from(JSON.stringify(body)),
   } as unknown as Call;
-  const accounts = kernel.definitions.find("", "v1", "serviceaccounts")!;
+  const accounts = kernel.definitions.get("", "v1", "serviceaccounts");
   const operation = tokenRequest(tokens, { maxExpiration_seconds: 0, extendExpiration: true, ...lifetimes });
   try {
     const { object } = (await operation(kernel, call, accounts)) as Reply & { object: object };

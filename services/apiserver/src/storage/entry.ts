@@ -1,4 +1,4 @@
-import { apiError, jsonText, type KubeObject } from "@flotilla/api";
+import { apiError, jsonText, type KubeObject, type Stored } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 
 const METADATA = Buffer.from('"metadata":{');
@@ -34,9 +34,9 @@ export class Entry {
   }
 
   /** @throws ApiError InternalError if the stored value isn't JSON, for example because somebody has changed it with etcdctl */
-  get object(): KubeObject {
+  get object(): Stored {
     this.parsed ??= parse(this.key, this.json);
-    return this.parsed;
+    return this.parsed as Stored;
   }
 
   get namespace(): string {
@@ -44,7 +44,7 @@ export class Entry {
   }
 
   get name(): string {
-    return this.object.metadata.name ?? "";
+    return this.object.metadata.name;
   }
 
   /** Returns another encoding of the object, such as a line of a watch. It is computed once and then shared by all readers. */
@@ -74,8 +74,8 @@ export function entryOfStored(key: string, value: Buffer, revision: number, leas
 }
 
 function parse(key: string, json: Buffer): KubeObject {
-  try {
-    return readJson<KubeObject>(json.toString());
+try {
+return readJson<KubeObject>(json.toString());
   } catch (error) {
     throw apiError("InternalError", `Internal error occurred: unable to decode key ${JSON.stringify(key)}: ${(error as Error).message}`);
   }
@@ -115,6 +115,6 @@ function withResourceVersion(value: Buffer, revision: number): Buffer {
 
 /** For values that another program has written with another order of fields. */
 function reencode(value: Buffer, revision: number): Buffer {
-  const object = readJson<KubeObject>(value.toString());
+  const object = readJson<Stored>(value.toString());
   return Buffer.from(jsonText({ ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }));
 }

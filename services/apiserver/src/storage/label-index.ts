@@ -1,3 +1,4 @@
+import { deleteOldest } from "@flotilla/base";
 import type { Entry } from "./entry.ts";
 
 /** So many labels of a resource are indexed at once. The one that was asked for longest ago makes room for another. */
@@ -40,7 +41,7 @@ export class LabelIndexes {
     const index = this.indexes.get(label) ?? { keys: new Map(), values: new Map(), changed: new Set(this.entries.keys()) };
     this.indexes.delete(label);
     this.indexes.set(label, index);
-    if (this.indexes.size > LABELS_MAX) this.indexes.delete(this.indexes.keys().next().value!);
+    if (this.indexes.size > LABELS_MAX) deleteOldest(this.indexes);
     for (const key of index.changed) {
       const now = this.entries.get(key)?.object.metadata.labels?.[label];
       move(index, key, now);

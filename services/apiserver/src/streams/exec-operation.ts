@@ -15,7 +15,7 @@ export function execOperation(kubelets: KubeletClient): Operation {
     const container = containerOf(pod, call.query.get("container"));
     const wanted = wantedStreams(call);
     if (["Succeeded", "Failed"].includes(pod.status?.phase ?? "")) {
-      throw apiError("BadRequest", `cannot exec in a stopped pod; current phase is ${pod.status!.phase}`);
+      throw apiError("BadRequest", `cannot exec in a stopped pod; current phase is ${pod.status?.phase}`);
     }
     const path = kubeletPath(call, container, wanted);
     return {

@@ -1,3 +1,4 @@
+import { split, beforeFirst } from "@flotilla/base";
 import { type ClientRequest, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
@@ -53,7 +54,7 @@ export async function forward(
 
 /** Returns the streams that rewrite the links of an HTML page. A page in an unknown encoding is forwarded unchanged. */
 function pageChanges({ headers }: IncomingMessage, { rewriteLink }: Destination): Duplex[] {
-  const type = (headers["content-type"] ?? "").split(";")[0]!.trim().toLowerCase();
+  const type = beforeFirst(headers["content-type"] ?? "", ";").trim().toLowerCase();
   if (!rewriteLink || type !== "text/html") return [];
   const links = new HtmlLinks(rewriteLink);
   const encoding = headers["content-encoding"] ?? "";

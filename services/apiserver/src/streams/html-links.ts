@@ -115,7 +115,7 @@ export class HtmlLinks extends Transform {
     }
     // The tag's name may be in the next chunk.
     if (at + 1 === text.length) return undefined;
-    if (!/[a-zA-Z!-]/.test(text[at + 1]!)) return { written: "<", at: at + 1 };
+    if (!/[a-zA-Z!-]/.test(text.charAt(at + 1))) return { written: "<", at: at + 1 };
     if (text[at + 1] === "!") return "<!--".startsWith(text.slice(at, at + 4)) ? undefined : { written: "<", at: at + 1 };
     TAG.lastIndex = at;
     const [whole, name = "", attributes = ""] = TAG.exec(text) ?? [];

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { apiError, type Pod, type ResourceDefinition } from "@flotilla/api";
 import type { Kernel } from "../registry/kernel.ts";
 import { getEntry } from "../registry/reads/get.ts";
@@ -33,7 +34,7 @@ export function containerOf(pod: Pod, asked: string | null): string {
     if ([...main, ...init, ...ephemeral].includes(asked)) return asked;
     throw apiError("BadRequest", `container ${asked} is not valid for pod ${name}`);
   }
-  if (main.length === 1) return main[0]!;
+  if (hasLength(main, 1)) return main[0];
   const annotated = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"];
   if (annotated && main.includes(annotated)) return annotated;
   const inits = init.length === 0 ? "" : ` or one of the init containers: [${init.join(" ")}]`;

@@ -42,7 +42,7 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
   ];
 }
 
-const coreOf = (kernel: Kernel, resource: string): ResourceDefinition => kernel.definitions.find("", "v1", resource)!;
+const coreOf = (kernel: Kernel, resource: string): ResourceDefinition => kernel.definitions.get("", "v1", resource);
 
 function objects(kernel: Kernel, resource: string, filter: Filter): KubeObject[] {
   const found = cacheOf(kernel, coreOf(kernel, resource)).scan(filter.prefix);

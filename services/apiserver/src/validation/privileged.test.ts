@@ -8,7 +8,7 @@ const container = (privileged: boolean) => ({ name: "c", image: "i", securityCon
 
 function refusals(group: string, resource: string, object: object): string[] {
   const errors = new FieldErrors();
-  definitions.find(group, "v1", resource)!.strategy.validate!({ metadata: { name: "x" }, ...object } as KubeObject, errors);
+  definitions.get(group, "v1", resource).strategy.validate!({ metadata: { name: "x" }, ...object } as KubeObject, errors);
   return errors.list.filter(({ message }) => /cluster policy/.test(message)).map(({ field, message }) => `${field}: ${message}`);
 }
 

@@ -60,4 +60,4 @@ function attachmentOf(env: Readonly<Record<string, string | undefined>>, capabil
 
 /** Containerd writes the fields of port mappings as HostPort and HostIP. Go's plug-ins don't distinguish that from hostPort and hostIP. */
 const lowerCase = (mapping: object): object =>
-  Object.fromEntries(Object.entries(mapping).map(([name, value]) => [name[0]!.toLowerCase() + name.slice(1), value]));
+  Object.fromEntries(Object.entries(mapping).map(([name, value]) => [name.charAt(0).toLowerCase() + name.slice(1), value]));

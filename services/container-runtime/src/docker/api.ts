@@ -1,3 +1,4 @@
+import { captures } from "@flotilla/base";
 import { CriError, criErrors } from "@flotilla/cri";
 import Docker from "dockerode";
 
@@ -8,8 +9,8 @@ const NOT_FOUND = 5; // gRPC code
 export function connectDocker(endpoint: string): Docker {
   const unix = /^unix:\/\/(.*)$/.exec(endpoint);
   if (unix) return new Docker({ socketPath: unix[1], version: API_VERSION });
-  const tcp = /^(?:tcp|http):\/\/([^:/]+):(\d+)$/.exec(endpoint);
-  if (tcp) return new Docker({ host: tcp[1]!, port: Number(tcp[2]), version: API_VERSION });
+  const tcp = captures(/^(?:tcp|http):\/\/([^:/]+):(\d+)$/, endpoint, 2);
+  if (tcp) return new Docker({ host: tcp[0], port: Number(tcp[1]), version: API_VERSION });
   throw criErrors.invalid(`--docker-endpoint takes unix:///path or tcp://host:port, not ${JSON.stringify(endpoint)}`);
 }
 

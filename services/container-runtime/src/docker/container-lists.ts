@@ -54,7 +54,7 @@ export class ContainerLists {
 
   /** @throws CriError with the daemon's message if the daemon can't answer */
   async get(kind: Kind): Promise<ContainerInfo[]> {
-    while (this.questions.has(kind)) await this.questions.get(kind)!.catch(() => {}); // its own caller gets the error
+    while (this.questions.has(kind)) await this.questions.get(kind)?.catch(() => {}); // its own caller gets the error
     const kept = this.kept.get(kind);
     const isFresh = kept && this.clock.monotonic() - kept.at_ms < AGE_MS_MAX;
     if (isFresh && this.marked[kind].size === 0) return kept.found;

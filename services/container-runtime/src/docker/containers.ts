@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sleep } from "@flotilla/base";
+import { sleep, deleteOldest } from "@flotilla/base";
 import { criErrors, matchesContainer, nanos } from "@flotilla/cri";
 import {
   type Container,
@@ -118,7 +118,7 @@ export class Containers {
   private noteKilled(id: string): void {
     this.killed.add(id);
     // A container that is removed meanwhile isn't taken out again.
-    if (this.killed.size > KILLED_MAX) this.killed.delete(this.killed.values().next().value!);
+    if (this.killed.size > KILLED_MAX) deleteOldest(this.killed);
   }
 
   async remove(id: string): Promise<void> {

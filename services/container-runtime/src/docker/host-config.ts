@@ -74,7 +74,7 @@ function pidMode(security: LinuxContainerSecurityContext | undefined, sandboxId:
   const mode = security?.namespaceOptions?.pid;
   if (mode === NamespaceMode.NODE) return "host";
   if (mode === NamespaceMode.POD) return `container:${sandboxId}`;
-  if (mode === NamespaceMode.TARGET) return `container:${security!.namespaceOptions!.targetId}`;
+  if (mode === NamespaceMode.TARGET) return `container:${security?.namespaceOptions?.targetId}`;
   return undefined;
 }
 

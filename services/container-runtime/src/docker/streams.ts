@@ -132,7 +132,7 @@ export async function execSync(context: DockerContext, id: string, command: stri
     throw error;
   });
   const { stdout, stderr } = outputs(source, options);
-  const collected = [collect(stdout!), collect(stderr!)];
+  const collected = [collect(stdout!), collect(stderr!)] as const;
   end = () => {
     void killExec(context, exec);
     source.destroy();

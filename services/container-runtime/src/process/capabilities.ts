@@ -28,7 +28,7 @@ export function capabilitySet(wanted: Capability | undefined): string[] {
 
 /** Returns the numbers of the capabilities that are not in `names`. */
 export function otherCapabilities(names: readonly string[]): number[] {
-  return [...ALL.keys()].filter((number) => !names.includes(ALL[number]!));
+  return ALL.flatMap((name, number) => (names.includes(name) ? [] : [number]));
 }
 
 /** Returns the set as a number with one bit for each capability. */

@@ -82,5 +82,5 @@ export function stopSignalOf(image: ProcessImage): number {
   const name = (image.stopSignal ?? "").toUpperCase().replace(/^SIG/, "");
   const realTime = /^RTMIN(?:\+(\d+))?$/.exec(name);
   if (realTime) return SIGRTMIN + Number(realTime[1] ?? 0);
-  return Number(name) || SIGNALS[`SIG${name}`] || SIGNALS["SIGTERM"]!;
+  return Number(name) || SIGNALS[`SIG${name}`] || constants.signals.SIGTERM;
 }

@@ -40,7 +40,7 @@ function byId<T>(records: Map<string, T>, id: string): T | undefined {
   const exact = records.get(id);
   if (exact || id.length === 0) return exact;
   const matches = [...records.keys()].filter((key) => key.startsWith(id));
-  return matches.length === 1 ? records.get(matches[0]!) : undefined;
+  return hasLength(matches, 1) ? records.get(matches[0]) : undefined;
 }
 
 export function findSandbox(context: ProcessContext, id: string): SandboxState | undefined {

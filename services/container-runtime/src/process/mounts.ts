@@ -199,7 +199,7 @@ function sysMounts({ privileged, inUserNamespace, hostNetwork, cgroups }: RootIn
     return { at, type: "bind", source: realpathSync(folder), flags: MS.RDONLY | HARMLESS, options: "" };
   };
   if (existsSync(`${CGROUPS}/cgroup.controllers`)) return [sysfs, bind(own[0]!, CGROUPS)];
-  const hierarchies = own.map((folder) => bind(folder, `${CGROUPS}/${folder.slice(CGROUPS.length + 1).split("/")[0]!}`));
+  const hierarchies = own.map((folder) => bind(folder, `${CGROUPS}/${beforeFirst(folder.slice(CGROUPS.length + 1), "/")}`));
   return [sysfs, { at: CGROUPS, type: "tmpfs", source: "tmpfs", flags: HARMLESS, options: "mode=755", sealed: true }, ...hierarchies];
 }
 

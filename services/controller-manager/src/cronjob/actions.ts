@@ -1,4 +1,4 @@
-import { type CronJob, CronJobs, controllerOf, isAlreadyExists, isNotFound, type Job, Jobs } from "@flotilla/api";
+import { type CronJob, CronJobs, controllerOf, isAlreadyExists, isNotFound, type Job, Jobs, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { isNamespaceTerminating, type OwnWrites, semanticEqual } from "@flotilla/controller";
 import { type CronJobStatus, started } from "./plan.ts";
@@ -16,7 +16,7 @@ export class CronJobActions {
   }
 
   /** @param replace whether the running Jobs must be deleted first */
-  async start(cronJob: CronJob, wanted: Job, due_ms: number, replace: boolean): Promise<void> {
+  async start(cronJob: Stored<CronJob>, wanted: Job, due_ms: number, replace: boolean): Promise<void> {
     const active = replace ? (cronJob.status?.active ?? []) : [];
     for (const reference of active) await this.remove(cronJob, reference);
     const { active: _, ...kept } = cronJob.status ?? {};
@@ -54,7 +54,7 @@ export class CronJobActions {
   }
 
   /** Writes the status if it has changed. Returns the CronJob with it. */
-  async write(cronJob: CronJob, status: CronJobStatus): Promise<CronJob> {
+  async write(cronJob: Stored<CronJob>, status: CronJobStatus): Promise<Stored<CronJob>> {
     if (semanticEqual(status, cronJob.status)) return cronJob;
     const written = await this.client.updateStatus(CronJobs, { ...cronJob, status });
     this.own.wrote(written);
@@ -65,7 +65,7 @@ export class CronJobActions {
    * The Job exists already: this manager created it before a crash, or another one did. If it belongs to this CronJob, it only
    * has to be added to the status.
    */
-  private async adopt(cronJob: CronJob, status: CronJobStatus, { metadata }: Job, due_ms: number): Promise<void> {
+  private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Stored<Job>, due_ms: number): Promise<void> {
     const found = await this.client.get(Jobs, metadata.name!, { namespace: metadata.namespace });
     if (controllerOf(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, started(status, found, due_ms));
   }

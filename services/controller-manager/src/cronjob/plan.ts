@@ -1,4 +1,4 @@
-import { type CronJob, CronJobs, findCondition, type Job } from "@flotilla/api";
+import { type CronJob, CronJobs, findCondition, type Job, type Stored } from "@flotilla/api";
 import type { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
 import { rfc3339 } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
@@ -15,7 +15,7 @@ export const endOf = ({ status }: Job): "Complete" | "Failed" | undefined =>
  * Updates the status according to the Jobs: which are running, which have ended, and which no longer exist.
  * @param missing uids of Jobs that the server doesn't know
  */
-export function reviewJobs(cronJob: CronJob, jobs: Job[], missing: ReadonlySet<string>): { status: CronJobStatus; notes: Note[] } {
+export function reviewJobs(cronJob: CronJob, jobs: Stored<Job>[], missing: ReadonlySet<string>): { status: CronJobStatus; notes: Note[] } {
   const notes: Note[] = [];
   const before = cronJob.status ?? {};
   const listed = new Set((before.active ?? []).map(({ uid }) => uid));
@@ -56,7 +56,7 @@ export interface StartPlan {
  * Decides whether a start is due. If several starts were missed, only the latest one is made up for, and none from before
  * `since_ms`, when the schedule last changed.
  */
-export function planStart(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, since_ms: number, now_ms: number): StartPlan {
+export function planStart(cronJob: Stored<CronJob>, status: CronJobStatus, schedule: Schedule, since_ms: number, now_ms: number): StartPlan {
   const { startingDeadlineSeconds: deadline_seconds, concurrencyPolicy } = cronJob.spec!;
   const last_ms = Math.max(since_ms, Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp!));
   const opened_ms = deadline_seconds === undefined ? last_ms : Math.max(last_ms, now_ms - Number(deadline_seconds) * 1000);

@@ -1,4 +1,4 @@
-import { type CronJob, CronJobs, type Job, Jobs, undefinedIfGone } from "@flotilla/api";
+import { type CronJob, CronJobs, type Job, Jobs, undefinedIfGone, type Stored } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
@@ -22,12 +22,12 @@ export class CronJobSources {
     });
   }
 
-  jobsOf({ metadata }: CronJob): Job[] {
+  jobsOf({ metadata }: Stored<CronJob>): Stored<Job>[] {
     return this.jobs.lister.byIndex("controller", metadata.uid!);
   }
 
   /** Returns when the schedule was changed. Earlier times of the new schedule don't count as missed. */
-  changedAt_ms({ metadata }: CronJob): number {
+  changedAt_ms({ metadata }: Stored<CronJob>): number {
     return this.changed_ms.get(metadata.uid!) ?? 0;
   }
 
@@ -45,7 +45,7 @@ export class CronJobSources {
     return missing;
   }
 
-  private updated(cronJob: CronJob, old: CronJob, clock: Clock): void {
+  private updated(cronJob: Stored<CronJob>, old: CronJob, clock: Clock): void {
     const { schedule, timeZone } = old.spec!;
     const isSame = cronJob.spec!.schedule === schedule && cronJob.spec!.timeZone === timeZone;
     if (!isSame) this.changed_ms.set(cronJob.metadata.uid!, clock.now());

@@ -1,4 +1,4 @@
-import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, sameMeaning } from "@flotilla/api";
+import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, sameMeaning, type Stored } from "@flotilla/api";
 import { byRevision, holdsTemplate, newRevision, nextRevision, revisionData, templateOf } from "../shared/revisions.ts";
 import { HASH_LABEL, hashOf } from "./template.ts";
 
@@ -9,7 +9,7 @@ export interface HistoryPlan {
   /** The revision of an old template that is current again. It gets the highest number. */
   update?: ControllerRevision;
   /** Revisions beyond revisionHistoryLimit that no pod uses. */
-  delete: ControllerRevision[];
+  delete: Stored<ControllerRevision>[];
 }
 
 const LIMIT = 10;
@@ -17,7 +17,7 @@ const LIMIT = 10;
 export const hashLabelOf = (object: { metadata: { labels?: Record<string, string> } }): string | undefined =>
   object.metadata.labels?.[HASH_LABEL];
 
-export function planHistory(set: DaemonSet, revisions: ControllerRevision[], pods: Pod[]): HistoryPlan {
+export function planHistory(set: DaemonSet, revisions: Stored<ControllerRevision>[], pods: Pod[]): HistoryPlan {
   const { template } = set.spec!;
   const ordered = [...revisions].sort(byRevision);
   const current = ordered.findLast((r) => holdsTemplate(r, template));

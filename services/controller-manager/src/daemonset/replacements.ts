@@ -1,4 +1,4 @@
-import type { DaemonSet, Pod } from "@flotilla/api";
+import type { DaemonSet, Pod, Stored } from "@flotilla/api";
 import { Backoff, type Clock, type Random } from "@flotilla/base";
 import { targetNode } from "./template.ts";
 
@@ -24,7 +24,7 @@ export class Replacements {
   }
 
   /** Returns the failed pods that may be replaced now, and how long the next of the others has to wait. */
-  due({ metadata: { uid, generation } }: DaemonSet, failed: Pod[]): { pods: Pod[]; wait_ms?: number } {
+  due({ metadata: { uid, generation } }: DaemonSet, failed: Stored<Pod>[]): { pods: Stored<Pod>[]; wait_ms?: number } {
     // A changed DaemonSet may have mended the cause, so earlier failures don't delay its pods.
     const waits = new Map(failed.map((pod) => [pod, this.begin(`${uid}/${generation}/${targetNode(pod)}`)]));
     const pods = failed.filter((pod) => waits.get(pod) === 0);

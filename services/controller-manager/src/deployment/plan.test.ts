@@ -1,21 +1,22 @@
+import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Deployment, ReplicaSet } from "@flotilla/api";
+import type { Deployment, ReplicaSet, Stored } from "@flotilla/api";
 import { DESIRED_REPLICAS, MAX_REPLICAS, REVISION } from "./annotations.ts";
 import { eventOf, planDeployment } from "./plan.ts";
 
 const selector = { matchLabels: { app: "web" } };
 const template = (image: string) => ({ metadata: { labels: selector.matchLabels }, spec: { containers: [{ name: "c", image }] } });
 
-const deployment = {
+const deployment = asStored({
   metadata: { name: "web", namespace: "default" },
   spec: { replicas: 5, selector, template: template("new"), strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } },
-} as Deployment;
+} as Deployment);
 
 function set(image: string, revision: number, replicas: number, availableReplicas: number): ReplicaSet {
   const annotations = { [REVISION]: String(revision), [DESIRED_REPLICAS]: "5", [MAX_REPLICAS]: "8" };
   const status = { replicas, availableReplicas };
-  return { metadata: { name: image, annotations }, spec: { replicas, selector, template: template(image) }, status } as ReplicaSet;
+  return asStored({ metadata: { name: image, annotations }, spec: { replicas, selector, template: template(image) }, status } as ReplicaSet);
 }
 
 const eventsOf = (...sets: ReplicaSet[]) =>

@@ -1,4 +1,4 @@
-import { type Deployment, findCondition, type ReplicaSet } from "@flotilla/api";
+import { type Deployment, findCondition, type ReplicaSet, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { REVISION } from "./annotations.ts";
@@ -10,7 +10,7 @@ import { countStatus, type DeploymentStatus, deadlineLeft_ms, hasDeadline, judge
 import { recreateStep, rollingStep } from "./strategies.ts";
 
 export interface DeploymentView {
-  deployment: Deployment;
+  deployment: Stored<Deployment>;
   /** ReplicaSets that the Deployment owns. */
   sets: ReplicaSet[];
   /** Whether a pod of an old ReplicaSet is still running. Only the strategy Recreate calls this. */

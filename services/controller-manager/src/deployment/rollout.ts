@@ -1,4 +1,4 @@
-import { type Deployment, type ReplicaSet, resolveFenceposts, sameMeaning } from "@flotilla/api";
+import { type Deployment, type ReplicaSet, resolveFenceposts, sameMeaning, type Stored } from "@flotilla/api";
 import { sameTemplate } from "@flotilla/controller";
 import { DESIRED_REPLICAS, MAX_REPLICAS, numberAnnotation } from "./annotations.ts";
 
@@ -19,13 +19,13 @@ export const byCreation = (a: ReplicaSet, b: ReplicaSet): number =>
  * Invariants: cached objects are never changed; each ReplicaSet has at most one write.
  */
 export class Rollout {
-  readonly deployment: Deployment;
+  readonly deployment: Stored<Deployment>;
   readonly now_ms: number;
   newSet: ReplicaSet | undefined;
   oldSets: ReplicaSet[];
   private readonly pending = new Map<string, Write>();
 
-  constructor(deployment: Deployment, sets: ReplicaSet[], now_ms: number) {
+  constructor(deployment: Stored<Deployment>, sets: ReplicaSet[], now_ms: number) {
     this.deployment = deployment;
     this.now_ms = now_ms;
     const ordered = [...sets].sort(byCreation);

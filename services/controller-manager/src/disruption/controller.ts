@@ -1,13 +1,4 @@
-import {
-  isConflict,
-  type LabelSelector,
-  matchesLabelSelector,
-  type Pod,
-  type PodDisruptionBudget,
-  PodDisruptionBudgets,
-  Pods,
-  withDisruptionAllowed,
-} from "@flotilla/api";
+import { isConflict, type LabelSelector, matchesLabelSelector, type Pod, type PodDisruptionBudget, PodDisruptionBudgets, Pods, withDisruptionAllowed, type Stored } from "@flotilla/api";
 import { type EventRecorder, splitKey } from "@flotilla/client";
 import { keysAround, OwnWrites, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -70,7 +61,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
     own.wrote(await client.updateStatus(PodDisruptionBudgets, { ...budget, status }));
   }
 
-  const podsOf = ({ metadata: { namespace }, spec }: PodDisruptionBudget): Pod[] =>
+  const podsOf = ({ metadata: { namespace }, spec }: PodDisruptionBudget): Stored<Pod>[] =>
     spec?.selector ? pods.lister.list({ namespace, selector: spec.selector }) : [];
 
   const covers = ({ spec }: PodDisruptionBudget, pod: Pod) =>
@@ -83,7 +74,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
 }
 
 /** Returns how many pods the owners of the matching pods should have. */
-async function expectedPods(owners: OwnerScales, recorder: EventRecorder, budget: PodDisruptionBudget, matching: Pod[]): Promise<number> {
+async function expectedPods(owners: OwnerScales, recorder: EventRecorder, budget: PodDisruptionBudget, matching: Stored<Pod>[]): Promise<number> {
   try {
     const { scale, unmanaged } = await owners.expected(matching);
     if (unmanaged.length > 0) recorder.event(budget, "Warning", "UnmanagedPods", unmanagedMessage(budget.spec?.selector));

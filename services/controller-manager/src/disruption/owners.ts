@@ -1,4 +1,4 @@
-import { controllerOf, Deployments, isNotFound, isOfType, type OwnerReference, type Pod, ReplicaSets } from "@flotilla/api";
+import { controllerOf, Deployments, isNotFound, isOfType, type OwnerReference, type Pod, ReplicaSets, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { Scales } from "../shared/scales.ts";
@@ -20,9 +20,9 @@ export class OwnerScales {
   }
 
   /** Returns the sum of the owners' sizes, and the pods without an owner. @throws Error if an owner's size is unknown */
-  async expected(pods: Pod[]): Promise<{ scale: number; unmanaged: Pod[] }> {
+  async expected(pods: Stored<Pod>[]): Promise<{ scale: number; unmanaged: Pod[] }> {
     const unmanaged: Pod[] = [];
-    const owners = new Map<string, { pod: Pod; owner: OwnerReference }>();
+    const owners = new Map<string, { pod: Stored<Pod>; owner: OwnerReference }>();
     for (const pod of pods) {
       const owner = controllerOf(pod);
       if (owner) owners.set(owner.uid, { pod, owner });

@@ -1,4 +1,4 @@
-import { isPodReady, isPodTerminating, type Pod, type PodDisruptionBudget, scaledValue, withDisruptionAllowed } from "@flotilla/api";
+import { isPodReady, isPodTerminating, type Pod, type PodDisruptionBudget, scaledValue, withDisruptionAllowed, type Stored } from "@flotilla/api";
 
 /** If a pod is still not being deleted this long after its eviction was allowed, the eviction did not happen. */
 const DELETION_MS = 120_000;
@@ -25,12 +25,12 @@ export function needsScale({ spec }: PodDisruptionBudget): boolean {
  * Computes the status of a budget.
  * @param scale how many pods the owners of these pods should have; only used if `needsScale` returns true
  */
-export function planBudget(budget: PodDisruptionBudget, pods: Pod[], scale: number, now_ms: number): BudgetPlan {
+export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], scale: number, now_ms: number): BudgetPlan {
   const expectedPods = needsScale(budget) ? scale : budget.spec?.minAvailable === undefined ? 0 : pods.length;
   const desiredHealthy = desired(budget, expectedPods);
   const { disruptedPods = {}, conditions } = budget.status ?? {};
   const staying = pods.filter((pod) => !isPodTerminating(pod));
-  const left_ms = (pod: Pod) => Date.parse(disruptedPods[pod.metadata.name!] as string) + DELETION_MS - now_ms;
+  const left_ms = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name!] as string) + DELETION_MS - now_ms;
   const awaited = staying.filter((pod) => left_ms(pod) > 0);
   const notDeleted = staying.filter((pod) => left_ms(pod) <= 0);
   const currentHealthy = staying.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;

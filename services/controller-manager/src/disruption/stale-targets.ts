@@ -1,4 +1,4 @@
-import { findCondition, isPodTerminal, isPodTerminating, type Pod, Pods } from "@flotilla/api";
+import { findCondition, isPodTerminal, isPodTerminating, type Pod, Pods, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { type Informer, splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
@@ -38,7 +38,7 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
  * Returns the time of the condition DisruptionTarget if it can become stale. One that the kubelet has set can't, since the
  * kubelet may need any time to end the pod.
  */
-function targetSince_ms(pod: Pod): number | undefined {
+function targetSince_ms(pod: Stored<Pod>): number | undefined {
   const target = findCondition(pod.status?.conditions, "DisruptionTarget");
   const stands = target?.status === "True" && target.reason !== "TerminationByKubelet" && !isPodTerminating(pod) && !isPodTerminal(pod);
   return stands ? Date.parse(target.lastTransitionTime ?? pod.metadata.creationTimestamp!) : undefined;

@@ -1,4 +1,4 @@
-import { type KubeObject, type OwnerReference, undefinedIfGone } from "@flotilla/api";
+import { type KubeObject, type OwnerReference, undefinedIfGone, type Stored } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { releasePatch, semanticEqual } from "@flotilla/controller";
@@ -55,7 +55,7 @@ async function remove({ client, log }: Ports, item: Item, propagationPolicy: "Fo
 }
 
 /** Returns the object's current state from the server, or undefined if it is gone or another object has its name. */
-async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): Promise<KubeObject | undefined> {
+async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): Promise<Stored | undefined> {
   const live = await client.get(type, name, { namespace }).catch(undefinedIfGone);
   return live?.metadata.uid === uid ? live : undefined;
 }

@@ -1,4 +1,4 @@
-import type { KubeObject } from "@flotilla/api";
+import type { KubeObject, Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { carryOut } from "./actions.ts";
 import { affectedByChange, affectedByRemoval } from "./affected.ts";
@@ -37,7 +37,7 @@ export function startGarbageCollector(context: Needs<"client" | "informers" | "r
     for (const uid of uids) collector.queue.add(uid);
   };
 
-  const forget = ({ metadata }: KubeObject) => {
+  const forget = ({ metadata }: Stored) => {
     const old = graph.remove(metadata.uid!);
     check(affectedByRemoval(graph, metadata.uid!, old));
   };

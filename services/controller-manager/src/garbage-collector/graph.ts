@@ -1,4 +1,4 @@
-import { isOfType, type KubeObject, type OwnerReference, type ResourceType } from "@flotilla/api";
+import { isOfType, type KubeObject, type OwnerReference, type ResourceType, type Stored } from "@flotilla/api";
 
 export const FOREGROUND = "foregroundDeletion";
 export const ORPHAN = "orphan";
@@ -14,7 +14,7 @@ export interface Item {
   readonly finalizers: string[];
 }
 
-export function itemOf(type: ResourceType<KubeObject>, object: KubeObject): Item {
+export function itemOf(type: ResourceType<KubeObject>, object: Stored): Item {
   const { uid, name, namespace, ownerReferences, deletionTimestamp, finalizers } = object.metadata;
   const owners = ownerReferences ?? [];
   return { uid: uid!, type, name: name!, namespace, owners, deleting: deletionTimestamp !== undefined, finalizers: finalizers ?? [] };

@@ -1,4 +1,5 @@
-import { isApiError, type KubeObject, type OwnerReference, type ResourceType } from "@flotilla/api";
+import { deleteOldest } from "@flotilla/base";
+import { isApiError, type KubeObject, type OwnerReference, type ResourceType, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Item, itemOf, type OwnerGraph, waitsForDependents } from "./graph.ts";
 import type { OwnerState } from "./plan.ts";
@@ -29,7 +30,7 @@ export class Owners {
   /** Must be called when a watch has reported the deletion of an owner. */
   wasDeleted({ uid, namespace = "" }: Item): void {
     this.deleted.add(`${uid} ${namespace}`);
-    if (this.deleted.size > DELETED_MAX) this.deleted.delete(this.deleted.values().next().value!);
+    if (this.deleted.size > DELETED_MAX) deleteOldest(this.deleted);
   }
 
   /** Returns the state of each owner that the object refers to. */
@@ -49,7 +50,7 @@ export class Owners {
   }
 
   /** Returns undefined if the server has no such object. */
-  private async read(type: ResourceType<KubeObject>, name: string, namespace: string | undefined): Promise<KubeObject | undefined> {
+  private async read(type: ResourceType<KubeObject>, name: string, namespace: string | undefined): Promise<Stored | undefined> {
     try {
       return await this.ports.client.get(type, name, { namespace });
     } catch (error) {

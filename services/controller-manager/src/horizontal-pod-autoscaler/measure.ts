@@ -1,4 +1,4 @@
-import { formatQuantity, type HorizontalPodAutoscaler, type LabelSelector, type Pod, quantityMilliValue } from "@flotilla/api";
+import { formatQuantity, type HorizontalPodAutoscaler, type LabelSelector, type Pod, quantityMilliValue, type Stored } from "@flotilla/api";
 import { printedSelector } from "../shared/printed-selector.ts";
 import type { MetricsSource } from "./metrics.ts";
 import {
@@ -21,7 +21,7 @@ export interface Measured {
   namespace: string;
   /** The selector of the pods, as text. */
   selector: string;
-  pods: Pod[];
+  pods: Stored<Pod>[];
   specReplicas: number;
   statusReplicas: number;
   tolerance: Tolerance;

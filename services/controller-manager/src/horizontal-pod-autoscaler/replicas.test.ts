@@ -1,9 +1,10 @@
+import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod, PodSpec } from "@flotilla/api";
+import type { Pod, PodSpec, Stored } from "@flotilla/api";
 import { requestsOf } from "./replicas.ts";
 
-const podWith = (spec: PodSpec): Pod[] => [{ metadata: { name: "web" }, spec }];
+const podWith = (spec: PodSpec): Stored<Pod>[] => [asStored<Pod>({ metadata: { name: "web" }, spec })];
 const requesting = (name: string, cpu: string) => ({ name, resources: { requests: { cpu } } });
 
 test("the requests of a pod are those of its containers and sidecars", () => {

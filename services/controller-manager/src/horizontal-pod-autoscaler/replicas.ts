@@ -1,13 +1,4 @@
-import {
-  findCondition,
-  isPodLevelResource,
-  isPodReady,
-  isPodTerminating,
-  isSidecar,
-  type Pod,
-  podRequests,
-  quantityMilliValue,
-} from "@flotilla/api";
+import { findCondition, isPodLevelResource, isPodReady, isPodTerminating, isSidecar, type Pod, podRequests, quantityMilliValue, type Stored } from "@flotilla/api";
 import type { PodMetric, PodValues } from "./metrics.ts";
 
 /** Deviation of the usage from the target that is ignored, as a fraction of the target. */
@@ -73,7 +64,7 @@ export function proposeFromPods(
  * starting count as unready.
  */
 export function groupPods(
-  pods: Pod[],
+  pods: Stored<Pod>[],
   values: PodValues,
   resource: string | undefined,
   readiness: ReadinessDelays,
@@ -109,7 +100,7 @@ function isWarmingUp({ status }: Pod, { at_ms, window_ms }: PodMetric, readiness
  * of one container.
  * @throws Error if a request is missing, since a percentage is then undefined
  */
-export function requestsOf(pods: Pod[], resource: string, container: string | undefined): Map<string, number> {
+export function requestsOf(pods: Stored<Pod>[], resource: string, container: string | undefined): Map<string, number> {
   return new Map(
     pods.map((pod) => {
       const isWhole = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);

@@ -1,4 +1,4 @@
-import { type HorizontalPodAutoscaler, HorizontalPodAutoscalers, Pods, parseLabelSelector, quantityMilliValue } from "@flotilla/api";
+import { type HorizontalPodAutoscaler, HorizontalPodAutoscalers, Pods, parseLabelSelector, quantityMilliValue, type Stored } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { type Scale, Scales } from "../shared/scales.ts";
@@ -36,20 +36,20 @@ export class AutoscalerSources {
   }
 
   /** Reads the target, and the metrics if they are needed. */
-  async read(autoscaler: HorizontalPodAutoscaler, now_ms: number): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
+  async read(autoscaler: Stored<HorizontalPodAutoscaler>, now_ms: number): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
     const target = await this.targetOf(autoscaler).catch((error) => ({ failure: (error as Error).message }));
     if ("failure" in target || planBySize(autoscaler, sizeOf(target))) return { target };
     return { target, readings: await this.readMetrics(autoscaler, target.scale, now_ms) };
   }
 
-  private async targetOf({ metadata, spec }: HorizontalPodAutoscaler): Promise<Target> {
+  private async targetOf({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
     const { apiVersion = "", kind, name } = spec!.scaleTargetRef;
     const type = this.scales.typeOf(apiVersion, kind);
     if (!type) throw new Error(`no matches for kind "${kind}" in group "${apiVersion.includes("/") ? apiVersion.split("/")[0] : ""}"`);
     return { type, scale: await this.scales.get(type, metadata.namespace!, name) };
   }
 
-  private async readMetrics(autoscaler: HorizontalPodAutoscaler, scale: Scale, now_ms: number): Promise<Readings> {
+  private async readMetrics(autoscaler: Stored<HorizontalPodAutoscaler>, scale: Scale, now_ms: number): Promise<Readings> {
     const key = objectKey(autoscaler.metadata);
     const { namespace } = autoscaler.metadata;
     const selector = scale.status.selector ?? "";

@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod, Stored } from "@flotilla/api";
 import { FAILURES, finishedAt_ms, IGNORED_FAILURES, inheritedCount } from "./pods.ts";
 
 /** Upstream's DefaultJobPodFailureBackOff and MaxJobPodFailureBackOff. */
@@ -14,7 +14,7 @@ export interface FailureStreak {
 export const NO_FAILURES: FailureStreak = { failures: 0, last_ms: 0 };
 
 /** Returns the streak after these pods have ended. Only failures after the last success count. */
-export function continueStreak(before: FailureStreak, succeeded: Pod[], failed: Pod[]): FailureStreak {
+export function continueStreak(before: FailureStreak, succeeded: Stored<Pod>[], failed: Stored<Pod>[]): FailureStreak {
   const lastSuccess_ms = Math.max(Number.NEGATIVE_INFINITY, ...succeeded.map(finishedAt_ms));
   const later = failed.map(finishedAt_ms).filter((at_ms) => at_ms > lastSuccess_ms);
   const streak = succeeded.length > 0 ? NO_FAILURES : before;
@@ -34,7 +34,7 @@ export function waitAfter_ms({ failures, last_ms }: FailureStreak, now_ms: numbe
  * Returns how long to wait before the next pod for one index is created, for Jobs that count failures per index.
  * @param last the pod that failed last for this index
  */
-export function waitAtIndex_ms(last: Pod | undefined, now_ms: number): number {
+export function waitAtIndex_ms(last: Stored<Pod> | undefined, now_ms: number): number {
   if (!last) return 0;
   const failures = inheritedCount(last, FAILURES) + inheritedCount(last, IGNORED_FAILURES) + 1;
   return waitAfter_ms({ failures, last_ms: finishedAt_ms(last) }, now_ms);

@@ -1,4 +1,4 @@
-import { isConditionTrue, type Job, Jobs, matchesLabelSelector, type Pod, Pods } from "@flotilla/api";
+import { isConditionTrue, type Job, Jobs, matchesLabelSelector, type Pod, Pods, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, OwnWrites, ownKey } from "@flotilla/controller";
@@ -69,7 +69,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
 }
 
 /** Sets startTime with the first pod and after each suspension, so that suspended time doesn't count towards the deadline. */
-function started(job: Job, now_ms: number): Job {
+function started(job: Stored<Job>, now_ms: number): Stored<Job> {
   const resumes = isConditionTrue(job.status?.conditions, "Suspended");
   if (job.spec?.suspend || (job.status?.startTime && !resumes)) return job;
   return { ...job, status: { ...job.status, startTime: rfc3339(now_ms) } };

@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod, Stored } from "@flotilla/api";
 import { pickYoungest } from "../replicaset/ranking.ts";
 import { waitAfter_ms, waitAtIndex_ms } from "./backoff.ts";
 import { isLeaving, replacesOnlyFailed } from "./pods.ts";
@@ -9,7 +9,7 @@ const BURST_PODS = 500;
 
 /** The pods that an unfinished Job creates or deletes. It never does both at once; surplus pods are deleted first. */
 export interface PodPlan {
-  remove: Pod[];
+  remove: Stored<Pod>[];
   /** One entry for each new pod: its completion index, or undefined if the Job is not indexed. */
   create: (number | undefined)[];
   /** Time after which pods can be created that must wait because of a failure. */
@@ -43,9 +43,9 @@ function wantedActive({ job, completions, succeeded, active }: JobView): number 
  * Chooses the pods to delete. First come those without a valid index or with one that another pod has, then the least useful
  * ones.
  */
-function surplus(view: JobView, atLeast: number): Pod[] {
+function surplus(view: JobView, atLeast: number): Stored<Pod>[] {
   const misplaced = view.indexed ? view.active.filter((pod) => view.indexOf(pod) === undefined) : [];
-  const atIndex = new Map<number, Pod[]>();
+  const atIndex = new Map<number, Stored<Pod>[]>();
   for (const pod of view.indexed ? view.active : []) {
     const index = view.indexOf(pod);
     if (index !== undefined) atIndex.set(index, [...(atIndex.get(index) ?? []), pod]);

@@ -1,4 +1,4 @@
-import { isPodActive, type Job, type Pod, Pods } from "@flotilla/api";
+import { isPodActive, type Job, type Pod, Pods, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { OwnWrites } from "@flotilla/controller";
 import { forEachPod, type PodControl } from "../shared/pod-control.ts";
@@ -22,7 +22,7 @@ export class PodWork {
    * Returns the latest known state of the pods.
    * @param current whether the cache shows all pods that were created and deleted before
    */
-  async latest(pods: Pod[], current: boolean): Promise<Pod[]> {
+  async latest(pods: Stored<Pod>[], current: boolean): Promise<Stored<Pod>[]> {
     // If a pod was released for its deletion but then not deleted, it gets its finalizer back, so that it counts again.
     const lost = current ? this.own.current(pods).filter((pod) => isPodActive(pod) && !isTracked(pod)) : [];
     const { error } = await forEachPod(lost, async (pod) => void (await this.patch(pod, { finalizers: [TRACKING_FINALIZER] })));
@@ -38,21 +38,21 @@ export class PodWork {
   /**
    * Deletes pods. With "forgotten" they are surplus and lose their finalizer first, so that their end doesn't count as a failure.
    */
-  remove(key: string, job: Job, victims: Pod[], end: "counted" | "forgotten"): Promise<{ deleted: Pod[]; error?: unknown }> {
+  remove(key: string, job: Job, victims: Stored<Pod>[], end: "counted" | "forgotten"): Promise<{ deleted: Pod[]; error?: unknown }> {
     return this.control.remove(key, job, victims, end === "forgotten" ? (pod) => this.untrack(pod) : undefined);
   }
 
   /** Removes the tracking finalizer from pods that have been counted or must not be counted. */
-  async release(pods: Pod[]): Promise<{ released: Pod[]; error?: unknown }> {
+  async release(pods: Stored<Pod>[]): Promise<{ released: Stored<Pod>[]; error?: unknown }> {
     const { done, error } = await forEachPod(pods, (pod) => this.untrack(pod));
     return { released: done, error };
   }
 
-  private async untrack(pod: Pod): Promise<void> {
+  private async untrack(pod: Stored<Pod>): Promise<void> {
     if (isTracked(pod)) await this.patch(pod, { "$deleteFromPrimitiveList/finalizers": [TRACKING_FINALIZER] });
   }
 
-  private async patch({ metadata: { name, namespace } }: Pod, metadata: object): Promise<Pod> {
+  private async patch({ metadata: { name, namespace } }: Stored<Pod>, metadata: object): Promise<Pod> {
     const written = await this.client.patch(Pods, name!, { type: "strategic", body: { metadata } }, { namespace });
     this.own.wrote(written);
     return written;

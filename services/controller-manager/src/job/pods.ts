@@ -1,4 +1,4 @@
-import { findCondition, isPodTerminal, isPodTerminating, isSidecar, type Job, type Pod } from "@flotilla/api";
+import { findCondition, isPodTerminal, isPodTerminating, isSidecar, type Job, type Pod, type Stored } from "@flotilla/api";
 
 /** Prevents the deletion of a finished pod until its Job has counted it. */
 export const TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
@@ -40,7 +40,7 @@ export function inheritedCount(pod: Pod, annotation: typeof FAILURES | typeof IG
 }
 
 /** Returns when a pod ended: when its last container finished, or else when it became unready, or else when it was deleted. */
-export function finishedAt_ms(pod: Pod): number {
+export function finishedAt_ms(pod: Stored<Pod>): number {
   const ready = findCondition(pod.status?.conditions, "Ready");
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp } = pod.metadata;
   const notReadySince = ready?.status === "False" ? ready.lastTransitionTime : undefined;

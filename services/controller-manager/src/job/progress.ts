@@ -1,4 +1,4 @@
-import { type Job, Jobs } from "@flotilla/api";
+import { type Job, Jobs, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { OwnWrites, semanticEqual } from "@flotilla/controller";
 import { type FailureStreak, NO_FAILURES } from "./backoff.ts";
@@ -25,7 +25,7 @@ export class JobProgress {
     this.own = new OwnWrites(jobs);
   }
 
-  latest(cached: Job): Job {
+  latest(cached: Stored<Job>): Stored<Job> {
     return this.own.latest(cached);
   }
 
@@ -60,7 +60,7 @@ export class JobProgress {
     return count.all;
   }
 
-  private async write(job: Job, status: JobStatus): Promise<Job> {
+  private async write(job: Stored<Job>, status: JobStatus): Promise<Stored<Job>> {
     const cached = this.jobs.lister.get(job.metadata.name!, job.metadata.namespace);
     const before = cached ? this.own.latest(cached).status : undefined;
     if (before && semanticEqual(status, before) && before.ready !== undefined) return { ...job, status };

@@ -1,4 +1,4 @@
-import type { Job, Pod } from "@flotilla/api";
+import type { Job, Pod, Stored } from "@flotilla/api";
 import { judgeFailure } from "./failure-policy.ts";
 import type { Outcome } from "./outcome.ts";
 import { isFailed, isTracked } from "./pods.ts";
@@ -19,7 +19,7 @@ const UNCOUNTED_MAX = 500;
 export interface Count {
   status: JobStatus;
   /** Pods whose finalizer must be removed after the status has been written. */
-  release: Pod[];
+  release: Stored<Pod>[];
   /** False if more pods are left for the next reconciliation. */
   all: boolean;
 }
@@ -29,7 +29,7 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
   const settled = settle(status, new Set(tracked.map((pod) => pod.metadata.uid!)));
   const succeeded = new Set(settled.uncountedTerminatedPods?.succeeded);
   const failed = new Set(settled.uncountedTerminatedPods?.failed);
-  const release: Pod[] = [];
+  const release: Stored<Pod>[] = [];
   const removable = tracked.filter((pod) => isRemovable(view, pod, outcome));
   for (const pod of removable) {
     if (succeeded.size + failed.size >= UNCOUNTED_MAX || release.length >= UNCOUNTED_MAX) break;

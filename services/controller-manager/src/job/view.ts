@@ -1,4 +1,4 @@
-import { isPodActive, isPodReady, type Job, type Pod } from "@flotilla/api";
+import { isPodActive, isPodReady, type Job, type Pod, type Stored } from "@flotilla/api";
 import { continueStreak, type FailureStreak } from "./backoff.ts";
 import { judgeFailure } from "./failure-policy.ts";
 import { IndexSet } from "./indexes.ts";
@@ -20,11 +20,11 @@ import {
  * finalizer, status.succeeded or status.failed already includes it.
  */
 export class JobView {
-  readonly job: Job;
-  readonly pods: Pod[];
+  readonly job: Stored<Job>;
+  readonly pods: Stored<Pod>[];
   readonly now_ms: number;
   readonly completions: number | undefined;
-  readonly active: Pod[];
+  readonly active: Stored<Pod>[];
   readonly ready: number;
   readonly terminating: number;
   /** Includes the pods that this reconciliation sees for the first time. */
@@ -38,9 +38,9 @@ export class JobView {
   /** Failed indexes. Only set if failures are counted per index. */
   readonly failedIndexes: IndexSet | undefined;
   /** For each index, the failed pod whose successor has not been created yet. The successor inherits its number of failures. */
-  readonly awaitingSuccessor = new Map<number, Pod>();
+  readonly awaitingSuccessor = new Map<number, Stored<Pod>>();
 
-  constructor(job: Job, pods: Pod[], streak: FailureStreak, now_ms: number) {
+  constructor(job: Stored<Job>, pods: Stored<Pod>[], streak: FailureStreak, now_ms: number) {
     this.job = job;
     this.pods = pods;
     this.now_ms = now_ms;
@@ -85,7 +85,7 @@ export class JobView {
     return action === "FailIndex" || (counts && inheritedCount(pod, FAILURES) >= this.job.spec!.backoffLimitPerIndex!);
   }
 
-  private findAwaiting(failures: Pod[], failed: IndexSet): void {
+  private findAwaiting(failures: Stored<Pod>[], failed: IndexSet): void {
     const settled = this.succeededIndexes.union(failed).union(this.indexesOf(this.active));
     const count = (pod: Pod) => inheritedCount(pod, FAILURES) + inheritedCount(pod, IGNORED_FAILURES);
     for (const pod of failures) {

@@ -1,3 +1,4 @@
+import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -178,7 +179,7 @@ test("the directory of a volume that only claims to be ours is not deleted", () 
     spec: { persistentVolumeReclaimPolicy: "Delete", hostPath: { path: "/etc" } },
     status: { phase: "Released" },
   } as const;
-  assert.deepEqual(planRemoval(volume, undefined, []), { kind: "failed", why: "etc was not created by flotilla.dev/local-path" });
+  assert.deepEqual(planRemoval(asStored<PersistentVolume>(volume), undefined, []), { kind: "failed", why: "etc was not created by flotilla.dev/local-path" });
 });
 
 test("the kubelet's expansion of variables doesn't change the directory that is deleted", async () => {

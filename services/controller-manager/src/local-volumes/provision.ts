@@ -1,14 +1,4 @@
-import {
-  type Node,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PROVISIONED_BY,
-  SELECTED_NODE,
-  STORAGE_PROVISIONER,
-  type StorageClass,
-  storageClassOf,
-  storageRequest,
-} from "@flotilla/api";
+import { type Node, type PersistentVolume, type PersistentVolumeClaim, PROVISIONED_BY, SELECTED_NODE, STORAGE_PROVISIONER, type StorageClass, storageClassOf, storageRequest, type Stored } from "@flotilla/api";
 
 export const PROVISIONER = "flotilla.dev/local-path";
 /** Keeps a volume's object until its folder has been deleted. All external provisioners use this name. */
@@ -27,7 +17,7 @@ export type Provision =
   /** The claim needs another provisioner, or is not ready for provisioning. */
   { kind: "none" } | { kind: "refuse"; why: string } | { kind: "create"; volume: PersistentVolume };
 
-export function planProvision(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, node: Node | undefined): Provision {
+export function planProvision(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, node: Stored<Node> | undefined): Provision {
   const asked = STORAGE_PROVISIONER.some((name) => claim.metadata.annotations?.[name] === PROVISIONER);
   if (!asked || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) return { kind: "none" };
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
@@ -48,7 +38,7 @@ export function planProvision(claim: PersistentVolumeClaim, storageClass: Storag
 function volumeFor(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
-  node: Node,
+  node: Stored<Node>,
   parameters: Required<Parameters>,
 ): PersistentVolume {
   const { name: claimName, namespace, uid, resourceVersion } = claim.metadata;

@@ -1,13 +1,4 @@
-import {
-  isAlreadyExists,
-  type Node,
-  Nodes,
-  type PersistentVolume,
-  PersistentVolumes,
-  type Pod,
-  Pods,
-  undefinedIfGone,
-} from "@flotilla/api";
+import { isAlreadyExists, type Node, Nodes, type PersistentVolume, PersistentVolumes, type Pod, Pods, undefinedIfGone, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -47,14 +38,14 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
 
   loop.watch(volumes, ownKey);
   const prefix = helperName("");
-  const isHelper = ({ metadata }: Pod) => metadata.namespace === HELPER_NAMESPACE && metadata.name!.startsWith(prefix);
+  const isHelper = ({ metadata }: Stored<Pod>) => metadata.namespace === HELPER_NAMESPACE && metadata.name!.startsWith(prefix);
   loop.watch(pods, (pod) => (isHelper(pod) ? pod.metadata.name!.slice(prefix.length) : undefined));
 }
 
 async function carryOut(
   { client, recorder }: { client: ApiClient; recorder: EventRecorder },
-  volume: PersistentVolume,
-  helper: Pod | undefined,
+  volume: Stored<PersistentVolume>,
+  helper: Stored<Pod> | undefined,
   step: Removal,
 ): Promise<void> {
   const { name, uid } = volume.metadata;
@@ -77,7 +68,7 @@ async function carryOut(
   }
 }
 
-const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Pod): Promise<void> =>
+const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Stored<Pod>): Promise<void> =>
   unlessChanged(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
 
 async function letGo(client: ApiClient, volume: PersistentVolume): Promise<void> {

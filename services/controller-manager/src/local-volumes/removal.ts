@@ -22,7 +22,7 @@ export type Removal =
  * @param helper that pod, if it exists already
  * @param nodes all nodes of the cluster
  */
-export function planRemoval(volume: PersistentVolume, helper: Pod | undefined, nodes: readonly Node[]): Removal {
+export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | undefined, nodes: readonly Stored<Node>[]): Removal {
   const { metadata, spec, status } = volume;
   if (metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER) return { kind: "none" };
   if (spec?.persistentVolumeReclaimPolicy !== "Delete")
@@ -50,7 +50,7 @@ export const helperName = (volume: string): string => `helper-pod-delete-${volum
 /** Tells our helper pods from other pods with such a name, which must be neither trusted nor deleted. */
 export const isOwnHelper = (pod: Pod): boolean => pod.metadata.labels?.[MANAGED_BY] === MANAGER;
 
-function helperPod(volume: PersistentVolume, nodeName: string, path: string): Pod {
+function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: string): Pod {
   return {
     metadata: {
       name: helperName(volume.metadata.name!),

@@ -1,4 +1,4 @@
-import { isApiError, type KubeObject, Pods, type ResourceType } from "@flotilla/api";
+import { isApiError, type KubeObject, Pods, type ResourceType, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { ALL_TYPES } from "../shared/resource-types.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
@@ -41,7 +41,7 @@ async function emptyOne(client: ApiClient, type: ResourceType<any>, namespace: s
 }
 
 /** Deletes all objects of a resource. If an extension server can't delete collections, the objects are deleted one by one. */
-async function deleteAll(client: ApiClient, type: ResourceType<any>, namespace: string, items: KubeObject[]): Promise<void> {
+async function deleteAll(client: ApiClient, type: ResourceType<any>, namespace: string, items: Stored[]): Promise<void> {
   const options = { namespace, propagationPolicy: "Background" } as const;
   try {
     await client.deleteCollection(type, options);

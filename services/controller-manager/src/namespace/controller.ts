@@ -1,4 +1,4 @@
-import { APIServices, isConflict, isNotFound, type Namespace, Namespaces, Pods, undefinedIfGone } from "@flotilla/api";
+import { APIServices, isConflict, isNotFound, type Namespace, Namespaces, Pods, undefinedIfGone, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -61,7 +61,7 @@ function againIn_ms({ metadata }: Namespace, now_ms: number): number {
 }
 
 /** Writes the conditions. Returns the updated namespace, or undefined if it no longer exists. */
-async function report(client: ApiClient, namespace: Namespace, conditions: object[]): Promise<Namespace | undefined> {
+async function report(client: ApiClient, namespace: Stored<Namespace>, conditions: object[]): Promise<Namespace | undefined> {
   if (semanticEqual(conditions, namespace.status?.conditions)) return namespace;
   try {
     const status = { ...namespace.status, phase: "Terminating", conditions } as Namespace["status"];

@@ -1,4 +1,4 @@
-import { type Node, Nodes } from "@flotilla/api";
+import { type Node, Nodes, type Stored } from "@flotilla/api";
 import { familyOf, formatCidr, type IpRange } from "@flotilla/base";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -50,7 +50,7 @@ export function startNodeIpamController(
   });
 
   const partsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(rangeOf);
-  const known = (node: Node) => {
+  const known = (node: Stored<Node>) => {
     const parts = partsOf(node);
     if (parts.length === 0) return;
     parts.forEach(occupy);

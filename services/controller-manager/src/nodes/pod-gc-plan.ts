@@ -1,18 +1,18 @@
-import { isConditionTrue, isPodTerminal, type Node, type Pod } from "@flotilla/api";
+import { isConditionTrue, isPodTerminal, type Node, type Pod, type Stored } from "@flotilla/api";
 import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
 
 export interface GcPlan {
   /** Finished pods beyond the threshold: first the evicted ones, then the oldest. */
-  terminated: Pod[];
+  terminated: Stored<Pod>[];
   /** Pods on nodes that are not in the cache. The server must confirm that the node is gone before they are deleted. */
-  orphaned: Pod[];
+  orphaned: Stored<Pod>[];
   /** Pods that were deleted before they were scheduled, so that no kubelet will end them. */
-  unscheduledTerminating: Pod[];
+  unscheduledTerminating: Stored<Pod>[];
   /** Terminating pods on a node that is not ready and that an administrator has declared out of service. */
-  outOfService: Pod[];
+  outOfService: Stored<Pod>[];
 }
 
-export function planPodGc(pods: Pod[], nodes: Map<string, Node>, terminatedThreshold: number): GcPlan {
+export function planPodGc(pods: Stored<Pod>[], nodes: Map<string, Node>, terminatedThreshold: number): GcPlan {
   const finished = pods.filter((p) => isPodTerminal(p) && !p.metadata.deletionTimestamp);
   const surplus = terminatedThreshold > 0 ? Math.max(0, finished.length - terminatedThreshold) : 0;
   const terminating = pods.filter((p) => p.metadata.deletionTimestamp !== undefined);

@@ -1,14 +1,15 @@
+import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import { apiError, type Node, Nodes, type Pod, Pods, type Stored } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startPodGarbageCollector } from "./pod-gc.ts";
 import { planPodGc } from "./pod-gc-plan.ts";
 
 const TIME = "2025-01-01T00:00:00Z";
 const terminating = { deletionTimestamp: TIME };
-const pod = (name: string, nodeName: string | undefined, status: object, metadata = {}): Pod =>
-  ({ metadata: { name, namespace: "default", finalizers: ["a/b"], ...metadata }, spec: { nodeName, containers: [] }, status }) as Pod;
+const pod = (name: string, nodeName: string | undefined, status: object, metadata = {}): Stored<Pod> =>
+  asStored(({ metadata: { name, namespace: "default", finalizers: ["a/b"], ...metadata }, spec: { nodeName, containers: [] }, status }) as Pod);
 const outOfService = (name: string, status: string): Node => ({
   metadata: { name },
   spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }] },

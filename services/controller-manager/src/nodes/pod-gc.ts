@@ -1,4 +1,4 @@
-import { isNotFound, isPodTerminal, Nodes, type Pod, Pods } from "@flotilla/api";
+import { isNotFound, isPodTerminal, Nodes, type Pod, Pods, type Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { markDisrupted } from "../shared/disruption.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
@@ -53,7 +53,7 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
     return gone;
   }
 
-  async function remove(pod: Pod, why?: { reason: string; message: string; phase: "Failed" }): Promise<void> {
+  async function remove(pod: Stored<Pod>, why?: { reason: string; message: string; phase: "Failed" }): Promise<void> {
     const { name, namespace, uid } = pod.metadata;
     log.info("collecting pod", { pod: `${namespace}/${name}`, why: why?.message });
     // A finalizer may keep the pod, and a Job may wait for its end before it replaces it.
@@ -61,7 +61,7 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
     await tolerateGone(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
   }
 
-  async function markFailed({ metadata: { name, namespace, uid, generation } }: Pod): Promise<void> {
+  async function markFailed({ metadata: { name, namespace, uid, generation } }: Stored<Pod>): Promise<void> {
     const body = { metadata: { uid }, status: { phase: "Failed", observedGeneration: generation } };
     await tolerateGone(client.patch(Pods, name!, { type: "strategic", body }, { namespace, subresource: "status" }));
   }

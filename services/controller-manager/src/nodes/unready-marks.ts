@@ -1,4 +1,4 @@
-import { isConditionTrue, isNotFound, type Pod, Pods } from "@flotilla/api";
+import { isConditionTrue, isNotFound, type Pod, Pods, type Stored } from "@flotilla/api";
 import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 
@@ -19,7 +19,7 @@ export class UnreadyMarks {
     this.recorder = recorder;
   }
 
-  async mark(node: string, pods: readonly Pod[]): Promise<void> {
+  async mark(node: string, pods: readonly Stored<Pod>[]): Promise<void> {
     const marked = this.marked.get(node);
     const due = pods.filter((pod) => isConditionTrue(pod.status?.conditions, "Ready") && !marked?.has(pod.metadata.uid!));
     await Promise.all(due.map((pod) => this.markOne(node, pod)));
@@ -30,7 +30,7 @@ export class UnreadyMarks {
     this.marked.delete(node);
   }
 
-  private async markOne(node: string, pod: Pod): Promise<void> {
+  private async markOne(node: string, pod: Stored<Pod>): Promise<void> {
     await this.client.updateStatus(Pods, notReady(pod, this.clock.now())).catch((error) => {
       if (!isNotFound(error)) throw error;
     });

@@ -1,18 +1,4 @@
-import {
-  BIND_COMPLETED,
-  BOUND_BY_CONTROLLER,
-  defaultStorageClassOf,
-  findVolumeFor,
-  isPodTerminal,
-  isReservedFor,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-  SELECTED_NODE,
-  type StorageClass,
-  storageClassOf,
-  volumeMismatch,
-} from "@flotilla/api";
+import { BIND_COMPLETED, BOUND_BY_CONTROLLER, defaultStorageClassOf, findVolumeFor, isPodTerminal, isReservedFor, type PersistentVolume, type PersistentVolumeClaim, type Pod, SELECTED_NODE, type StorageClass, storageClassOf, volumeMismatch, type Stored } from "@flotilla/api";
 import { type Note, normal, warning } from "../shared/notes.ts";
 
 /** The next step for one claim. */
@@ -29,7 +15,7 @@ export type ClaimStep =
   | { kind: "retry"; note: Note };
 
 export interface ClaimView {
-  volumes: readonly PersistentVolume[];
+  volumes: readonly Stored<PersistentVolume>[];
   classes: readonly StorageClass[];
   /** Pods that use the claim. */
   pods: readonly Pod[];

@@ -1,14 +1,4 @@
-import {
-  BIND_COMPLETED,
-  BOUND_BY_CONTROLLER,
-  canonicalQuantity,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PersistentVolumeClaims,
-  PersistentVolumes,
-  reserveFor,
-  STORAGE_PROVISIONER,
-} from "@flotilla/api";
+import { BIND_COMPLETED, BOUND_BY_CONTROLLER, canonicalQuantity, type PersistentVolume, type PersistentVolumeClaim, PersistentVolumeClaims, PersistentVolumes, reserveFor, STORAGE_PROVISIONER, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type OwnWrites, semanticEqual } from "@flotilla/controller";
 import { withoutClaim } from "./volume-plan.ts";
@@ -37,7 +27,7 @@ export class BindingWriter {
    * Writes the volume before the claim. If the process crashes in between, the volume is reserved, and the next reconciliation
    * completes the binding.
    */
-  async bind(claim: PersistentVolumeClaim, volume: PersistentVolume): Promise<void> {
+  async bind(claim: PersistentVolumeClaim, volume: Stored<PersistentVolume>): Promise<void> {
     const reserved = reserveFor(volume, claim);
     const owned = reserved === volume ? volume : await this.updateVolume(reserved);
     await this.setPhase(owned, "Bound");

@@ -1,4 +1,4 @@
-import { type ClusterRole, ClusterRoles, matchesLabelSelector } from "@flotilla/api";
+import { type ClusterRole, ClusterRoles, matchesLabelSelector, type Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 
 type Rules = NonNullable<ClusterRole["rules"]>;
@@ -7,7 +7,7 @@ type Rules = NonNullable<ClusterRole["rules"]>;
  * Returns the combined rules of all roles that an aggregated role selects, without duplicates. Returns undefined if the role
  * already has them.
  */
-export function planRules(role: ClusterRole, all: ClusterRole[]): Rules | undefined {
+export function planRules(role: ClusterRole, all: Stored<ClusterRole>[]): Rules | undefined {
   const others = all.filter((r) => r.metadata.name !== role.metadata.name).sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
   const rules = new Map<string, Rules[number]>();
   for (const selector of role.aggregationRule?.clusterRoleSelectors ?? []) {

@@ -1,14 +1,4 @@
-import {
-  controllerOf,
-  type KubeObject,
-  matchesLabelSelector,
-  type OwnerReference,
-  type Pod,
-  Pods,
-  type ReplicaSet,
-  ReplicaSets,
-  type ResourceType,
-} from "@flotilla/api";
+import { controllerOf, type KubeObject, matchesLabelSelector, type OwnerReference, type Pod, Pods, type ReplicaSet, ReplicaSets, type ResourceType, type Stored } from "@flotilla/api";
 import { type Lister, objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, controllerRef, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -26,7 +16,7 @@ export interface ReplicaKind<T> {
   component: string;
   workers: number;
   /** Converts the object to a ReplicaSet. */
-  view(object: T): ReplicaSet;
+  view(object: Stored<T>): Stored<ReplicaSet>;
   /** Converts a ReplicaSet's status to the status of this kind. */
   status(counted: ReplicaSetStatus): Partial<ReplicaSetStatus>;
 }
@@ -80,7 +70,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
 
   sets.subscribe({ delete: (set) => podControl.forget(objectKey(set.metadata)) });
   controller.watch(sets, ownKey);
-  const adopts = (set: T, pod: Pod) => matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
+  const adopts = (set: Stored<T>, pod: Pod) => matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(type, sets.lister, adopts));
 }
 

@@ -1,14 +1,4 @@
-import {
-  findCondition,
-  isPodActive,
-  isPodAvailable,
-  isPodReady,
-  isPodTerminal,
-  isPodTerminating,
-  matchesLabels,
-  type Pod,
-  type ReplicaSet,
-} from "@flotilla/api";
+import { findCondition, isPodActive, isPodAvailable, isPodReady, isPodTerminal, isPodTerminating, matchesLabels, type Pod, type ReplicaSet, type Stored } from "@flotilla/api";
 import { omitEmpty, type StatusCondition, withCondition, withoutCondition } from "@flotilla/controller";
 import { pickForDeletion } from "./ranking.ts";
 
@@ -16,14 +6,14 @@ import { pickForDeletion } from "./ranking.ts";
 const BURST_REPLICAS = 500;
 
 export type ReplicaSetStatus = NonNullable<ReplicaSet["status"]>;
-export type PodAction = { kind: "none" } | { kind: "create"; count: number } | { kind: "delete"; pods: Pod[] };
+export type PodAction = { kind: "none" } | { kind: "create"; count: number } | { kind: "delete"; pods: Stored<Pod>[] };
 
 /**
  * Decides how many pods to create, or which ones to delete.
  * @param owned all pods of the ReplicaSet
  * @param related the pods of all ReplicaSets of its owner, if it has one
  */
-export function planPods(set: ReplicaSet, owned: Pod[], related: Pod[], now_ms: number): PodAction {
+export function planPods(set: ReplicaSet, owned: Stored<Pod>[], related: Pod[], now_ms: number): PodAction {
   if (set.metadata.deletionTimestamp !== undefined) return { kind: "none" };
   const active = owned.filter(isPodActive);
   const missing = (set.spec?.replicas ?? 1) - active.length;

@@ -8,7 +8,7 @@ const PHASE_ORDER: Record<string, number> = { Pending: 0, Unknown: 1, Running: 2
  * with many related pods, then the youngest.
  * @param related all pods of the same Deployment
  */
-export function pickForDeletion(pods: Pod[], related: Pod[], count: number, now_ms: number): Pod[] {
+export function pickForDeletion<P extends Pod>(pods: P[], related: Pod[], count: number, now_ms: number): P[] {
   const perNode = new Map<string, number>();
   for (const pod of related) {
     const node = pod.spec?.nodeName;
@@ -22,7 +22,7 @@ export function pickForDeletion(pods: Pod[], related: Pod[], count: number, now_
  * Returns the `count` pods that a Job deletes first: those that are the least ready, then the youngest, which have done the least work.
  * Deletion costs don't count, and ages are compared exactly.
  */
-export function pickYoungest(pods: Pod[], count: number): Pod[] {
+export function pickYoungest<P extends Pod>(pods: P[], count: number): P[] {
   const order = (a: Pod, b: Pod) =>
     byReadiness(a, b) || laterFirst(readySince(a), readySince(b)) || byRestarts(a, b) || laterFirst(createdAt(a), createdAt(b));
   return pods.toSorted(order).slice(0, count);

@@ -1,11 +1,11 @@
-import { type ReplicaSet, type ReplicationController, ReplicationControllers } from "@flotilla/api";
+import { type ReplicaSet, type ReplicationController, ReplicationControllers, type Stored } from "@flotilla/api";
 import type { Needs } from "../context.ts";
 import { startReplicaController } from "../replicaset/controller.ts";
 
 /** Converts a ReplicationController, whose selector is a plain map of labels, to a ReplicaSet. */
-function asReplicaSet(controller: ReplicationController): ReplicaSet {
+function asReplicaSet(controller: ReplicationController): Stored<ReplicaSet> {
   const selector = { matchLabels: controller.spec?.selector };
-  return { ...controller, spec: { ...controller.spec, selector } } as ReplicaSet;
+  return { ...controller, spec: { ...controller.spec, selector } } as Stored<ReplicaSet>;
 }
 
 /** Keeps the requested number of pods for each ReplicationController. */

@@ -1,4 +1,4 @@
-import { type IPAddress, IPAddresses, type ServiceCIDR, ServiceCIDRs } from "@flotilla/api";
+import { type IPAddress, IPAddresses, type ServiceCIDR, ServiceCIDRs, type Stored } from "@flotilla/api";
 import { parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -55,7 +55,7 @@ export function startServiceRangeController(context: Needs<"client" | "informers
   const enqueueDeleted = () => {
     for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name!);
   };
-  const enqueue = ({ metadata }: ServiceCIDR) => {
+  const enqueue = ({ metadata }: Stored<ServiceCIDR>) => {
     controller.queue.add(metadata.name!);
     enqueueDeleted();
   };
@@ -69,7 +69,7 @@ const withFinalizers = (range: ServiceCIDR, finalizers: string[]): ServiceCIDR =
 });
 
 /** Whether a Service has an address from this range that is in no other range. */
-function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
+function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly Stored<IPAddress>[]): boolean {
   const own = rangesOf([range]);
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {

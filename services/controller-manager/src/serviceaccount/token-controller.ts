@@ -1,4 +1,4 @@
-import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, undefinedIfGone } from "@flotilla/api";
+import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, undefinedIfGone, type Stored } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { keysAround, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -42,7 +42,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
    * Returns the secret's service account. If it is not in the cache, or an earlier one with the same name is there, the server is
    * asked, since the cache may be behind.
    */
-  async function accountOf(secret: Secret): Promise<ServiceAccount | undefined> {
+  async function accountOf(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
     const name = secret.metadata.annotations?.[NAME] ?? "";
     const { namespace } = secret.metadata;
     const known = accounts.lister.get(name, namespace);
@@ -79,7 +79,7 @@ function isFilled({ data, metadata }: Secret, rootCaPem: string | undefined): bo
   return Boolean(complete && metadata.annotations?.[UID]);
 }
 
-function fill(secret: Secret, account: ServiceAccount, keyPem: string, rootCaPem: string | undefined): Secret {
+function fill(secret: Stored<Secret>, account: Stored<ServiceAccount>, keyPem: string, rootCaPem: string | undefined): Secret {
   const { name, namespace } = secret.metadata;
   const subject = { namespace: namespace!, account: account.metadata.name!, accountUid: account.metadata.uid!, secret: name! };
   const data = {

@@ -1,4 +1,4 @@
-import { type EndpointSlice, type Endpoints, isPodReady, type Node, type Pod, type Service, Services } from "@flotilla/api";
+import { type EndpointSlice, type Endpoints, isPodReady, type Node, type Pod, type Service, Services, type Stored } from "@flotilla/api";
 import { familyOf, formatIp, parseIp } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
 import { addressOf, familiesOf, hasAddress, isHeadless, type PortView, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
@@ -69,7 +69,7 @@ function hintsFor(service: Service, nodeName: string | undefined, zone: string |
   return forNodes || forZones ? { ...forNodes, ...forZones } : undefined;
 }
 
-export function sliceMetadata(service: Service): EndpointSlice["metadata"] {
+export function sliceMetadata(service: Stored<Service>): EndpointSlice["metadata"] {
   const labels: Record<string, string> = {
     ...service.metadata.labels,
     [SERVICE_NAME]: service.metadata.name!,

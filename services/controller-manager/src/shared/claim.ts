@@ -1,4 +1,4 @@
-import { type KubeObject, type LabelSelector, matchesLabelSelector, type ResourceType } from "@flotilla/api";
+import { type KubeObject, type LabelSelector, matchesLabelSelector, type ResourceType, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { adoptPatch, controllerRef, planClaims, releasePatch } from "@flotilla/controller";
 
@@ -17,12 +17,12 @@ const withFinalizer = (patch: object, finalizers: object): object => {
 export async function claim<O extends Meta, T extends Meta>(
   ports: { client: ApiClient },
   ownerType: ResourceType<O>,
-  owner: O,
+  owner: Stored<O>,
   selector: LabelSelector | undefined,
   type: ResourceType<T>,
-  candidates: T[],
+  candidates: Stored<T>[],
   finalizer?: string,
-): Promise<T[]> {
+): Promise<Stored<T>[]> {
   const { client } = ports;
   const claims = planClaims(owner, (labels) => matchesLabelSelector(selector, labels), candidates);
   const { namespace, uid } = owner.metadata;
@@ -34,7 +34,7 @@ export async function claim<O extends Meta, T extends Meta>(
   if (claims.adopt.length === 0) return claims.owned;
   const fresh = await client.get(ownerType, owner.metadata.name!, { namespace });
   if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined) return claims.owned;
-  const adopted: T[] = [];
+  const adopted: Stored<T>[] = [];
   for (const object of claims.adopt) {
     const patch = adoptPatch(object, controllerRef(ownerType, owner));
     const body = finalizer ? withFinalizer(patch, { finalizers: [finalizer] }) : patch;

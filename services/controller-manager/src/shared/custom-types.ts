@@ -1,4 +1,4 @@
-import { type CustomResourceDefinition, CustomResourceDefinitions, isConditionTrue } from "@flotilla/api";
+import { type CustomResourceDefinition, CustomResourceDefinitions, isConditionTrue, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { ControllerContext } from "../context.ts";
 import { PassingTypes } from "./passing-types.ts";
@@ -18,7 +18,7 @@ export class CustomTypes extends PassingTypes {
     });
   }
 
-  private changed(crd: CustomResourceDefinition): void {
+  private changed(crd: Stored<CustomResourceDefinition>): void {
     const established = isConditionTrue(crd.status?.conditions, "Established");
     const { group, names, scope, versions } = crd.spec;
     const version = versions.find(({ storage, served }) => storage && served) ?? versions.find(({ served }) => served);

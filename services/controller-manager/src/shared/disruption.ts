@@ -1,4 +1,4 @@
-import { isNotFound, type Pod, Pods } from "@flotilla/api";
+import { isNotFound, type Pod, Pods, type Stored } from "@flotilla/api";
 import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
@@ -6,7 +6,7 @@ import { type StatusCondition, withCondition } from "@flotilla/controller";
 /** Records on a pod why it is about to be deleted (condition DisruptionTarget, KEP-3329). */
 export async function markDisrupted(
   ports: { client: ApiClient; clock: Clock },
-  pod: Pod,
+  pod: Stored<Pod>,
   why: { reason: string; message: string; phase?: "Failed" },
 ): Promise<void> {
   const now = ports.clock.now();

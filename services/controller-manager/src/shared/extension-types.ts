@@ -1,4 +1,4 @@
-import { type APIService, isApiError, isConditionTrue, type KubeObject, type ResourceType } from "@flotilla/api";
+import { type APIService, isApiError, isConditionTrue, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import type { PathReader } from "@flotilla/client";
 
 export interface ExtensionTypes {
@@ -15,7 +15,7 @@ interface ApiResourceList {
 /** Asks all extension servers, which the APIServices name, for the kinds that support all of `verbs`. */
 export async function discoverExtensionTypes(
   readPath: PathReader,
-  services: readonly APIService[],
+  services: readonly Stored<APIService>[],
   verbs: readonly string[],
 ): Promise<ExtensionTypes> {
   const remote = services

@@ -1,4 +1,4 @@
-import { controllerOf, type KubeObject } from "@flotilla/api";
+import { controllerOf, type KubeObject, type Stored } from "@flotilla/api";
 import type { Lister } from "@flotilla/client";
 
 /** Indexes objects by the uid of their controller, which is "" for those without one. */
@@ -7,7 +7,7 @@ export const controllerIndex = {
 };
 
 /** Returns the objects that this owner controls, and those that it could adopt. The lister must have the `controllerIndex`. */
-export function ownedOrOrphaned<T extends Pick<KubeObject, "metadata">>(lister: Lister<T>, owner: KubeObject["metadata"]): T[] {
+export function ownedOrOrphaned<T extends Pick<KubeObject, "metadata">>(lister: Lister<T>, owner: { namespace?: string; uid: string }): Stored<T>[] {
   const orphans = lister.byIndex("controller", "").filter(({ metadata }) => metadata.namespace === owner.namespace);
   return [...lister.byIndex("controller", owner.uid!), ...orphans];
 }

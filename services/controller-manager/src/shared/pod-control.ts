@@ -1,4 +1,4 @@
-import { isNotFound, type KubeObject, type OwnerReference, type Pod, Pods, type PodTemplateSpec, type ResourceType } from "@flotilla/api";
+import { isNotFound, type KubeObject, type OwnerReference, type Pod, Pods, type PodTemplateSpec, type ResourceType, type Stored } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { Expectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
@@ -83,8 +83,8 @@ export class PodControl {
   async remove(
     key: string,
     owner: Owner,
-    victims: Pod[],
-    prepare: (pod: Pod) => Promise<void> = async () => {},
+    victims: Stored<Pod>[],
+    prepare: (pod: Stored<Pod>) => Promise<void> = async () => {},
   ): Promise<{ deleted: Pod[]; error?: unknown }> {
     const ids = victims.map((pod) => pod.metadata.uid!);
     this.expectations.expectDeletions(key, ids);
@@ -111,7 +111,7 @@ export class PodControl {
     }
   }
 
-  private async removeOne(owner: Owner, pod: Pod): Promise<void> {
+  private async removeOne(owner: Owner, pod: Stored<Pod>): Promise<void> {
     const { name, namespace, uid } = pod.metadata;
     try {
       await this.client.delete(Pods, name!, { namespace, preconditions: { uid } });
@@ -124,7 +124,7 @@ export class PodControl {
 }
 
 /** Calls `act` for all pods in parallel. A pod that no longer exists counts as done. */
-export async function forEachPod(pods: Pod[], act: (pod: Pod) => Promise<void>): Promise<{ done: Pod[]; error?: unknown }> {
+export async function forEachPod(pods: Stored<Pod>[], act: (pod: Stored<Pod>) => Promise<void>): Promise<{ done: Stored<Pod>[]; error?: unknown }> {
   const results = await Promise.allSettled(
     pods.map((pod) =>
       act(pod).catch((error) => {

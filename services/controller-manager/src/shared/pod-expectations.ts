@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType } from "@flotilla/api";
+import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType, type Stored } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
 import type { Expectations } from "@flotilla/controller";
 
@@ -8,7 +8,7 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
     const owner = controllerOf({ metadata });
     return owner && isOfType(owner, type) ? objectKey({ namespace: metadata.namespace, name: owner.name }) : undefined;
   };
-  const gone = (pod: Pod) => {
+  const gone = (pod: Stored<Pod>) => {
     const owner = ownerOf(pod);
     if (owner) expectations.deletionObserved(owner, pod.metadata.uid!);
   };
@@ -26,7 +26,7 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
 }
 
 /** Whether the cache shows that a pod was deleted. If so, the event of its deletion has passed, and nobody must wait for it. */
-export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Pod): boolean {
+export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Stored<Pod>): boolean {
   const cached = pods.lister.get(name!, namespace);
   return !cached || cached.metadata.uid !== uid || isPodTerminating(cached);
 }

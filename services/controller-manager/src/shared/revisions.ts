@@ -1,14 +1,4 @@
-import {
-  type ControllerRevision,
-  ControllerRevisions,
-  type Int64,
-  isAlreadyExists,
-  jsonText,
-  type KubeObject,
-  type LabelSelector,
-  type PodTemplateSpec,
-  type ResourceType,
-} from "@flotilla/api";
+import { type ControllerRevision, ControllerRevisions, type Int64, isAlreadyExists, jsonText, type KubeObject, type LabelSelector, type PodTemplateSpec, type ResourceType, type Stored } from "@flotilla/api";
 import { incremented } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import { controllerRef, safeEncode, sameTemplate } from "@flotilla/controller";
@@ -79,7 +69,7 @@ export function newRevision(
 /** Returns the number of the revision that follows the last one of a list in their order. */
 export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 => incremented(inOrder.at(-1)?.revision ?? 0);
 
-export const byRevision = (a: ControllerRevision, b: ControllerRevision): number =>
+export const byRevision = (a: Stored<ControllerRevision>, b: Stored<ControllerRevision>): number =>
   (a.revision < b.revision ? -1 : a.revision > b.revision ? 1 : 0) ||
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
   a.metadata.name!.localeCompare(b.metadata.name!);
@@ -89,15 +79,15 @@ export async function ownRevisions<O extends Owner>(
   client: ApiClient,
   revisions: Informer<ControllerRevision>,
   type: ResourceType<O>,
-  owner: O,
-): Promise<ControllerRevision[]> {
+  owner: Stored<O>,
+): Promise<Stored<ControllerRevision>[]> {
   const candidates = ownedOrOrphaned(revisions.lister, owner.metadata);
   const owned = await claim({ client }, type, owner, owner.spec?.selector, ControllerRevisions, candidates);
   return owned.sort(byRevision);
 }
 
 /** Creates a revision. @returns the revision with this name, or undefined if that contains another template */
-export async function createRevision(client: ApiClient, revision: ControllerRevision): Promise<ControllerRevision | undefined> {
+export async function createRevision(client: ApiClient, revision: ControllerRevision): Promise<Stored<ControllerRevision> | undefined> {
   try {
     return await client.create(ControllerRevisions, revision);
   } catch (error) {
@@ -109,7 +99,7 @@ export async function createRevision(client: ApiClient, revision: ControllerRevi
   }
 }
 
-export async function deleteRevisions(client: ApiClient, revisions: ControllerRevision[]): Promise<void> {
+export async function deleteRevisions(client: ApiClient, revisions: Stored<ControllerRevision>[]): Promise<void> {
   for (const { metadata } of revisions) {
     const { name, namespace, uid } = metadata;
     await unlessChanged(client.delete(ControllerRevisions, name!, { namespace, preconditions: { uid } }));

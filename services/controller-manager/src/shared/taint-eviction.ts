@@ -1,4 +1,4 @@
-import { isNotFound, type Pod, Pods, type Taint, type Toleration, toleratesTaint } from "@flotilla/api";
+import { isNotFound, type Pod, Pods, type Taint, type Toleration, toleratesTaint, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import { splitKey } from "@flotilla/client";
 import type { Reconciler } from "@flotilla/controller";
@@ -49,7 +49,7 @@ export function startEvictions(
   /** Pods that will be deleted unless the taint is removed, with the time at which we noticed the taint. */
   const waiting = new Map<string, number>();
 
-  async function evict(pod: Pod, key: string): Promise<void> {
+  async function evict(pod: Stored<Pod>, key: string): Promise<void> {
     const { metadata, spec } = pod;
     log.info("evicting pod because of a taint", { controller: name, pod: key, node: spec?.nodeName });
     recorder.event(pod, "Normal", texts.event, texts.leaving(key));

@@ -1,4 +1,4 @@
-import { type ControllerRevision, ControllerRevisions, type StatefulSet, StatefulSets } from "@flotilla/api";
+import { type ControllerRevision, ControllerRevisions, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import {
   createRevision,
@@ -22,18 +22,18 @@ export interface SetRevisions {
   collisionCount: number;
 }
 
-const asRevision = (r: ControllerRevision): Revision => ({ name: r.metadata.name!, template: templateOf(r)! });
+const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metadata.name!, template: templateOf(r)! });
 
 /**
  * Finds the revision of the current template, or creates it.
  * @param revisions the StatefulSet's own revisions, oldest first
  */
-export async function findRevisions(client: ApiClient, set: StatefulSet, revisions: ControllerRevision[]): Promise<SetRevisions> {
+export async function findRevisions(client: ApiClient, set: StatefulSet, revisions: Stored<ControllerRevision>[]): Promise<SetRevisions> {
   let collisionCount = set.status?.collisionCount ?? 0;
   const { template } = set.spec!;
   const next = nextRevision(revisions);
   const same = revisions.findLast((r) => holdsTemplate(r, template));
-  let update: ControllerRevision | undefined = same;
+  let update: Stored<ControllerRevision> | undefined = same;
   if (same && same !== revisions.at(-1)) {
     // An old template is used again, so its revision becomes the newest.
     update = await client.update(ControllerRevisions, { ...same, revision: next });
@@ -49,7 +49,7 @@ export async function findRevisions(client: ApiClient, set: StatefulSet, revisio
 }
 
 /** Deletes the oldest revisions beyond revisionHistoryLimit, except those in `live`. A negative limit keeps all. */
-export async function cutHistory(client: ApiClient, set: StatefulSet, revisions: ControllerRevision[], live: Set<string>): Promise<void> {
+export async function cutHistory(client: ApiClient, set: StatefulSet, revisions: Stored<ControllerRevision>[], live: Set<string>): Promise<void> {
   const limit = set.spec?.revisionHistoryLimit ?? LIMIT;
   const past = revisions.filter((r) => !live.has(r.metadata.name!));
   if (limit >= 0 && past.length > limit) await deleteRevisions(client, past.slice(0, past.length - limit));

@@ -1,4 +1,4 @@
-import { type Pod, type PodTemplateSpec, type StatefulSet, StatefulSets } from "@flotilla/api";
+import { type Pod, type PodTemplateSpec, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
 import { controllerRef } from "@flotilla/controller";
 import { podFromTemplate } from "../shared/pod-control.ts";
 
@@ -12,7 +12,7 @@ export function ordinalOf(pod: Pod): number {
   return digits === undefined || Number(digits) > 2 ** 31 - 1 ? -1 : Number(digits);
 }
 
-export const isMember = (set: StatefulSet, pod: Pod): boolean =>
+export const isMember = (set: StatefulSet, pod: Stored<Pod>): boolean =>
   ordinalOf(pod) >= 0 && pod.metadata.name!.replace(/-\d+$/, "") === set.metadata.name;
 
 export const startOrdinal = (set: StatefulSet): number => set.spec?.ordinals?.start ?? 0;

@@ -1,14 +1,4 @@
-import {
-  isPodAvailable,
-  isPodReady,
-  isPodTerminal,
-  isPodTerminating,
-  type PersistentVolumeClaim,
-  type Pod,
-  Pods,
-  type PodTemplateSpec,
-  type StatefulSet,
-} from "@flotilla/api";
+import { isPodAvailable, isPodReady, isPodTerminal, isPodTerminating, type PersistentVolumeClaim, type Pod, Pods, type PodTemplateSpec, type StatefulSet, type Stored } from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
 import { claimsOf, isStale, planClaimOwners } from "./claims.ts";
 import { isWanted, ordinalOf, revisionOf, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
@@ -21,8 +11,8 @@ export interface Revision {
 export interface StatefulSetView {
   set: StatefulSet;
   /** Pods that the StatefulSet owns. */
-  pods: Pod[];
-  claim(name: string): PersistentVolumeClaim | undefined;
+  pods: Stored<Pod>[];
+  claim(name: string): Stored<PersistentVolumeClaim> | undefined;
   /** The revisions before and after the current update. */
   current: Revision;
   update: Revision;

@@ -1,12 +1,4 @@
-import {
-  CLAIM_FINALIZER,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PersistentVolumeClaims,
-  PersistentVolumes,
-  Pods,
-  VolumeAttributesClasses,
-} from "@flotilla/api";
+import { CLAIM_FINALIZER, type PersistentVolume, type PersistentVolumeClaim, PersistentVolumeClaims, PersistentVolumes, Pods, VolumeAttributesClasses, type KubeObject } from "@flotilla/api";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
@@ -78,6 +70,6 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
   volumes.subscribe({ update: (_, old) => leaves(old), delete: leaves });
 }
 
-function deletedOrWithout(finalizer: string): typeof ownKey {
-  return (object) => (object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined);
+function deletedOrWithout(finalizer: string) {
+return (object: Pick<KubeObject, "metadata">) => (object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined);
 }

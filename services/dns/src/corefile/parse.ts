@@ -31,7 +31,7 @@ export function parseCorefile(text: string): ServerBlock[] {
   let at = 0;
   while (at < tokens.length) {
     const addresses: string[] = [];
-    for (; tokens[at] && tokens[at]!.text !== "{"; at++) addresses.push(...tokens[at]!.text.split(",").filter(Boolean));
+    for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at]) addresses.push(...token.text.split(",").filter(Boolean));
     if (!tokens[at]) throw new CorefileError(tokens.at(-1)!.line, `server block "${addresses.join(" ")}" has no braces`);
     if (addresses.length === 0) throw new CorefileError(tokens[at]!.line, "a server block needs a zone in front of its brace");
     const body = parseBlock(tokens, at + 1);
@@ -45,13 +45,13 @@ export function parseCorefile(text: string): ServerBlock[] {
 function parseBlock(tokens: readonly Token[], start: number): { directives: Directive[]; end: number } {
   const directives: Directive[] = [];
   let at = start;
-  while (tokens[at] && tokens[at]!.text !== "}") {
-    const { text: name, line } = tokens[at]!;
+  for (let first = tokens[at]; first && first.text !== "}"; first = tokens[at]) {
+const { text: name, line } = first;
     const directive: Directive = { name, args: [], block: [], line };
     directives.push(directive);
     at++;
-    for (; tokens[at]?.line === line && tokens[at]!.text !== "}" && tokens[at]!.text !== "{"; at++) directive.args.push(tokens[at]!.text);
-    if (tokens[at]?.line !== line || tokens[at]!.text !== "{") continue;
+    for (let arg = tokens[at]; arg?.line === line && arg.text !== "}" && arg.text !== "{"; arg = tokens[++at]) directive.args.push(arg.text);
+    if (tokens[at]?.line !== line || tokens[at]?.text !== "{") continue;
     const body = parseBlock(tokens, at + 1);
     directive.block = body.directives;
     at = body.end;

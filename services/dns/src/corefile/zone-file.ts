@@ -63,7 +63,7 @@ function* recordsOf(text: string, zone: string, leaveOut: (what: string) => void
     if (words.length === 0) continue;
     if (words[0] === "$ORIGIN") origin = normalize(words[1] ?? "");
     else if (words[0] === "$TTL") ttl = Number(words[1]) || ttl;
-    if (words[0]!.startsWith("$")) continue;
+    if (words[0]?.startsWith("$")) continue;
     if (!/^\s/.test(line)) owner = absolute(words.shift()!);
     let own = ttl;
     for (; /^(\d+|IN)$/i.test(words[0] ?? ""); words.shift()) own = Number(words[0]) || own;

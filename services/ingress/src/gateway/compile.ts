@@ -1,4 +1,5 @@
-import { type Condition, OWN_GATEWAY_CONTROLLER } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
+import { type Condition, OWN_GATEWAY_CONTROLLER, type Stored } from "@flotilla/api";
 import { HostTable } from "../routing/hosts.ts";
 import type { Route } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
@@ -12,7 +13,7 @@ import { GROUP } from "./types.ts";
 
 export interface GatewayInput {
   /** Only those whose class is ours. */
-  gateways: readonly Gateway[];
+  gateways: readonly Stored<Gateway>[];
   httpRoutes: readonly HttpRoute[];
   grpcRoutes: readonly GrpcRoute[];
   grants: readonly ReferenceGrant[];
@@ -36,7 +37,7 @@ export type ParentVerdict = Omit<ParentStatus, "conditions"> & { conditions: Ver
 
 export interface CompiledGateways {
   entries: Entry[];
-  gateways: Map<Gateway, GatewayVerdict>;
+  gateways: Map<Stored<Gateway>, GatewayVerdict>;
   routes: Map<AnyRoute, { kind: RouteKind; parents: ParentVerdict[] }>;
 }
 
@@ -59,7 +60,7 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
   for (const { route, kind } of all) routes.set(route, { kind, parents: attachRoute(route, kind, states, input) });
 
   const entries: Entry[] = [];
-  const gateways = new Map<Gateway, GatewayVerdict>();
+  const gateways = new Map<Stored<Gateway>, GatewayVerdict>();
   for (const [gateway, listeners] of states) {
     const refused = refusalOf(gateway);
     gateways.set(gateway, { refused, listeners: listeners.map(listenerVerdict) });
@@ -104,7 +105,7 @@ interface State {
 const isValid = ({ refused, conflict, listener, certificates }: State): boolean =>
   !refused && !conflict && (listener.protocol !== "HTTPS" || certificates.length > 0);
 
-function judge(listener: GatewayListener, gateway: Gateway, input: GatewayInput): State {
+function judge(listener: GatewayListener, gateway: Stored<Gateway>, input: GatewayInput): State {
   const state: State = { listener, certificates: [], routes: new Map(), attached: new Set() };
   const { protocol, port, tls, hostname } = listener;
   if (protocol !== "HTTP" && protocol !== "HTTPS") {
@@ -186,9 +187,9 @@ function entryOf(podPort: number, publicPort: number, states: readonly State[]):
     const table = new HostTable<readonly Route[]>("many");
     for (const [name, all] of routes) table.at(name, () => sortRoutes(all));
     listeners.at(host, () => ({ routes: table }));
-    if (own[0]) certificates.at(host, () => own[0]!);
+    if (isNonEmpty(own)) certificates.at(host, () => own[0]);
   }
-  const secure = states[0]!.listener.protocol === "HTTPS";
+  const secure = states[0]?.listener.protocol === "HTTPS";
   return { port: podPort, publicPort, listeners, certificates: secure ? certificates : undefined, missing: NOT_FOUND };
 }
 

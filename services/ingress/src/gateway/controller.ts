@@ -1,14 +1,4 @@
-import {
-  CustomResourceDefinitions,
-  isNotFound,
-  jsonEqual,
-  type KubeObject,
-  Namespaces,
-  OWN_GATEWAY_CONTROLLER,
-  type ResourceType,
-  type Service,
-  Services,
-} from "@flotilla/api";
+import { CustomResourceDefinitions, isNotFound, jsonEqual, type KubeObject, Namespaces, OWN_GATEWAY_CONTROLLER, type ResourceType, type Service, Services, type Stored } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient, Informer, InformerFactory } from "@flotilla/client";
 import { Reconciler } from "@flotilla/controller";
@@ -85,7 +75,7 @@ export class GatewayController {
     });
     for (const gateway of this.compiled.gateways.keys()) this.statuses.queue.add(`Gateway ${keyOf(gateway)}`);
     for (const [route, { kind }] of this.compiled.routes) this.statuses.queue.add(`${kind} ${keyOf(route)}`);
-    for (const service of this.gatewayServices()) this.statuses.queue.add(`Gateway ${service.metadata.annotations![GATEWAY_ANNOTATION]}`);
+    for (const service of this.gatewayServices()) this.statuses.queue.add(`Gateway ${service.metadata.annotations?.[GATEWAY_ANNOTATION]}`);
     for (const { metadata } of all(GatewayClasses)) this.statuses.queue.add(`GatewayClass ${metadata.name}`);
     return this.compiled.entries;
   }
@@ -109,7 +99,7 @@ export class GatewayController {
     return this.services.lister.get(serviceName(gateway), this.proxy.split("/")[0]);
   }
 
-  private gatewayServices(): Service[] {
+  private gatewayServices(): Stored<Service>[] {
     return this.services.lister
       .list({ namespace: this.proxy.split("/")[0] })
       .filter(({ metadata }) => metadata.annotations?.[GATEWAY_ANNOTATION]);
@@ -143,7 +133,7 @@ export class GatewayController {
     const { client, clock, sources } = this.ports;
     const [gateway, verdict] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
     if (!gateway || !verdict) {
-      for (const { metadata } of this.gatewayServices().filter((one) => one.metadata.annotations![GATEWAY_ANNOTATION] === id)) {
+      for (const { metadata } of this.gatewayServices().filter((one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id)) {
         await client.delete(Services, metadata.name!, { namespace: metadata.namespace }).catch((error) => {
           if (!isNotFound(error)) throw error;
         });

@@ -1,4 +1,4 @@
-import { type Condition, type KubeObject, resourceType } from "@flotilla/api";
+import { type Condition, type KubeObject, resourceType, type Namespaced } from "@flotilla/api";
 
 /** The kinds of the Gateway API, with those fields that the proxy reads or writes. Defaults are set by the API server. */
 export const GROUP = "gateway.networking.k8s.io";
@@ -33,7 +33,7 @@ export interface ListenerStatus {
   conditions: Condition[];
 }
 
-export interface Gateway extends KubeObject {
+export interface Gateway extends Namespaced<KubeObject> {
   spec: {
     gatewayClassName: string;
     listeners: GatewayListener[];
@@ -119,7 +119,7 @@ export interface ParentStatus {
   conditions: Condition[];
 }
 
-interface RouteObject<M> extends KubeObject {
+interface RouteObject<M> extends Namespaced<KubeObject> {
   spec: { parentRefs?: ParentReference[]; hostnames?: string[]; rules?: RouteRule<M>[] };
   status?: { parents: ParentStatus[] };
 }
@@ -130,7 +130,7 @@ export type AnyRoute = HttpRoute | GrpcRoute;
 export const HttpRoutes = resourceType<HttpRoute>(GROUP, "v1", "httproutes", "HTTPRoute");
 export const GrpcRoutes = resourceType<GrpcRoute>(GROUP, "v1", "grpcroutes", "GRPCRoute");
 
-export interface ReferenceGrant extends KubeObject {
+export interface ReferenceGrant extends Namespaced<KubeObject> {
   spec: {
     from: { group: string; kind: string; namespace: string }[];
     to: { group: string; kind: string; name?: string }[];

@@ -27,7 +27,7 @@ function asked({ header, cookie }: Canary, { request }: Call): boolean | undefin
 
 function byWeight({ backends }: Rule, random: Random): Backend | undefined {
   const [first] = backends;
-  if (backends.length === 1 && first!.weight > 0) return first;
+  if (backends.length === 1 && first && first.weight > 0) return first;
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);
   let left = random.next() * total;
   return backends.find(({ weight }) => {

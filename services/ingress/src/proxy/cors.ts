@@ -1,3 +1,4 @@
+import { split } from "@flotilla/base";
 import { type Answer, type Call, headerOf } from "./call.ts";
 
 /** Adds the CORS headers to the answer, and answers preflight requests itself. */
@@ -28,7 +29,7 @@ export function corsAnswer(call: Call): Answer | undefined {
 /** @param pattern "*", "https://example.com", or "https://*.example.com", where "*" stands for at least one label */
 export function matchesOrigin(pattern: string, origin: string): boolean {
   if (pattern === "*") return true;
-  const [start, end] = pattern.toLowerCase().split("*");
+  const [start, end] = split(pattern.toLowerCase(), "*");
   const found = origin.toLowerCase();
   if (end === undefined) return found === start;
   return found.length > start!.length + end.length && found.startsWith(start!) && found.endsWith(end);

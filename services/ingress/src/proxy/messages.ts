@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest, Http2ServerResponse } from "node:http2";
 import type { HeaderList } from "../routing/change.ts";
@@ -33,10 +34,11 @@ export function sendHead(response: Response, code: number, headers: HeaderList, 
   for (let i = 0; i < headers.length; i += 2) {
     const name = headers[i]!.toLowerCase();
     const known = values.get(name);
-    if (known) known.push(headers[i + 1]!);
-    else values.set(name, [headers[i + 1]!]);
+    const value = headers[i + 1]!;
+if (known) known.push(value);
+else values.set(name, [value]);
   }
-  for (const [name, all] of values) if (!isHopByHop(name)) response.setHeader(name, all.length === 1 ? all[0]! : all);
+  for (const [name, all] of values) if (!isHopByHop(name)) response.setHeader(name, hasLength(all, 1) ? all[0] : all);
   // For gRPC it matters that the headers end the stream if there is no body: only then they count as trailers.
   response.statusCode = code;
   if (ended) response.end();

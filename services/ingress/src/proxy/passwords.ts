@@ -1,3 +1,4 @@
+import { deleteOldest } from "@flotilla/base";
 import { createHash, timingSafeEqual } from "node:crypto";
 import { compare } from "bcryptjs";
 
@@ -22,7 +23,7 @@ export class PasswordChecks {
     const key = createHash("sha256").update(`${hash}\n${password}`).digest("base64");
     if (this.known.has(key)) return name;
     if (!(await matchesHash(password, hash))) return undefined;
-    if (this.known.size >= REMEMBERED) this.known.delete(this.known.values().next().value!);
+    if (this.known.size >= REMEMBERED) deleteOldest(this.known);
     this.known.add(key);
     return name;
   }
@@ -34,7 +35,7 @@ export const isSupportedHash = (hash: string): boolean => SUPPORTED.test(hash);
 async function matchesHash(password: string, hash: string): Promise<boolean> {
   if (/^\$2[aby]\$/.test(hash)) return compare(password, hash);
   const [, scheme, salt] = /^\$(apr1|1)\$([^$]*)\$/.exec(hash) ?? [];
-  if (scheme !== undefined) return equal(md5Crypt(password, salt!, `$${scheme}$`), hash);
+if (salt !== undefined) return equal(md5Crypt(password, salt!, `$${scheme}$`), hash);
   if (hash.startsWith("{SHA}")) return equal(`{SHA}${createHash("sha1").update(password).digest("base64")}`, hash);
   return hash.startsWith("{PLAIN}") && equal(`{PLAIN}${password}`, hash);
 }
@@ -63,8 +64,8 @@ export function md5Crypt(password: string, fullSalt: string, magic: string): str
     sum = md5(odd ? secret : sum, ...middle, odd ? sum : secret);
   }
   // The bytes are written in this order, three at a time as four characters.
-  const groups = [0, 1, 2, 3, 4].map((i) => [sum[i]!, sum[i + 6]!, sum[i === 4 ? 5 : i + 12]!]);
+  const groups = [0, 1, 2, 3, 4].map((i) => (sum.readUInt8(i) << 16) | (sum.readUInt8(i + 6) << 8) | sum.readUInt8(i === 4 ? 5 : i + 12));
   const encode = (value: number, length: number) => Array.from({ length }, (_, i) => ALPHABET[(value >> (6 * i)) & 63]).join("");
-  const text = groups.map(([a, b, c]) => encode((a! << 16) | (b! << 8) | c!, 4)).join("");
-  return `${magic}${salt}$${text}${encode(sum[11]!, 2)}`;
+  const text = groups.map((group) => encode(group, 4)).join("");
+  return `${magic}${salt}$${text}${encode(sum.readUInt8(11), 2)}`;
 }

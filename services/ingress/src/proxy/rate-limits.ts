@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, deleteOldest } from "@flotilla/base";
 import type { RateLimit } from "../routing/route.ts";
 import { isWithin } from "./networks.ts";
 
@@ -30,7 +30,7 @@ export class RateLimits {
     if (excess > burst) return false;
     this.seen.delete(key);
     this.seen.set(key, { excess, at_ms: now_ms });
-    if (this.seen.size > CLIENTS_MAX) this.seen.delete(this.seen.keys().next().value!);
+    if (this.seen.size > CLIENTS_MAX) deleteOldest(this.seen);
     return true;
   }
 }

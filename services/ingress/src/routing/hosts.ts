@@ -1,3 +1,5 @@
+import { beforeFirst } from "@flotilla/base";
+
 const NAME_LENGTH_MAX = 253;
 
 /**
@@ -43,7 +45,7 @@ export class HostTable<T> {
 /** The host name in a Host header, in lower case and without the port and a closing dot. */
 export function hostOf(header: string | undefined): string {
   if (!header) return "";
-  const name = header.startsWith("[") ? header.slice(0, header.indexOf("]") + 1) : header.split(":", 1)[0]!;
+  const name = header.startsWith("[") ? header.slice(0, header.indexOf("]") + 1) : beforeFirst(header, ":");
   return (name.endsWith(".") ? name.slice(0, -1) : name).toLowerCase();
 }
 

@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import { matchesPath } from "./path.ts";
 import type { Match, Route, ValueMatch } from "./route.ts";
 
@@ -26,7 +27,7 @@ export function sortRoutes(routes: readonly Route[]): Route[] {
   ];
   return routes
     .map((route) => ({ route, ranks: rank(route.match) }))
-    .sort((a, b) => b.ranks.map((value, i) => value - a.ranks[i]!).find((difference) => difference !== 0) ?? 0)
+    .sort((a, b) => zip(a.ranks, b.ranks).map(([left, right]) => right - left).find((difference) => difference !== 0) ?? 0)
     .map(({ route }) => route);
 }
 

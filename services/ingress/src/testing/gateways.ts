@@ -1,10 +1,11 @@
-import type { Service } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
+import type { Service, Stored } from "@flotilla/api";
 import { compileGateways, type GatewayInput } from "../gateway/compile.ts";
 import type { Gateway, GatewayListener, HttpMatch, HttpRoute, RouteRule } from "../gateway/types.ts";
 
 export const NAMESPACE = "infra";
 
-export const gateway = (name: string, listeners: (Partial<GatewayListener> | string)[] = [{}]): Gateway => ({
+export const gateway = (name: string, listeners: (Partial<GatewayListener> | string)[] = [{}]): Stored<Gateway> => (asStored<Gateway>({
   metadata: { name, namespace: NAMESPACE, generation: 1 },
   spec: {
     gatewayClassName: "flotilla",
@@ -15,7 +16,7 @@ export const gateway = (name: string, listeners: (Partial<GatewayListener> | str
       ...(typeof one === "string" ? { hostname: one } : one),
     })),
   },
-});
+}));
 
 export type Rule = RouteRule<HttpMatch>;
 export const to = (name: string, ...matches: HttpMatch[]): Rule => ({ matches, backendRefs: [{ name, port: 8080 }] });

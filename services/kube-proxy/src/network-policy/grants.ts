@@ -50,15 +50,15 @@ export class Grants {
       ),
     );
     const byText = new Map(grants.map((grant) => [textOf(grant), grant]));
-    return [...byText.keys()].sort().map((text) => byText.get(text)!);
+    return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, grant]) => grant);
   }
 
   /** Whether a grant covers a connection with `other`. */
   covers(grant: Grant, other: string, server: { ip: string; protocol: Protocol; port: number }): boolean {
     const { others, protocol, ports, servers } = grant;
-    if (others && "set" in others && !this.addresses.get(others.set)!.has(other)) return false;
+    if (others && "set" in others && !this.addresses.get(others.set)?.has(other)) return false;
     if (others && !("set" in others) && !(contains(others.range, other) && !others.except.some((r) => contains(r, other)))) return false;
-    if (servers && !this.addresses.get(servers)!.has(server.ip)) return false;
+    if (servers && !this.addresses.get(servers)?.has(server.ip)) return false;
     return (!protocol || protocol === server.protocol) && (!ports || (ports[0] <= server.port && server.port <= ports[1]));
   }
 

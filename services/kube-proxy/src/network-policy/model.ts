@@ -47,7 +47,7 @@ export class PolicyModel {
     const pod = this.podAt(own);
     const policies = pod ? this.policiesOf(pod, direction) : [];
     if (policies.length === 0) return true;
-    return policies.some((policy) => policy[direction]!.some((rule) => this.ruleAllows(rule, other, connection)));
+    return policies.some((policy) => policy[direction]?.some((rule) => this.ruleAllows(rule, other, connection)));
   }
 
   /** Whether a peer of a policy includes an address. */

@@ -1,4 +1,4 @@
-import { familyOf, formatCidr, type IpFamily, type IpRange } from "@flotilla/base";
+import { familyOf, formatCidr, type IpFamily, type IpRange, beforeFirst } from "@flotilla/base";
 import { chain, IPV6, type Layer, layersOf, type NftSet, type Ruleset, type TableFamily } from "../nft/ruleset.ts";
 import { type Bridge, detour } from "../pod-bridges.ts";
 import { SERVICE_LINK } from "../service-network/namespace.ts";
@@ -60,7 +60,7 @@ function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family
   const sets = new Map<string, NftSet>();
   /** Adds a set with those elements that begin with an address of this protocol. */
   const add = (name: string, type: string, elements: Iterable<string>) =>
-    sets.set(name, { type, elements: new Set([...elements].filter((element) => familyOf(element.split(" ")[0]!) === family)) });
+    sets.set(name, { type, elements: new Set([...elements].filter((element) => familyOf(beforeFirst(element, " ")) === family)) });
   const server = `${address} . inet_proto . inet_service`;
   for (const [name, addresses] of grants.addresses) add(name, address, addresses);
   add("nodes", address, nodes);

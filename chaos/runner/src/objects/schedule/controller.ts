@@ -1,4 +1,4 @@
-import { controllerOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type ResourceType } from "@flotilla/api";
+import { controllerOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
 import { controllerKey, controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
@@ -59,7 +59,7 @@ export class ScheduleController {
     return reconciler;
   }
 
-  private async reconcile(schedule: ScheduleObject): Promise<Result> {
+  private async reconcile(schedule: Stored<ScheduleObject>): Promise<Result> {
     const { clock, events } = this.ports;
     const { spec, metadata, status } = schedule;
     const errors = new FieldErrors();
@@ -82,7 +82,7 @@ export class ScheduleController {
   }
 
   /** Starts what is due, unless something else still runs. */
-  private async startDue(schedule: ScheduleObject, plan: SchedulePlan, active: readonly Child[]): Promise<Child | undefined> {
+  private async startDue(schedule: Stored<ScheduleObject>, plan: SchedulePlan, active: readonly Child[]): Promise<Child | undefined> {
     const { due_ms, late_ms, tooMany } = plan;
     if (tooMany) this.tell(schedule, due_ms ?? late_ms!, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
     if (late_ms !== undefined) {
@@ -102,7 +102,7 @@ export class ScheduleController {
     return this.create(schedule, due_ms);
   }
 
-  private async create(schedule: ScheduleObject, due_ms: number): Promise<Child | undefined> {
+  private async create(schedule: Stored<ScheduleObject>, due_ms: number): Promise<Child | undefined> {
     const { api, events } = this.ports;
     const { spec, metadata } = schedule;
     // The name follows from the time, so that a start is never made twice.
@@ -131,12 +131,12 @@ export class ScheduleController {
    * What this schedule has started: what still runs, and what has ended and is beyond the historyLimit. As in Chaos Mesh, the limit
    * counts both, but nothing is deleted while it runs.
    */
-  private children({ metadata, spec }: ScheduleObject, now_ms: number): { active: Child[]; expired: Child[] } {
+  private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Child[]; expired: Child[] } {
     const { lister } = this.ports.informers.informer(typeOf(spec.type));
     const all = lister.list({ namespace: metadata.namespace! }).filter((child) => controllerOf(child)?.uid === metadata.uid);
     all.sort((a, b) => Date.parse(b.metadata.creationTimestamp!) - Date.parse(a.metadata.creationTimestamp!));
     const isFinished = (child: Child) =>
-      spec.type === Workflows.kind ? isWorkflowFinished(child as WorkflowObject) : isFaultFinished(spec.type, child as ChaosObject, now_ms);
+      spec.type === Workflows.kind ? isWorkflowFinished(child as WorkflowObject) : isFaultFinished(spec.type, child as Stored<ChaosObject>, now_ms);
     return { active: all.filter((child) => !isFinished(child)), expired: all.slice(spec.historyLimit ?? 0).filter(isFinished) };
   }
 
@@ -162,7 +162,7 @@ export class ScheduleController {
     });
   }
 
-  private async write(schedule: ScheduleObject, children: readonly Child[], time: string | undefined): Promise<undefined> {
+  private async write(schedule: Stored<ScheduleObject>, children: readonly Child[], time: string | undefined): Promise<undefined> {
     const { kind, group, version } = typeOf(schedule.spec.type);
     const active = children.map(({ metadata }): Reference => {
       const { name, namespace, uid } = metadata;
@@ -176,7 +176,7 @@ export class ScheduleController {
   }
 
   /** Writes an event, but only once for each start. */
-  private tell(schedule: ScheduleObject, start_ms: number, reason: string, message: string): void {
+  private tell(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
     const told = this.told.get(schedule.metadata.uid!) ?? new Map<string, number>();
     if (told.get(reason) === start_ms) return;
     this.told.set(schedule.metadata.uid!, told.set(reason, start_ms));

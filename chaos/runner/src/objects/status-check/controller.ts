@@ -1,4 +1,4 @@
-import { isNotFound } from "@flotilla/api";
+import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { OwnWrites, ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
@@ -12,7 +12,7 @@ export function startStatusChecks(ports: ObjectPorts, signal: AbortSignal): Reco
   const checks = informers.informer(StatusChecks);
   const own = new OwnWrites(checks);
 
-  const write = async (check: StatusCheckObject, status: StatusCheckStatus): Promise<void> => {
+  const write = async (check: Stored<StatusCheckObject>, status: StatusCheckStatus): Promise<void> => {
     const { name, namespace } = check.metadata;
     const options = { namespace: namespace!, subresource: "status" };
     const written = await api.patch(StatusChecks, name!, { type: "merge", body: { status } }, options).catch((error) => {
@@ -21,7 +21,7 @@ export function startStatusChecks(ports: ObjectPorts, signal: AbortSignal): Reco
     if (written) own.wrote(written);
   };
 
-  const reconcile = async (check: StatusCheckObject): Promise<Result> => {
+  const reconcile = async (check: Stored<StatusCheckObject>): Promise<Result> => {
     const { spec } = check;
     const status = check.status?.startTime ? check.status : begin(clock.now());
     const due_ms = nextCheck_ms(spec, status);

@@ -1,4 +1,4 @@
-import { apiVersionOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type Pod, Pods, type ResourceType } from "@flotilla/api";
+import { apiVersionOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type Pod, Pods, type ResourceType, type Stored } from "@flotilla/api";
 import { errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
@@ -74,7 +74,7 @@ export class WorkflowController {
     return this.ports.informers.informer(Pods, { labelSelector: WORKFLOW_LABEL });
   }
 
-  private async reconcile(workflow: WorkflowObject): Promise<Result> {
+  private async reconcile(workflow: Stored<WorkflowObject>): Promise<Result> {
     const { informers, clock, events, api } = this.ports;
     const errors = new FieldErrors();
     validateWorkflow(workflow.spec, "spec", errors, { faultsNeedEnd: false });
@@ -87,7 +87,7 @@ export class WorkflowController {
     const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace: namespace!, selector });
     const pods = this.pods().lister.list({ namespace: namespace!, selector });
     const made = new Map(
-      [...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as KubeObject]),
+      [...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as Stored]),
     );
     const hasAllResults = await this.readResults(pods);
     const parts = new Map(
@@ -118,13 +118,13 @@ export class WorkflowController {
   }
 
   /** An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status check has aborted it. */
-  private async markAborted({ metadata: { name, namespace, annotations } }: WorkflowObject): Promise<void> {
+  private async markAborted({ metadata: { name, namespace, annotations } }: Stored<WorkflowObject>): Promise<void> {
     if (annotations?.[ABORT] === "true") return;
     const body = { metadata: { annotations: { [ABORT]: "true" } } };
     await this.ports.api.patch(Workflows, name!, { type: "merge", body }, { namespace: namespace! }).catch(ignoreMissing);
   }
 
-  private async carryOut(workflow: WorkflowObject, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
+  private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
     const { api, clock } = this.ports;
     const partOf = ({ name }: Step) => parts.get(name)!;
     for (const planned of plan.steps) {
@@ -150,7 +150,7 @@ export class WorkflowController {
   }
 
   /** Creates the fault, schedule, status check or pod of a node. It has the name of the node, so that there is only one. */
-  private async make(workflow: WorkflowObject, node: WorkflowNodeObject): Promise<void> {
+  private async make(workflow: Stored<WorkflowObject>, node: Stored<WorkflowNodeObject>): Promise<void> {
     const { api, events } = this.ports;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
@@ -167,12 +167,12 @@ export class WorkflowController {
     await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name: name! } });
   }
 
-  private metadataOf({ metadata }: WorkflowObject, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {
+  private metadataOf({ metadata }: Stored<WorkflowObject>, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {
     const labels = { [WORKFLOW_LABEL]: metadata.name!, [CONTROLLED_BY]: controlledBy };
     return { name, namespace: metadata.namespace!, labels, ownerReferences: [owner] };
   }
 
-  private async writeNode(node: WorkflowNodeObject, status: WorkflowNodeStatus): Promise<void> {
+  private async writeNode(node: Stored<WorkflowNodeObject>, status: WorkflowNodeStatus): Promise<void> {
     const { name, namespace } = node.metadata;
     const options = { namespace: namespace!, subresource: "status" };
     const written = await this.ports.api.patch(WorkflowNodes, name!, { type: "merge", body: { status } }, options).catch(ignoreMissing);
@@ -183,7 +183,7 @@ export class WorkflowController {
    * Reads the exit codes and logs of tasks that have ended. Resolves to false if a log can't be read yet. That must not hold up the
    * rest of the workflow, because one of its faults may be the cause, and has to end at its deadline.
    */
-  private async readResults(pods: readonly Pod[]): Promise<boolean> {
+  private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
     let isComplete = true;
     for (const { metadata, status, spec } of pods) {
       const node = metadata.labels![CONTROLLED_BY]!;

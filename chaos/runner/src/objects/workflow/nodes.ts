@@ -1,4 +1,4 @@
-import type { KubeObject } from "@flotilla/api";
+import type { KubeObject, Stored } from "@flotilla/api";
 import { parseDuration, rfc3339 } from "@flotilla/base";
 import { holds, type TaskResult } from "../../flow/branches.ts";
 import type { End, Place, Step, Work, WorkflowPlan } from "../../flow/plan.ts";
@@ -10,7 +10,7 @@ const REASONS = { Aborted: "WorkflowAborted", DeadlineExceed: "NodeDeadlineExcee
 const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies End[];
 
 /** Reads a step of the plan from its object. */
-export function stepOf({ metadata, spec, status }: WorkflowNodeObject): Step {
+export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): Step {
   return {
     name: metadata.name!,
     uid: metadata.uid!,
@@ -26,9 +26,9 @@ type Branches = NonNullable<WorkflowNodeStatus["conditionalBranchesStatus"]>;
 
 /** A node and what belongs to it. */
 export interface Part {
-  node: WorkflowNodeObject;
+  node: Stored<WorkflowNodeObject>;
   /** The fault, schedule, status check or pod that the node has created, if it still exists. */
-  made: KubeObject | undefined;
+  made: Stored | undefined;
   /** Which steps follow a task. It is known when the task has ended. */
   branches: Branches | undefined;
 }

@@ -1,4 +1,4 @@
-import { type Node, Nodes, transitionTime } from "@flotilla/api";
+import { type Node, Nodes, transitionTime, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
@@ -33,7 +33,7 @@ export function startRouteController(context: CloudContext): Reconciler {
     },
   });
 
-  async function report(node: Node, failure: string | undefined): Promise<void> {
+  async function report(node: Stored<Node>, failure: string | undefined): Promise<void> {
     const old = node.status?.conditions?.find(({ type }) => type === "NetworkUnavailable");
     const status = failure === undefined ? "False" : "True";
     if (old?.status === status) return;

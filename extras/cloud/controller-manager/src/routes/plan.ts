@@ -1,4 +1,4 @@
-import type { Node } from "@flotilla/api";
+import type { Node, Stored } from "@flotilla/api";
 import { instanceIdOf, type Route } from "@flotilla/cloud-api";
 
 export interface RoutePlan {
@@ -11,7 +11,7 @@ export interface RoutePlan {
 const podRangesOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
 
 /** Compares the routes of the cloud with the nodes: packets for the pods of a node must lead to its instance. Pure. */
-export function planRoutes(nodes: readonly Node[], routes: readonly Route[]): RoutePlan {
+export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Route[]): RoutePlan {
   const wanted = nodes.flatMap((node) => {
     const instance = instanceIdOf(node.spec?.providerID);
     return instance ? podRangesOf(node).map((destination) => ({ node: node.metadata.name!, instance, destination })) : [];
@@ -25,7 +25,7 @@ export function planRoutes(nodes: readonly Node[], routes: readonly Route[]): Ro
 }
 
 /** Returns the nodes whose condition NetworkUnavailable doesn't say yet that they have all their routes. */
-export const withoutCondition = (nodes: readonly Node[]): Node[] =>
+export const withoutCondition = (nodes: readonly Stored<Node>[]): Stored<Node>[] =>
   nodes.filter(
     (node) =>
       instanceIdOf(node.spec?.providerID) !== undefined &&

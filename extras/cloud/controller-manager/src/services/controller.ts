@@ -1,4 +1,4 @@
-import { jsonEqual, type Node, Nodes, type Service, Services, takesExternalTraffic } from "@flotilla/api";
+import { jsonEqual, type Node, Nodes, type Service, Services, takesExternalTraffic, type Stored } from "@flotilla/api";
 import { type EventRecorder, objectKey, splitKey } from "@flotilla/client";
 import type { LoadBalancerSpec } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
@@ -55,7 +55,7 @@ class Balancers {
     this.told.delete(key);
   }
 
-  async ensure(service: Service, nodes: readonly Node[]): Promise<void> {
+  async ensure(service: Stored<Service>, nodes: readonly Node[]): Promise<void> {
     const key = objectKey(service.metadata);
     const finalizers = service.metadata.finalizers ?? [];
     const isComplete = finalizers.includes(FINALIZER) && (service.status?.loadBalancer?.ingress ?? []).length > 0;
@@ -79,7 +79,7 @@ class Balancers {
     });
   }
 
-  async release(service: Service): Promise<void> {
+  async release(service: Stored<Service>): Promise<void> {
     this.recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
     await this.explained(service, "delete", () => this.ports.cloud.delete("load-balancers", balancerIdOf(service)));
     this.forget(objectKey(service.metadata));

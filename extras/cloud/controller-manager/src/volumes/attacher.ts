@@ -1,4 +1,4 @@
-import { Nodes, PersistentVolumes, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
+import { Nodes, PersistentVolumes, type VolumeAttachment, VolumeAttachments, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { DISK_DRIVER, instanceIdOf } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
@@ -45,7 +45,7 @@ class DiskAttacher {
   }
 
   /** @param instance undefined if the node belongs to none */
-  async attach(attachment: VolumeAttachment, disk: string, instance: string | undefined): Promise<void> {
+  async attach(attachment: Stored<VolumeAttachment>, disk: string, instance: string | undefined): Promise<void> {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) await this.setFinalizers(attachment, [...finalizers, FINALIZER]);
     try {
@@ -58,7 +58,7 @@ class DiskAttacher {
     await this.setStatus(attachment, { attached: true, attachError: null, attachmentMetadata: { instance } });
   }
 
-  async detach(attachment: VolumeAttachment, disk: string): Promise<{ requeueAfter_ms: number } | undefined> {
+  async detach(attachment: Stored<VolumeAttachment>, disk: string): Promise<{ requeueAfter_ms: number } | undefined> {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) return undefined;
     try {
@@ -85,12 +85,12 @@ class DiskAttacher {
     return { time: rfc3339(this.ports.clock.now()), message: (error as Error).message };
   }
 
-  private setFinalizers({ metadata }: VolumeAttachment, finalizers: string[]): Promise<VolumeAttachment> {
+  private setFinalizers({ metadata }: Stored<VolumeAttachment>, finalizers: string[]): Promise<VolumeAttachment> {
     const body = { metadata: { finalizers, resourceVersion: metadata.resourceVersion } };
     return this.ports.client.patch(VolumeAttachments, metadata.name!, { type: "merge", body });
   }
 
-  private setStatus({ metadata }: VolumeAttachment, status: object): Promise<void> {
+  private setStatus({ metadata }: Stored<VolumeAttachment>, status: object): Promise<void> {
     const patch = { type: "merge", body: { status } } as const;
     return tolerateGone(this.ports.client.patch(VolumeAttachments, metadata.name!, patch, { subresource: "status" }));
   }

@@ -1,14 +1,4 @@
-import {
-  findCondition,
-  isAlreadyExists,
-  isApiError,
-  jsonEqual,
-  Namespaces,
-  Nodes,
-  Pods,
-  replaceCondition,
-  undefinedIfGone,
-} from "@flotilla/api";
+import { findCondition, isAlreadyExists, isApiError, jsonEqual, Namespaces, Nodes, Pods, replaceCondition, undefinedIfGone, type Stored } from "@flotilla/api";
 import { ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { type Cluster, type ClusterStatus, Clusters, ClusterTaintPolicies, Works } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
@@ -26,7 +16,7 @@ export function startClusterController(context: FederationContext): Reconciler {
   const namespaces = informers.informer(Namespaces);
   const streaks = new Map<string, Streak>();
 
-  const taint = async (cluster: Cluster): Promise<void> => {
+  const taint = async (cluster: Stored<Cluster>): Promise<void> => {
     const taints = taintsOf(cluster, policies.lister.list(), clock.now());
     if (jsonEqual(taints, cluster.spec.taints ?? [])) return;
     const stored = await client.update(Clusters, { ...cluster, spec: { ...cluster.spec, taints } });
@@ -34,7 +24,7 @@ export function startClusterController(context: FederationContext): Reconciler {
     recorder.event(stored, "Normal", "TaintClusterSucceed", text ? `Taints are now: ${text}` : "The cluster has no taints any more");
   };
 
-  const observe = async (cluster: Cluster): Promise<Result> => {
+  const observe = async (cluster: Stored<Cluster>): Promise<Result> => {
     const name = cluster.metadata.name!;
     const { member, health } = await check(members, cluster);
     const now_ms = clock.monotonic();
@@ -93,7 +83,7 @@ const tolerateOutage = (error: unknown): undefined => {
   if (!isApiError(error)) throw error;
 };
 
-async function check(members: FederationContext["members"], cluster: Cluster): Promise<{ member?: Member; health: Health }> {
+async function check(members: FederationContext["members"], cluster: Stored<Cluster>): Promise<{ member?: Member; health: Health }> {
   try {
     const member = await members.connect(cluster);
     await member.access.ready();

@@ -1,16 +1,4 @@
-import {
-  addResourceLists,
-  apiVersionOf,
-  type Condition,
-  findCondition,
-  isConditionTrue,
-  type KubeObject,
-  type Node,
-  type Pod,
-  podRequests,
-  type ResourceList,
-  type ResourceType,
-} from "@flotilla/api";
+import { addResourceLists, apiVersionOf, type Condition, findCondition, isConditionTrue, type KubeObject, type Node, type Pod, podRequests, type ResourceList, type ResourceType, type Stored } from "@flotilla/api";
 import { groupBy, rfc3339 } from "@flotilla/base";
 import type { Cluster, ClusterStatus, ClusterTaintPolicy } from "@flotilla/federation-api";
 import type { FederationConfig } from "../context.ts";
@@ -83,7 +71,7 @@ const NOT_READY = "cluster.karmada.io/not-ready";
 type Taints = NonNullable<Cluster["spec"]["taints"]>;
 
 /** Returns the taints that a cluster should have: no new objects while it isn't ready, and what the policies say about its conditions. */
-export function taintsOf(cluster: Cluster, policies: readonly ClusterTaintPolicy[], now_ms: number): Taints {
+export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], now_ms: number): Taints {
   const { conditions = [] } = cluster.status ?? {};
   let taints: Taints = cluster.spec.taints ?? [];
   const has = (key: string, effect: string) => taints.some((taint) => taint.key === key && taint.effect === effect);

@@ -1,4 +1,4 @@
-import { apiError, type KubeObject, type ResourceType, Secrets } from "@flotilla/api";
+import { apiError, type KubeObject, type ResourceType, Secrets, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import { type ApiClient, type ClientConfig, createInformerFactory, type Informer, type InformerFactory } from "@flotilla/client";
 import type { Cluster } from "@flotilla/federation-api";
@@ -89,7 +89,7 @@ export class Members {
   }
 
   /** Returns the connection to a cluster. It is made anew if the address or the credentials have changed. @throws ApiError, Error if no credentials are there */
-  async connect({ metadata, spec }: Cluster): Promise<Member> {
+  async connect({ metadata, spec }: Stored<Cluster>): Promise<Member> {
     const name = metadata.name!;
     if (!spec.apiEndpoint || !spec.secretRef) throw new Error("spec.apiEndpoint and spec.secretRef are needed");
     const secret = await this.ports.client.get(Secrets, spec.secretRef.name, { namespace: spec.secretRef.namespace });

@@ -1,4 +1,4 @@
-import { findCondition, isConditionTrue, jsonEqual, type KubeObject, podRequests, transitionTime } from "@flotilla/api";
+import { findCondition, isConditionTrue, jsonEqual, type KubeObject, podRequests, transitionTime, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { Cluster, PropagationPolicy, ResourceBinding } from "@flotilla/federation-api";
 import { rulesFor } from "../interpreter/index.ts";
@@ -17,7 +17,7 @@ export function policyOf(binding: ResourceBinding | undefined): PolicyRef | unde
   return notes[CLUSTER_POLICY_NAME] ? { name: notes[CLUSTER_POLICY_NAME] } : undefined;
 }
 
-const policyNotes = ({ metadata }: PropagationPolicy): Record<string, string> =>
+const policyNotes = ({ metadata }: Stored<PropagationPolicy>): Record<string, string> =>
   metadata.namespace
     ? { [POLICY_NAME]: metadata.name!, [POLICY_NAMESPACE]: metadata.namespace }
     : { [CLUSTER_POLICY_NAME]: metadata.name! };
@@ -56,9 +56,9 @@ export interface BindingPlan {
 export interface Facts {
   object: KubeObject;
   /** Undefined if no policy selects the object any more. It then stays where it is. */
-  policy: PropagationPolicy | undefined;
+  policy: Stored<PropagationPolicy> | undefined;
   binding: ResourceBinding | undefined;
-  clusters: readonly Cluster[];
+  clusters: readonly Stored<Cluster>[];
   now_ms: number;
 }
 
@@ -90,7 +90,7 @@ export function planBinding({ object, policy, binding, clusters, now_ms }: Facts
 }
 
 /** Whether the clusters have to be chosen again. Replicas that are divided only move if they must. */
-function mustSchedule(spec: Spec, binding: ResourceBinding | undefined, clusters: readonly Cluster[]): boolean {
+function mustSchedule(spec: Spec, binding: ResourceBinding | undefined, clusters: readonly Stored<Cluster>[]): boolean {
   if (!isDivided(spec) || !isConditionTrue(binding?.status?.conditions, "Scheduled")) return true;
   const placed = (spec.clusters ?? []).reduce((sum, { replicas = 0 }) => sum + replicas, 0);
   return placed !== spec.replicas || !staysInPlace(spec, clusters);

@@ -1,4 +1,4 @@
-import { findUntoleratedTaint } from "@flotilla/api";
+import { findUntoleratedTaint, type Stored } from "@flotilla/api";
 import type { Cluster, ResourceBinding, TargetCluster } from "@flotilla/federation-api";
 import { roomFor } from "./capacity.ts";
 import { divideByWeight } from "./divide.ts";
@@ -16,7 +16,7 @@ export type Decision =
 const has = (spec: Spec, name: string): boolean => (spec.clusters ?? []).some((target) => target.name === name);
 
 /** Says why a cluster can't have an object, or returns undefined if it can. The words are Karmada's. */
-function obstacle(cluster: Cluster, spec: Spec): string | undefined {
+function obstacle(cluster: Stored<Cluster>, spec: Spec): string | undefined {
   const { placement = {}, resource } = spec;
   const name = cluster.metadata.name!;
   if (!matchesCluster(cluster, placement.clusterAffinity)) return "cluster(s) did not match the placement cluster affinity constraint";
@@ -32,7 +32,7 @@ function obstacle(cluster: Cluster, spec: Spec): string | undefined {
 }
 
 /** Whether every cluster that has an object may keep it. */
-export const staysInPlace = (spec: Spec, clusters: readonly Cluster[]): boolean =>
+export const staysInPlace = (spec: Spec, clusters: readonly Stored<Cluster>[]): boolean =>
   clusters.every((cluster) => !has(spec, cluster.metadata.name!) || obstacle(cluster, spec) === undefined);
 
 /** "0/3 clusters are available: 1 cluster(s) …, 2 cluster(s) …." */
@@ -48,7 +48,7 @@ function fitError(obstacles: readonly string[]): string {
  * Chooses the clusters for an object, and how many replicas each of them gets.
  * @param afresh whether to forget the present distribution. Otherwise, as few replicas as possible move
  */
-export function schedule(spec: Spec, clusters: readonly Cluster[], afresh = false): Decision {
+export function schedule(spec: Spec, clusters: readonly Stored<Cluster>[], afresh = false): Decision {
   const judged = clusters
     .filter(({ metadata }) => !metadata.deletionTimestamp)
     .map((cluster) => ({ cluster, why: obstacle(cluster, spec) }));
@@ -81,7 +81,7 @@ export const isDivided = ({ placement, replicas = 0 }: Spec): boolean =>
   replicas > 0 && placement?.replicaScheduling !== undefined && placement.replicaScheduling.replicaSchedulingType !== "Duplicated";
 
 /** Divides replicas by the room that clusters have. Only the difference to the present number of replicas is placed. */
-function byRoom(spec: Spec, fitting: readonly Cluster[], afresh: boolean): Decision {
+function byRoom(spec: Spec, fitting: readonly Stored<Cluster>[], afresh: boolean): Decision {
   const { replicas = 0, placement, replicaRequirements } = spec;
   const names = new Set(fitting.map(({ metadata }) => metadata.name!));
   const before = (spec.clusters ?? []).filter(({ name }) => names.has(name));

@@ -1,10 +1,10 @@
-import { type KubeObject, type LabelSelector, matchesLabelSelector, matchesRequirement, type SelectorOperator } from "@flotilla/api";
+import { type KubeObject, type LabelSelector, matchesLabelSelector, matchesRequirement, type SelectorOperator, type Stored } from "@flotilla/api";
 import type { Cluster, ClusterAffinity, PropagationPolicy, ResourceSelector } from "@flotilla/federation-api";
 
 const OPERATORS: Record<string, SelectorOperator> = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!" };
 
 /** Whether a cluster is selected. Without an affinity, every cluster is. */
-export function matchesCluster({ metadata, spec }: Cluster, affinity: ClusterAffinity | undefined): boolean {
+export function matchesCluster({ metadata, spec }: Stored<Cluster>, affinity: ClusterAffinity | undefined): boolean {
   if (!affinity) return true;
   const name = metadata.name!;
   if (affinity.exclude?.includes(name)) return false;
@@ -57,10 +57,10 @@ const isPolicy = ({ metadata }: PropagationPolicy, ref: PolicyRef): boolean =>
  * @param current the policy that the object has followed until now
  */
 export function choosePolicy(
-  policies: readonly PropagationPolicy[],
+  policies: readonly Stored<PropagationPolicy>[],
   object: KubeObject,
   current: PolicyRef | undefined,
-): PropagationPolicy | undefined {
+): Stored<PropagationPolicy> | undefined {
   const found = policies
     .filter(({ metadata }) => !metadata.deletionTimestamp)
     .map((policy) => ({ policy, precision: bestPrecision(policy.spec.resourceSelectors, object, policy.metadata.namespace) }))

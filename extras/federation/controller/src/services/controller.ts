@@ -1,16 +1,4 @@
-import {
-  CustomResourceDefinitions,
-  type EndpointSlice,
-  EndpointSlices,
-  isAlreadyExists,
-  isApiError,
-  isConditionTrue,
-  jsonEqual,
-  type KubeObject,
-  type ResourceType,
-  Services,
-  undefinedIfGone,
-} from "@flotilla/api";
+import { CustomResourceDefinitions, type EndpointSlice, EndpointSlices, isAlreadyExists, isApiError, isConditionTrue, jsonEqual, type KubeObject, type ResourceType, Services, undefinedIfGone, type Stored } from "@flotilla/api";
 import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type KeysOf, ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { Clusters, type ServiceExport, ServiceExports, type ServiceImport, ServiceImports } from "@flotilla/federation-api";
@@ -113,13 +101,13 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
 function follow(member: Member, { queue }: Reconciler): void {
   const { exports, imports, services, slices } = cachesOf(member);
   const watch = <T extends KubeObject>(informer: Informer<T>, keysOf: KeysOf<T>) => {
-    const tell = (object: T) => {
+    const tell = (object: Stored<T>) => {
       for (const key of [keysOf(object) ?? []].flat() as string[]) queue.add(key);
     };
     informer.subscribe({ add: tell, update: tell, delete: tell });
   };
   const exported = (key: string) => (exports.lister.get(splitKey(key).name, splitKey(key).namespace) ? key : undefined);
-  const importedKey = ({ metadata }: KubeObject) =>
+  const importedKey = ({ metadata }: Stored) =>
     metadata.labels?.[IMPORTED_NAME] && objectKey({ name: metadata.labels[IMPORTED_NAME], namespace: metadata.namespace! });
   watch(exports, ownKey);
   watch(imports, ownKey);
@@ -136,7 +124,7 @@ export async function removeImports({ access }: Member): Promise<void> {
 }
 
 /** Deletes an object if the federation has written it. */
-async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: KubeObject | undefined): Promise<void> {
+async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: Stored | undefined): Promise<void> {
   if (!object || !isImported(object) || object.metadata.deletionTimestamp) return;
   const { name, namespace, uid } = object.metadata;
   await client.delete(type, name!, { namespace: namespace!, preconditions: { uid: uid! } }).catch(undefinedIfGone);

@@ -1,4 +1,4 @@
-import { cloneJson, jsonEqual, type KubeObject } from "@flotilla/api";
+import { cloneJson, jsonEqual, type KubeObject, type Stored } from "@flotilla/api";
 import { applyJsonPatch } from "@flotilla/api/patch/json-patch.ts";
 import type { Cluster, OverridePolicy, Overriders } from "@flotilla/federation-api";
 import { bestPrecision, matchesCluster } from "../placement/select.ts";
@@ -111,7 +111,7 @@ function applyOverriders(object: KubeObject, rules: Overriders, budget: Budget):
  * last word. Among these, a selector that names the object more precisely comes later, and then the alphabet counts.
  * @throws JsonPatchError if an operation doesn't fit the object, OverrideError if it isn't allowed
  */
-export function withOverrides(object: KubeObject, policies: readonly OverridePolicy[], cluster: Cluster): KubeObject {
+export function withOverrides(object: KubeObject, policies: readonly Stored<OverridePolicy>[], cluster: Stored<Cluster>): KubeObject {
   const ranked = policies
     .map((policy) => {
       const { resourceSelectors } = policy.spec;

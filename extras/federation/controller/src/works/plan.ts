@@ -1,18 +1,18 @@
-import { jsonEqual, type KubeObject } from "@flotilla/api";
+import { jsonEqual, type KubeObject, type Stored } from "@flotilla/api";
 import type { Cluster, OverridePolicy, ResourceBinding, Work } from "@flotilla/federation-api";
 import { BINDING_NAME, BINDING_NAMESPACE, clusterOfWorks, WORK_FINALIZER, workName, worksNamespace } from "../names.ts";
 import { manifestFor } from "./manifest.ts";
 import { withOverrides } from "./overrides.ts";
 
-export type WorkAction = { kind: "create" | "update"; work: Work } | { kind: "delete"; work: Work };
+export type WorkAction = { kind: "create" | "update"; work: Work } | { kind: "delete"; work: Stored<Work> };
 
 export interface WorkFacts {
   binding: ResourceBinding;
   object: KubeObject;
-  clusters: readonly Cluster[];
-  overrides: readonly OverridePolicy[];
+  clusters: readonly Stored<Cluster>[];
+  overrides: readonly Stored<OverridePolicy>[];
   /** The Works that this binding has already. */
-  works: readonly Work[];
+  works: readonly Stored<Work>[];
 }
 
 /**

@@ -1,6 +1,7 @@
+import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { KubeObject } from "@flotilla/api";
+import type { KubeObject, Stored } from "@flotilla/api";
 import type { Cluster, OverridePolicy, Overriders } from "@flotilla/federation-api";
 import { overrideImage } from "./image.ts";
 import { withoutServerFields } from "./manifest.ts";
@@ -22,7 +23,7 @@ test("a part of an image's name is changed", () => {
   for (const [image, change, expected] of cases) assert.equal(overrideImage(image, change), expected, `${image} ${JSON.stringify(change)}`);
 });
 
-const madrid: Cluster = { metadata: { name: "madrid" }, spec: { syncMode: "Push" } };
+const madrid: Stored<Cluster> = asStored<Cluster>({ metadata: { name: "madrid" }, spec: { syncMode: "Push" } });
 const web = (): KubeObject => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
@@ -34,10 +35,10 @@ const override = (
   overriders: Overriders,
   clusterNames = ["madrid"],
   namespace: string | undefined = "d",
-): OverridePolicy => ({
+): Stored<OverridePolicy> => (asStored<OverridePolicy>({
   metadata: { name, ...(namespace ? { namespace } : {}) },
   spec: { overrideRules: [{ targetCluster: { clusterNames }, overriders }] },
-});
+}));
 
 test("an object differs between clusters as the policies say", () => {
   const changed: any = withOverrides(

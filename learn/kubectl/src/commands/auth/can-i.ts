@@ -1,3 +1,4 @@
+import { hasLength, split } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
 import { compactRules, type PolicyRule } from "../../describe/index.ts";
 import { CommandError, PlainError } from "../../errors.ts";
@@ -34,12 +35,12 @@ export const canI = command({
 
 async function ask(call: CanICall): Promise<void> {
   const { args, flags, server, namespace, print, complain } = call;
-  const [verb, subject] = args;
-  if (args.length !== 2)
+  if (!hasLength(args, 2))
     throw new CommandError(
       "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
     );
-  const isPath = subject!.startsWith("/");
+  const [verb, subject] = args;
+const isPath = subject.startsWith("/");
   if (isPath && flags.subresource !== "") throw new CommandError("--subresource can not be used with NonResourceURL");
   const about = isPath
     ? { nonResourceAttributes: { verb, path: subject } }

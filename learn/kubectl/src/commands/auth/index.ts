@@ -28,7 +28,7 @@ const whoAmI = command({
       ...(groups.length > 0 ? [["Groups", `[${groups.join(" ")}]`]] : []),
       ...Object.keys(extra)
         .sort()
-        .map((key) => [`Extra: ${key}`, `[${extra[key]!.join(" ")}]`]),
+        .map((key) => [`Extra: ${key}`, `[${extra[key]?.join(" ")}]`]),
     ];
     print(aligned(rows.map((cells) => `${cells.join("\t")}\n`).join(""), TABLE));
   },

@@ -1,4 +1,4 @@
-import { randomName } from "@flotilla/base";
+import { randomName, beforeFirst, afterLast } from "@flotilla/base";
 import { CommandError } from "../../errors.ts";
 import { int, list } from "../../flags/flag.ts";
 import { generator } from "./generator.ts";
@@ -46,6 +46,6 @@ export const deployment = generator({
 
 /** "quay.io/team/web:1" becomes "web". Characters that names can't have are replaced, and a suffix avoids that two become the same. */
 function containerName(image: string, suffix: () => string): string {
-  const name = image.split("/").at(-1)!.split(":")[0]!.split("@")[0]!;
+  const name = beforeFirst(beforeFirst(afterLast(image, "/"), ":"), "@");
   return /[_.]/.test(name) ? `${name.replace(/[_.]/g, "-")}-${suffix()}` : name;
 }

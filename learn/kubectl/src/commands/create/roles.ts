@@ -1,3 +1,4 @@
+import { split } from "@flotilla/base";
 import type { Call } from "../../command.ts";
 import { CommandError, PlainError } from "../../errors.ts";
 import { list, repeated } from "../../flags/flag.ts";
@@ -47,7 +48,7 @@ function checkResources(resources: readonly Resource[], verbs: readonly string[]
     if (resource === "*") return;
     const special = verbs.filter((verb) => SPECIAL_VERBS[verb]);
     for (const verb of special)
-      if (!SPECIAL_VERBS[verb]!.includes(`${resource}.${group}`))
+      if (!SPECIAL_VERBS[verb]?.includes(`${resource}.${group}`))
         throw new CommandError(`can not perform '${verb}' on '${resource}' in group '${group}'`);
     if (!kind && special.length === 0)
       throw new PlainError(

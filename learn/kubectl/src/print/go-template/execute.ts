@@ -1,4 +1,5 @@
 /** Prints the values of an object with a Go template. Every mistake has the words of Go's text/template. */
+import { zip } from "@flotilla/base";
 import { isObject } from "@flotilla/api";
 import { printed } from "../go-printf.ts";
 import { quoted } from "../go-text.ts";
@@ -117,7 +118,7 @@ class Run {
     if (entries.length === 0) return this.nodes(otherwise, dot, variables);
     for (const [key, value] of entries) {
       const values = pipe.variables.length > 1 ? [key, value] : [value];
-      for (const [at, name] of pipe.variables.entries()) this.assign(variables, name, values[at]!);
+      for (const [name, item] of zip(pipe.variables, values)) this.assign(variables, name, item);
       if (this.nodes(list, value, [...variables]) === "break") break;
     }
     return undefined;

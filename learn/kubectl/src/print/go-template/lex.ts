@@ -104,7 +104,7 @@ export function lex(input: string): Token[] {
 function closeAt(input: string, at: number): { start: number; end: number } | undefined {
   const trims = /^[ \t\r\n]-\}\}/.test(input.slice(at, at + 4));
   if (!trims) return input.startsWith("}}", at) ? { start: at, end: at + 2 } : undefined;
-  const [space = ""] = /^[ \t\r\n]*/.exec(input.slice(at + 4))!;
+  const [space = ""] = /^[ \t\r\n]*/.exec(input.slice(at + 4)) ?? [];
   return { start: at + 2, end: at + 4 + space.length };
 }
 
@@ -153,7 +153,7 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     }
     return { type, end };
   }
-  const char = input[at]!;
+  const char = input.charAt(at);
   return (
     UNFINISHED[char] ??
     (/[\x20-\x7e]/.test(char) ? { type: "mark", end: at + 1 } : `unrecognized character in action: ${codePoint(input, at)}`)

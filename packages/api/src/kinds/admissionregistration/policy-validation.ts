@@ -1,4 +1,5 @@
 /** Checks what validating and mutating policies have in common, and their bindings. The API server checks the CEL expressions. */
+import { hasLength, split, afterLast } from "@flotilla/base";
 import type { FieldErrors } from "../../field-error.ts";
 import { dns1035LabelErrors, dns1123SubdomainErrors, pathSegmentErrors } from "../../names.ts";
 import { validateLabelSelector } from "../../validation/common.ts";
@@ -36,10 +37,10 @@ function validateParamKind({ apiVersion, kind }: NonNullable<PolicySpec["paramKi
   if (!apiVersion) errors.required(`${at}.apiVersion`);
   else {
     const parts = apiVersion.split("/");
-    const version = parts.at(-1)!;
+    const version = afterLast(apiVersion, "/");
     if (parts.length > 2) errors.invalid(`${at}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
     else {
-      const group = parts.length === 2 ? parts[0]! : "";
+      const group = hasLength(parts, 2) ? parts[0] : "";
       const problems = group === "" ? [] : dns1123SubdomainErrors(group);
       if (problems.length > 0) errors.invalid(`${at}.apiVersion`, group, problems.join(","));
       if (version === "") errors.invalid(`${at}.apiVersion`, apiVersion, "version must be specified");

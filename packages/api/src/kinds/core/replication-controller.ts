@@ -79,7 +79,7 @@ function validate({ spec }: ReplicationController, errors: FieldErrors): void {
   if (isEmpty(spec?.selector)) errors.required("spec.selector");
   nonNegative("spec.replicas", spec?.replicas, errors);
   if (!spec?.template) return errors.required("spec.template");
-  if (!isEmpty(spec.selector) && !matchesLabels(spec.selector!, spec.template.metadata?.labels ?? {})) {
+  if (spec.selector && !isEmpty(spec.selector) && !matchesLabels(spec.selector, spec.template.metadata?.labels ?? {})) {
     errors.invalid(
       "spec.template.metadata.labels",
       asSent(spec.template.metadata, "labels"),

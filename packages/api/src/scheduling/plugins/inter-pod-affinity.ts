@@ -54,9 +54,9 @@ function affinity(args: Args): Plugin["begin"] {
       const first = nearDomains.every((d) => d.size === 0) && near.every((t) => t.matches(pod));
       instance.filter = (node) => {
         const missing = near.some((t) => !(t.key in node.labels));
-        const alone = near.some((t, i) => !nearDomains[i]!.has(domainOf(node, t.key) ?? ""));
+        const alone = near.some((t, i) => !nearDomains[i]?.has(domainOf(node, t.key) ?? ""));
         if (missing || (alone && !first)) return reject("node(s) didn't match pod affinity rules", true);
-        if (far.some((t, i) => farDomains[i]!.has(domainOf(node, t.key) ?? "")))
+        if (far.some((t, i) => farDomains[i]?.has(domainOf(node, t.key) ?? "")))
           return reject("node(s) didn't match pod anti-affinity rules");
         for (const domain of refused) {
           if (domainOf(node, domain.slice(0, domain.indexOf("="))) === domain) {

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import { matchesNodeAffinity, matchesNodeSelectorTerm, type Pod } from "../../index.ts";
 import { type Instance, normalizeByMax, type Plugin, reject } from "../plugin.ts";
 
@@ -52,7 +53,7 @@ function namedNodes(own: Affinity | undefined): Set<string> | undefined {
   const names = new Set<string>();
   for (const { matchFields = [] } of terms) {
     const lists = matchFields.filter(({ key, operator }) => key === "metadata.name" && operator === "In").map(({ values = [] }) => values);
-    if (lists.length === 0) return undefined;
+    if (!isNonEmpty(lists)) return undefined;
     for (const name of lists[0]!) if (lists.every((list) => list.includes(name))) names.add(name);
   }
   return names;

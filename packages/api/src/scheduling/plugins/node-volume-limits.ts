@@ -1,3 +1,4 @@
+import { getOrInsert } from "@flotilla/base";
 import { type Pod, storageClassOf } from "../../index.ts";
 import { claimNamesOf } from "../claims.ts";
 import type { NodeInfo } from "../node-info.ts";
@@ -37,8 +38,7 @@ function attachedByNode(book: VolumeCatalog): Map<string, { driver: string; hand
   for (const { spec } of book.attachments()) {
     const handle = book.volume(spec.source.persistentVolumeName ?? "")?.spec?.csi?.volumeHandle;
     if (handle === undefined) continue;
-    if (!found.has(spec.nodeName)) found.set(spec.nodeName, []);
-    found.get(spec.nodeName)!.push({ driver: spec.attacher, handle });
+    getOrInsert(found, spec.nodeName, () => []).push({ driver: spec.attacher, handle });
   }
   return found;
 }

@@ -103,7 +103,7 @@ const toConstraint = (c: ApiConstraint, matcher: LabelMatcher): Constraint => ({
 /** Adds the pod's values of the labels in `matchLabelKeys` to the selector. */
 function withLabelKeys(selector: Parameters<typeof labelSelectorMatcher>[0], keys: readonly string[], pod: Pod): LabelMatcher {
   const labels = pod.metadata.labels ?? {};
-  const added = Object.fromEntries(keys.filter((k) => k in labels).map((k) => [k, labels[k]!]));
+  const added = Object.fromEntries(Object.entries(labels).filter(([key]) => keys.includes(key)));
   return labelSelectorMatcher(selector && { ...selector, matchLabels: { ...selector.matchLabels, ...added } });
 }
 
@@ -217,7 +217,7 @@ function crowdingOf(constraint: Constraint, pod: Pod, counted: readonly NodeInfo
   for (const node of counted) {
     const domain = node.labels[key];
     if (domain === undefined || !counts.has(domain) || !takesPart(node, constraint, pod)) continue;
-    counts.set(domain, counts.get(domain)! + countOn(node, pod, matcher));
+    counts.set(domain, (counts.get(domain) ?? 0) + countOn(node, pod, matcher));
   }
   return ({ labels }) => (key in labels ? crowding(counts.get(labels[key]) ?? 0, counts.size) : 0);
 }

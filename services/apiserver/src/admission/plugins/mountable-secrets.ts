@@ -22,7 +22,7 @@ export function unlistedSecret(account: ServiceAccount, spec: PodSpec, ephemeral
   if (use) return `${use.place} secret.secretName="${use.secret ?? ""}" ${because} secret`;
   const pulling = ephemeral ? [] : (spec.imagePullSecrets ?? []);
   const index = pulling.findIndex(({ name }) => !lists(account.imagePullSecrets, name));
-  return index < 0 ? undefined : `imagePullSecrets[${index}].name="${pulling[index]!.name ?? ""}" ${because} imagePullSecret`;
+  return index < 0 ? undefined : `imagePullSecrets[${index}].name="${pulling[index]?.name ?? ""}" ${because} imagePullSecret`;
 }
 
 const lists = (references: readonly { name?: string }[] = [], secret = ""): boolean => references.some(({ name = "" }) => name === secret);

@@ -38,7 +38,7 @@ function boundPodPlugin(
       if (!nodeName || jsonEqual(pod.spec, old.spec)) return;
       const refuse = (why: string, cause?: string): never => {
         const error = forbidden(definition, attributes.name, why);
-        if (cause) error.status.details!.causes = [{ reason: cause }];
+        if (cause) (error.status.details ??= {}).causes = [{ reason: cause }];
         throw error;
       };
       const node = () => cachedObject(store, "nodes", "", nodeName) ?? refuse(`node ${JSON.stringify(nodeName)} not found`);

@@ -48,7 +48,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       if (operation === "DELETE" && SYSTEM.has(name))
         throw forbidden(definition, name, "this is a system priority class and cannot be deleted");
       if ((operation !== "CREATE" && operation !== "UPDATE") || !(object as PriorityClass | undefined)?.globalDefault) return;
-      const other = defaults().find(({ metadata }) => operation === "CREATE" || metadata.name !== object!.metadata.name);
+      const other = defaults().find(({ metadata }) => operation === "CREATE" || metadata.name !== object?.metadata.name);
       const why = `PriorityClass ${other?.metadata.name} is already marked as default. Only one default can exist`;
       if (other) throw forbidden(definition, name, why);
     },

@@ -67,4 +67,4 @@ function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void 
 /** Compares the amounts and not their texts, so that "1Ki" is the same as "1024". */
 const sameAmounts = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
   Object.keys(a).length === Object.keys(b).length &&
-  Object.entries(a).every(([name, amount]) => Object.hasOwn(b, name) && parseQuantity(amount).nanos === parseQuantity(b[name]!).nanos);
+  Object.entries(a).every(([name, amount]) => Object.hasOwn(b, name) && b[name] !== undefined && parseQuantity(amount).nanos === parseQuantity(b[name]!).nanos);

@@ -1,3 +1,4 @@
+import { split } from "@flotilla/base";
 import type { Container } from "@flotilla/api";
 import {
   type Check,
@@ -52,8 +53,8 @@ export const BASELINE: Check[] = [
         .filter(([, value]) => !value.startsWith("localhost/"))
         .map(([key, value]) => `${key}=${JSON.stringify(value)}`);
       const types = sorted([
-        ...(bad(podProfile) ? [podProfile!.type] : []),
-        ...containers.map(({ securityContext }) => securityContext!.appArmorProfile!.type),
+        ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
+        ...containers.flatMap(({ securityContext }) => securityContext?.appArmorProfile?.type ?? []),
       ]);
       const values = [...types, ...sorted(annotations)];
       if (values.length === 0) return undefined;
@@ -100,7 +101,7 @@ export const BASELINE: Check[] = [
     find({ spec }) {
       const bad = containersOf(spec).filter(({ ports }) => ports?.some(({ hostPort }) => hostPort));
       if (bad.length === 0) return undefined;
-      const ports = sorted(bad.flatMap((container) => container.ports!.flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []))));
+      const ports = sorted(bad.flatMap((container) => (container.ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []))));
       return {
         reason: "hostPort",
         detail: `${naming(bad)} ${plural(bad.length, "uses", "use")} ${plural(ports.length, "hostPort")} ${ports.join(", ")}`,
@@ -166,8 +167,8 @@ export const BASELINE: Check[] = [
       const who = setters(bad(podProfile), containers);
       if (!who) return undefined;
       const values = sorted([
-        ...(bad(podProfile) ? [podProfile!.type] : []),
-        ...containers.map(({ securityContext }) => securityContext!.seccompProfile!.type),
+        ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
+        ...containers.flatMap(({ securityContext }) => securityContext?.seccompProfile?.type ?? []),
       ]);
       return { reason: "seccompProfile", detail: `${who} must not set securityContext.seccompProfile.type to ${quoted(values)}` };
     },

@@ -61,7 +61,7 @@ export const hasOwnUsers = ({ hostUsers }: PodSpec, minor: number): boolean => m
 export function unmaskedProc(spec: PodSpec): Finding | undefined {
   const bad = containersWhere(spec, (context) => (context?.procMount ?? "Default") !== "Default");
   if (bad.length === 0) return undefined;
-  const values = sorted(bad.map(({ securityContext }) => securityContext!.procMount!));
+  const values = sorted(bad.flatMap(({ securityContext }) => securityContext?.procMount ?? []));
   return { reason: "procMount", detail: `${naming(bad)} must not set securityContext.procMount to ${quoted(values)}` };
 }
 

@@ -29,7 +29,7 @@ export const PRIVILEGED: LevelVersion = { level: "privileged", minor: "latest" }
 /** Parses a valid level and version, such as "baseline" and "v1.25". */
 export const levelVersionOf = (level: string, version: string): LevelVersion => ({
   level: level as Level,
-  minor: version === "latest" ? version : Number(VERSION.exec(version)![1]),
+  minor: version === "latest" ? version : Number(VERSION.exec(version)?.[1]),
 });
 
 /**

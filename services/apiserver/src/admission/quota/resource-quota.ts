@@ -107,7 +107,7 @@ function dueOf(
       // If the old object was outside of the quota's scope, it hasn't been charged to this quota yet.
       const charged = old && quotaResources(quota, target, old) !== undefined;
       const delta = usageDelta(usage, charged ? before : {});
-      return { quota, delta: Object.fromEntries(names.filter((n) => n in delta).map((n) => [n, delta[n]!])) };
+      return { quota, delta: Object.fromEntries(names.flatMap((n) => (delta[n] === undefined ? [] : [[n, delta[n]]]))) };
     })
     .filter((one) => Object.keys(one.delta).length > 0);
 }

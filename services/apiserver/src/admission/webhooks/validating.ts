@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import type { AdmissionPlugin } from "../plugin.ts";
 import { consult, type WebhookPorts } from "./consult.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
@@ -25,7 +26,7 @@ async function consultAll(
   selecting: (Promise<Selection | undefined> | undefined)[],
   subject: Subject,
 ): Promise<void> {
-  const called = (await Promise.all(selecting)).flatMap((selection, at) => (selection ? [{ hook: hooks[at]!, selection }] : []));
+  const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) => (selection ? [{ hook, selection }] : []));
   const answers = called.map(({ hook, selection }, index) => consult(ports, { type: "validating", hook, index }, selection, subject));
   const settled = await Promise.allSettled(answers);
   const refused = settled.find((one) => one.status === "rejected");

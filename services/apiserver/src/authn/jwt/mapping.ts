@@ -13,7 +13,8 @@ export type Claims = Readonly<Record<string, unknown>>;
 export function userMapper({ claimMappings, claimValidationRules = [], userValidationRules = [] }: JwtDocument): (claims: Claims) => User {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
   const nameOf = username.claim ? claimedName(username.claim) : textOf("username", username.expression!);
-  const uidOf = uid.claim ? (claims: Claims) => textClaim(claims, uid.claim!) : uid.expression ? textOf("uid", uid.expression) : undefined;
+  const uidClaim = uid.claim;
+const uidOf = uidClaim ? (claims: Claims) => textClaim(claims, uidClaim) : uid.expression ? textOf("uid", uid.expression) : undefined;
   const groupsOf = groupReader(groups);
   const extras = extra.map(({ key, valueExpression }) => ({ key, valuesOf: textsOf("extra", valueExpression) }));
   const checks = claimValidationRules.map(({ claim, requiredValue = "", expression, message }) =>
@@ -23,7 +24,7 @@ export function userMapper({ claimMappings, claimValidationRules = [], userValid
   return (claims) => {
     const name = (username.prefix ?? "") + nameOf(claims);
     const id = uidOf?.(claims);
-    const values = Object.fromEntries(extras.map(({ key, valuesOf }) => [key, valuesOf(claims)]).filter(([, texts]) => texts!.length > 0));
+    const values = Object.fromEntries(extras.map(({ key, valuesOf }) => [key, valuesOf(claims)] as const).filter(([, texts]) => texts!.length > 0));
     const user: User = {
       name,
       ...(id ? { uid: id } : {}),

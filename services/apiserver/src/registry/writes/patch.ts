@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import {
   apiError,
   applyAcrossVersions,
@@ -45,7 +46,7 @@ export async function patch(kernel: Kernel, call: Call, def: ResourceDefinition)
   });
 }
 
-export const mediaType = (contentType: string | undefined): string => (contentType ?? "").split(";")[0]!.trim().toLowerCase();
+export const mediaType = (contentType: string | undefined): string => beforeFirst(contentType ?? "", ";").trim().toLowerCase();
 
 /** @throws ApiError UnsupportedMediaType */
 export function patchTypeOf(contentType: string, def?: ResourceDefinition): PatchType {

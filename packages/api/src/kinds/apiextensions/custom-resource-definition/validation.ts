@@ -137,7 +137,7 @@ const PARTS = ["schema", "subresources", "additionalPrinterColumns", "selectable
 /** @param given the versions as the client sent them */
 function validateVersions(versions: Spec["versions"], given: Spec["versions"] | undefined, errors: FieldErrors): void {
   // What all versions have in common belongs to the definition itself in its internal form.
-  const own = PARTS.filter((name) => given?.some((version) => !jsonEqual(version[name], given[0]![name])));
+  const own = PARTS.filter((name) => given?.some((version) => !jsonEqual(version[name], given[0]?.[name])));
   const shown = given?.map(({ name, served, storage, deprecated, deprecationWarning, ...parts }) => {
     const different = Object.fromEntries(own.map((part) => [part, parts[part]]));
     const version = { name, served, storage, deprecated, deprecationWarning, ...different };

@@ -31,7 +31,7 @@ function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors)
     ]);
   const rolling = strategy.rollingUpdate;
   if (!rolling) return errors.required(at);
-  const [maxUnavailable, maxSurge] = [rolling.maxUnavailable, rolling.maxSurge] as IntOrString[];
+  const [maxUnavailable, maxSurge] = [rolling.maxUnavailable, rolling.maxSurge] as [IntOrString, IntOrString];
   const unavailable = countOrPercent(`${at}.maxUnavailable`, maxUnavailable, errors);
   const surge = countOrPercent(`${at}.maxSurge`, maxSurge, errors);
   atMostHundredPercent(`${at}.maxUnavailable`, maxUnavailable!, unavailable, errors);

@@ -1,4 +1,5 @@
 /** Checks HorizontalPodAutoscalers (upstream: pkg/apis/autoscaling/validation). */
+import { isNonEmpty } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123LabelErrors, pathSegmentErrors } from "../../../names.ts";
 import { parseQuantity } from "../../../quantity.ts";
@@ -84,7 +85,7 @@ function validateMetric(metric: MetricSpec, field: string, errors: FieldErrors):
   if (!metric.type) errors.required(`${field}.type`, "must specify a metric source type");
   if (!source) errors.notSupported(`${field}.type`, metric.type ?? "", Object.keys(SOURCES));
   const present = CHECKED.filter((name) => metric[name] !== undefined);
-  if (present.length > 0) validateSource(metric, present[0]!, `${field}.${present[0]}`, errors);
+  if (isNonEmpty(present)) validateSource(metric, present[0], `${field}.${present[0]}`, errors);
   if (source && !present.includes(source)) errors.required(`${field}.${source}`, "must populate information for the given metric source");
   if (present.length > 1) {
     for (const name of present) if (name !== source) errors.forbidden(`${field}.${name}`, "must populate the given metric source only");
@@ -99,7 +100,7 @@ function validateSource(metric: MetricSpec, source: (typeof SOURCES)[string], fi
     else if (source === "containerResource") validateContainerResourceName(name, `${field}.name`, errors);
     const container = metric.containerResource?.container;
     if (source === "containerResource" && !container) errors.required(`${field}.container`, "must specify a container");
-    else if (source === "containerResource") errors.invalidEach(`${field}.container`, container, dns1123LabelErrors(container!));
+    else if (source === "containerResource" && container) errors.invalidEach(`${field}.container`, container, dns1123LabelErrors(container!));
     validateTarget(target, `${field}.target`, errors);
     return validateUtilization(target, `${field}.target`, errors);
   }

@@ -3,7 +3,7 @@
  * those of ParseStandard in github.com/robfig/cron v3. Times are in the time zone of the schedule.
  */
 
-import { parseDurationNanos } from "@flotilla/base";
+import { parseDurationNanos, hasLength, zip, split, assert } from "@flotilla/base";
 import { FACTORY_ZONE } from "./zone.ts";
 
 export class CronError extends Error {
@@ -75,7 +75,9 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
   if (parts.length !== FIELDS.length) {
     throw new CronError(`expected exactly ${FIELDS.length} fields, found ${parts.length}: [${parts.join(" ")}]`);
   }
-  const [minutes, hours, daysOfMonth, months, daysOfWeek] = parts.map((part, index) => parseField(part, FIELDS[index]!));
+  const fields = zip(parts, FIELDS).map(([part, field]) => parseField(part, field));
+assert(hasLength(fields, 5), "a schedule has five fields");
+const [minutes, hours, daysOfMonth, months, daysOfWeek] = fields;
   return {
     seconds: parseField(seconds, SECONDS).values,
     minutes: minutes!.values,

@@ -26,8 +26,9 @@ export class Zone {
 
   /** Returns the local time as if it were UTC. */
   private shifted_ms(at_ms: number): number {
-    const parts = Object.fromEntries(this.format.formatToParts(at_ms).map(({ type, value }) => [type, Number(value)]));
-    return Date.UTC(parts["year"]!, parts["month"]! - 1, parts["day"]!, parts["hour"]!, parts["minute"]!, parts["second"]!);
+    const parts = this.format.formatToParts(at_ms);
+const part = (name: Intl.DateTimeFormatPartTypes) => Number(parts.find(({ type }) => type === name)?.value);
+return Date.UTC(part("year"), part("month") - 1, part("day"), part("hour"), part("minute"), part("second"));
   }
 
   local(at_ms: number): LocalTime {

@@ -1,5 +1,7 @@
 /** Reads texts such as "0-2,5", in which Jobs name the indexes of their pods. */
 
+import { split } from "@flotilla/base";
+
 /** Returns how many indexes a text such as "0-2,5" names (here 4), or what is wrong with it. They must be ascending and below `completions`. */
 export function countIndexes(text: string, completions: number): number | string {
   if (text === "") return 0;
@@ -20,8 +22,7 @@ export function countIndexes(text: string, completions: number): number | string
 export function firstShared(one: string, other: string, completions: number): number | undefined {
   const [a, b] = [intervalsOf(one, completions), intervalsOf(other, completions)];
   let [i, j] = [0, 0];
-  while (i < a.length && j < b.length) {
-    const [left, right] = [a[i]!, b[j]!];
+  for (let left = a[i], right = b[j]; left && right; left = a[i], right = b[j]) {
     if (left.low <= right.high && right.low <= left.high) return Math.max(left.low, right.low);
     if (left.low <= right.low) i++;
     else j++;

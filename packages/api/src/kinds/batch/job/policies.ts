@@ -1,5 +1,6 @@
 /** Checks the rules by which a job gives up (KEP-3329) or succeeds early (KEP-3998). */
 
+import { zip } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { byteLength, qualifiedNameErrors } from "../../../names.ts";
@@ -74,7 +75,7 @@ function validateExitCodes(codes: ExitCodes, names: ReadonlySet<string>, field: 
     if (operator === "In" && value === 0) errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");
     if (repeated.has(index)) errors.duplicate(`${field}.values[${index}]`, value);
   });
-  if (values.some((value, index) => index > 0 && values[index - 1]! > value)) errors.invalid(`${field}.values`, values, "must be ordered");
+  if (zip(values, values.slice(1)).some(([value, next]) => value > next)) errors.invalid(`${field}.values`, values, "must be ordered");
 }
 
 export function validateSuccessPolicy(spec: JobSpec, field: string, errors: FieldErrors): void {

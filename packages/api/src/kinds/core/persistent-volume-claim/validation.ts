@@ -74,7 +74,7 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   const [asked, had] = [spec.resources?.requests?.["storage"], before.resources?.requests?.["storage"]];
   if (claim.status?.phase === "Bound") {
     if (isSent(spec.resources, "requests") && had !== undefined) {
-      restored.resources = { ...spec.resources, requests: { ...spec.resources!.requests, storage: had } };
+      restored.resources = { ...spec.resources, requests: { ...spec.resources?.requests, storage: had } };
     }
     restored.volumeAttributesClassName = before.volumeAttributesClassName;
   }

@@ -40,7 +40,7 @@ export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations
   for (const container of containersOf(spec)) {
     const value = annotations[APP_ARMOR_PREFIX + container.name];
     const profile = value === undefined ? undefined : profileOf(value);
-    if (profile && isOutdated(value!, container, spec)) {
+    if (value !== undefined && profile && isOutdated(value, container, spec)) {
       container.securityContext = { ...container.securityContext, appArmorProfile: profile };
     }
   }

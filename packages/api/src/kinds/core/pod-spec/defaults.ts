@@ -46,7 +46,7 @@ function defaultContainer(container: Container): void {
   }
   for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) if (probe) defaultProbe(probe);
   const unused = container.lifecycle && sentOff(container.lifecycle);
-  if (unused && Object.keys(container.lifecycle!).length === 0) {
+  if (container.lifecycle && unused && Object.keys(container.lifecycle).length === 0) {
     // A lifecycle that only had a field whose feature is off is none.
     rememberOff(container, "lifecycle", unused);
     delete container.lifecycle;

@@ -15,7 +15,7 @@ export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
   for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of termsOf(spec!)) {
     if (!labelSelector) continue;
     const requirements = (keys: readonly string[], operator: string) =>
-      keys.filter((key) => labels[key] !== undefined).map((key) => ({ key, operator, values: [labels[key]!] }));
+      keys.flatMap((key) => (labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }]));
     const added = [...requirements(matchLabelKeys, "In"), ...requirements(mismatchLabelKeys, "NotIn")];
     if (added.length > 0) labelSelector.matchExpressions = [...(labelSelector.matchExpressions ?? []), ...added];
   }

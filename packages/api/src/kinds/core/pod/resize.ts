@@ -1,4 +1,5 @@
 /** Resizes pods in place (KEP-1287, KEP-5419). Only cpu and memory of a pod and of its containers may change. */
+import { zip } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import type { ResourceList } from "../../../quantity.ts";
@@ -21,7 +22,7 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
   for (const list of LISTS) {
     const [asked, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
     if (!haveSameNames(asked, before)) spec[list] = asked;
-    else if (before.length > 0) spec[list] = before.map((c, i) => withMembersOf(asked[i]!, c, ["resources", "resizePolicy"]));
+    else if (before.length > 0) spec[list] = zip(asked, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
   }
   pod.spec = withMembersOf(pod.spec!, spec, ["resources"]);
   keepMetadata(pod, old);
@@ -44,7 +45,7 @@ function withMembersOf<T extends object>(source: T, base: T, names: readonly (ke
 }
 
 const haveSameNames = (a: readonly Container[], b: readonly Container[]): boolean =>
-  a.length === b.length && a.every(({ name }, i) => name === b[i]!.name);
+  a.length === b.length && a.every(({ name }, i) => name === b[i]?.name);
 
 /** Checks that both pods have the same containers in the same order. Returns whether that is so. */
 function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
@@ -53,7 +54,7 @@ function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
     if (asked.length !== before.length) errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
     else
       before.forEach(({ name }, i) => {
-        if (asked[i]!.name !== name) errors.forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`);
+        if (asked[i]?.name !== name) errors.forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`);
       });
   }
   return LISTS.every((list) => haveSameNames(pod.spec?.[list] ?? [], old.spec?.[list] ?? []));
@@ -70,13 +71,13 @@ export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void
   checkPodLevel(spec, before, errors);
   if (!checkOrder(pod, old, errors)) return;
   for (const list of LISTS.toReversed())
-    for (const [index, container] of (spec[list] ?? []).entries())
-      checkNoneRemoved(container, before[list]![index]!, `spec.${list}[${index}].resources`, "resource", errors);
-  spec.containers.forEach((container, index) => {
-    if (!isOnlyResized(container, before.containers[index]!)) errors.forbidden("spec", ONLY_RESIZABLE);
+    for (const [index, [container, had]] of zip(spec[list] ?? [], before[list] ?? []).entries())
+checkNoneRemoved(container, had, `spec.${list}[${index}].resources`, "resource", errors);
+  zip(spec.containers, before.containers).forEach(([container, had]) => {
+if (!isOnlyResized(container, had)) errors.forbidden("spec", ONLY_RESIZABLE);
   });
-  spec.initContainers?.forEach((container, index) => {
-    checkInitContainer(container, before.initContainers![index]!, `spec.initContainers[${index}]`, errors);
+  zip(spec.initContainers ?? [], before.initContainers ?? []).forEach(([container, had], index) => {
+checkInitContainer(container, had, `spec.initContainers[${index}]`, errors);
   });
 }
 

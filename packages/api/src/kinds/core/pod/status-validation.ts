@@ -1,6 +1,6 @@
 /** Checks the status that kubelets, schedulers and other programs write for a pod. */
 
-import { parseIp } from "@flotilla/base";
+import { parseIp, isNonEmpty } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
 import { immutable } from "../../../validation/common.ts";
@@ -33,7 +33,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
   validateClaimStatuses(pod, errors);
   validateExtendedClaim(pod, errors);
   validateAddresses("podIPs", podIPs, errors);
-  if (hostIPs.length > 0 && (hostIPs[0]!.ip ?? "") !== hostIP)
+  if (isNonEmpty(hostIPs) && (hostIPs[0].ip ?? "") !== hostIP)
     errors.invalid("status.hostIPs[0].ip", hostIPs[0]!.ip ?? "", "must be equal to `hostIP`");
   validateAddresses("hostIPs", hostIPs, errors);
   validateContainerStatuses(pod, errors);
@@ -89,7 +89,7 @@ function validateAddresses(name: "podIPs" | "hostIPs", list: readonly { ip?: str
   if (ips.length < 2) return;
   const wrong = ips.findIndex((ip) => parseIp(ip) === undefined);
   if (wrong >= 0) errors.internal(`status.${name}`, `failed to check for dual stack with error:invalid IP[${wrong}]: ${ips[wrong]}`);
-  if (wrong >= 0 || ips.length > 2 || ips[0]!.includes(":") === ips[1]!.includes(":")) {
+  if (wrong >= 0 || ips.length > 2 || ips[0]?.includes(":") === ips[1]?.includes(":")) {
     const shown = ips.map((ip) => ({ IP: ip }));
     errors.invalid(`status.${name}`, shown, "may specify no more than one IP for each IP family");
   }

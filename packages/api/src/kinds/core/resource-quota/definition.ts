@@ -27,6 +27,6 @@ function usage({ status }: ResourceQuota, limits: boolean): string {
   return Object.keys(status?.hard ?? {})
     .filter((name) => name.startsWith("limits.") === limits)
     .sort()
-    .map((name) => `${name}: ${status?.used?.[name] ?? "0"}/${status!.hard![name]}`)
+    .map((name) => `${name}: ${status?.used?.[name] ?? "0"}/${status?.hard?.[name]}`)
     .join(", ");
 }

@@ -1,6 +1,6 @@
 /** Checks that clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy of a Service fit each other (KEP-563). */
 
-import { familyOf, parseIp } from "@flotilla/base";
+import { familyOf, parseIp, zip } from "@flotilla/base";
 import { FieldErrors, invalidError } from "../../../field-error.ts";
 import { ipErrors } from "../../../validation/ip.ts";
 import { repeatedIndexes } from "../../../validation/repeats.ts";
@@ -61,8 +61,7 @@ function validatePair(spec: ServiceSpec, ips: readonly string[], families: reado
     errors.invalid("spec.clusterIPs", ips, "may specify no more than one IP for each IP family");
   }
   if (isHeadless(spec)) return;
-  ips.slice(0, families.length).forEach((ip, index) => {
-    const family = families[index]!;
+  zip(ips, families).forEach(([ip, family], index) => {
     if (!FAMILIES.includes(family) || family === familyOf(ip)) return;
     errors.invalid(`spec.clusterIPs[${index}]`, ip, `expected an ${family} value as indicated by \`ipFamilies[${index}]\``);
   });

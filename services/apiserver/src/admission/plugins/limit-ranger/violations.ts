@@ -49,8 +49,8 @@ function itemViolations(item: Item, requests: ResourceList, limits: ResourceList
 }
 
 function each(list: ResourceList | undefined, check: (name: string, bound: string) => string | undefined): string[] {
-  const names = Object.keys(list ?? {}).sort();
-  return names.map((name) => check(name, list![name]!)).filter((found) => found !== undefined);
+  const bounds = Object.entries(list ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+return bounds.map(([name, bound]) => check(name, bound)).filter((found) => found !== undefined);
 }
 
 const nanos = (text: string): bigint => parseQuantity(text).nanos;

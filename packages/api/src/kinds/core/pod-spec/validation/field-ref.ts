@@ -1,4 +1,5 @@
 /** Checks references of the downward API, which gives containers the fields and resources of their pod as variables and files. */
+import { captures } from "@flotilla/base";
 import type { FieldErrors } from "../../../../field-error.ts";
 import { qualifiedNameErrors } from "../../../../names.ts";
 import { canonicalQuantity, parseQuantity } from "../../../../quantity.ts";
@@ -32,8 +33,8 @@ export function validateFieldRef(
   if (!fieldPath) return errors.required(`${field}.fieldPath`);
   if (apiVersion !== "v1")
     return errors.invalid(`${field}.fieldPath`, fieldPath, `error converting fieldPath: unsupported pod version: ${apiVersion}`);
-  const subscript = fieldPath.endsWith("']") && SUBSCRIPTED.exec(fieldPath);
-  if (subscript) return validateSubscript(subscript[1]!, subscript[2]!, fieldPath, field, errors);
+  const subscript = fieldPath.endsWith("']") && captures(SUBSCRIPTED, fieldPath, 2);
+  if (subscript) return validateSubscript(subscript[0], subscript[1], fieldPath, field, errors);
   // "spec.host" is the name that spec.nodeName had before Kubernetes 1.0.
   const path = fieldPath === "spec.host" ? "spec.nodeName" : fieldPath;
   if (!KNOWN.has(path)) {

@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import type { FieldErrors } from "../../../../field-error.ts";
 import { internalForm } from "../../../../internal/form.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../../names.ts";
@@ -64,7 +65,7 @@ export function validateUsedClaims(used: UsedClaims, known: ReadonlySet<string>,
       if (request) errors.invalidEach(`${at}.request`, request, dns1123LabelErrors(request));
       if (seen.has(key)) errors.duplicate(at, key);
       else if (!request) for (let left = counts.get(name) ?? 0; left > 0; left--) errors.duplicate(at, name);
-      const claim = key.split("/", 1)[0]!;
+      const claim = beforeFirst(key, "/");
       if (!seen.has(key)) counts.set(claim, (counts.get(claim) ?? 0) + 1);
       seen.add(key);
     }

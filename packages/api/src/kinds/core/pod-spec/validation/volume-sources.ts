@@ -1,4 +1,5 @@
 /** Checks for each kind of volume source. Pods and PersistentVolumes share most of them. */
+import { beforeFirst } from "@flotilla/base";
 import type { FieldErrors } from "../../../../field-error.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../../../names.ts";
 import { ABSOLUTE, descendingPath, noBacksteps } from "./paths.ts";
@@ -150,7 +151,7 @@ function storageos(source: Source, field: string, errors: FieldErrors): void {
 function flexVolume(source: Source, field: string, errors: FieldErrors): void {
   require(source, ["driver"], field, errors);
   for (const key of Object.keys(source.options ?? {})) {
-    const domain = `.${key.split("/")[0]!.toLowerCase()}`;
+    const domain = `.${beforeFirst(key, "/").toLowerCase()}`;
     if (/\.(kubernetes|k8s)\.io$/.test(domain))
       errors.invalid(`${field}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved");
   }

@@ -117,7 +117,7 @@ export function validateVolumes(
     const at = `${field}[${index}]`;
     const before = errors.list.length;
     const source = validateSource(volume, at, errors);
-    if (source === "image" && pod && !volume.image!.reference) errors.required(`${at}.image.reference`);
+    if (source === "image" && pod && !volume.image?.reference) errors.required(`${at}.image.reference`);
     if (source === "ephemeral" && pod?.name && volume.name) {
       const claimed = `${pod.name}-${volume.name}`;
       const problems = dns1123SubdomainErrors(claimed).map((problem) => `PVC name ${JSON.stringify(claimed)}: ${problem}`);
@@ -147,7 +147,7 @@ function validateSource(volume: Volume, field: string, errors: FieldErrors): str
     if (source === undefined) continue;
     if (found) errors.forbidden(`${field}.${SPELLINGS[name] ?? name}`, "may not specify more than 1 volume type");
     else CHECKS[name]!(source, `${field}.${name}`, errors);
-    if (name === "iscsi") portalName(volume.name ?? "", volume.iscsi!, `${field}.name`, volume.name ?? "", errors);
+    if (name === "iscsi" && volume.iscsi) portalName(volume.name ?? "", volume.iscsi!, `${field}.name`, volume.name ?? "", errors);
     found ??= name;
   }
   if (!found) errors.required(field, "must specify a volume type");

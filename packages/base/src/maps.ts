@@ -1,0 +1,15 @@
+/** Returns the value of a key, after inserting `create()` if there is none. Map.prototype.getOrInsertComputed does this from Node 26 on. */
+export function getOrInsert<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+  let value = map.get(key);
+  if (value === undefined) {
+    value = create();
+    map.set(key, value);
+  }
+  return value;
+}
+
+/** Removes the entry that was inserted first, if there is one. Bounded caches evict with this. */
+export function deleteOldest<K>(collection: Map<K, unknown> | Set<K>): void {
+  const oldest = collection.keys().next();
+  if (!oldest.done) collection.delete(oldest.value);
+}
