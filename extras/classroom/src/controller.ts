@@ -1,4 +1,14 @@
-import { ConfigMaps, controllerOf, type KubeObject, type ResourceType, Secrets, Services, StatefulSets, undefinedIfGone, type Stored } from "@flotilla/api";
+import {
+  ConfigMaps,
+  controllerOf,
+  type KubeObject,
+  type ResourceType,
+  Secrets,
+  Services,
+  StatefulSets,
+  type Stored,
+  undefinedIfGone,
+} from "@flotilla/api";
 import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
 import { controllerKey, ownKey, Reconciler, semanticEqual } from "@flotilla/controller";
@@ -89,7 +99,7 @@ async function carryOut(context: ClassroomContext, classroom: Stored<Classroom>,
 /** Whether the controller has created an object for a student's cluster. The results of "ana" aren't part of the cluster of "ana-results". */
 function isPartOfCluster(object: KubeObject, { metadata }: Stored<Classroom>): boolean {
   const student = object.metadata.labels?.[STUDENT] ?? "";
-  return controllerOf(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name!, student);
+  return controllerOf(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name, student);
 }
 
 async function write({ client, namespace }: ClassroomContext, classroom: Stored<Classroom>, cluster: ClusterWrite): Promise<void> {
@@ -111,7 +121,7 @@ async function write({ client, namespace }: ClassroomContext, classroom: Stored<
 }
 
 /** The StatefulSet comes last, because its pod needs the others. */
-function objectsToApply({ objects, replicas }: ClusterWrite): Stored[] {
+function objectsToApply({ objects, replicas }: ClusterWrite): KubeObject[] {
   const others = objects.filter(({ kind }) => kind !== "StatefulSet");
   const sets = objects.filter(({ kind }) => kind === "StatefulSet");
   return [...others, ...sets.map((set) => ({ ...set, spec: { ...(set["spec"] as object), replicas } }))];

@@ -11,7 +11,7 @@ export const pageToken = (key: string, cluster: string, version = 0): string =>
   hmac(key, version === 0 ? cluster : `${cluster}/${version}`);
 
 export const tokenOf = (key: string, { metadata, spec }: Stored<StatefulSet>): string =>
-  pageToken(key, metadata.name!, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
+  pageToken(key, metadata.name, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
 
 /** The cookie that the dashboard sets for a token (`Access` in flotillad). */
 export const sessionOf = (token: string): string => hmac(token, "cookie");

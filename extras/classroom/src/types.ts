@@ -1,4 +1,4 @@
-import { type Int64, type KubeObject, resourceType, type Namespaced } from "@flotilla/api";
+import { type Int64, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
 import type { StatusCondition } from "@flotilla/controller";
 
 /** A cluster for each student of a class. deploy/helm/flotilla/crds/classrooms.yaml describes the fields. */

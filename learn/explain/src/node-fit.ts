@@ -33,7 +33,7 @@ const ZERO = parseQuantity("0");
  * without an obstacle doesn't necessarily fit.
  */
 export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle | undefined {
-  const { tolerations } = pod.spec!;
+  const { tolerations } = pod.spec;
   const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
   if (node.spec?.unschedulable && taint?.key === "node.kubernetes.io/unschedulable") {
     return { node, reason: { en: "Cordoned", es: "Acordonados (cordon)" }, evidence: fieldOf(node, "spec.unschedulable", true) };
@@ -43,10 +43,10 @@ export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obs
     const reason = { en: `Untolerated taint ${text}`, es: `Con el taint ${text}, que no tolera` };
     return { node, reason, evidence: fieldOf(node, "spec.taints", text) };
   }
-  if (!matchesNodeAffinity(pod.spec!, node)) {
-    const wanted = pod.spec!.nodeSelector ?? pod.spec!.affinity?.nodeAffinity;
+  if (!matchesNodeAffinity(pod.spec, node)) {
+    const wanted = pod.spec.nodeSelector ?? pod.spec.affinity?.nodeAffinity;
     const reason = { en: "Missing the required labels", es: "Sin las etiquetas requeridas" };
-    return { node, reason, evidence: fieldOf(pod, pod.spec!.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", wanted) };
+    return { node, reason, evidence: fieldOf(pod, pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", wanted) };
   }
   return shortageOf(pod, node, snapshot);
 }
@@ -57,8 +57,8 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
     .all(Pods)
     ?.filter((other) => other !== pod && other.spec?.nodeName === node.metadata.name && !isPodTerminal(other));
   if (!others) return undefined;
-  const used = others.reduce<ResourceList>((sum, { spec }) => addResourceLists(sum, podRequests(spec!)), {});
-  for (const [name, wanted] of Object.entries(podRequests(pod.spec!))) {
+  const used = others.reduce<ResourceList>((sum, { spec }) => addResourceLists(sum, podRequests(spec)), {});
+  for (const [name, wanted] of Object.entries(podRequests(pod.spec))) {
     const all = parseQuantity(node.status?.allocatable?.[name] ?? "0");
     const free = subtractQuantity(all, used[name] ? parseQuantity(used[name]) : ZERO);
     if (parseQuantity(wanted).nanos <= free.nanos) continue;

@@ -259,8 +259,8 @@ export interface ResourceDefinition<T extends KubeObject = any> {
 export interface Definitions {
   find(group: string, version: string, resource: string): ResourceDefinition | undefined;
   /** Like `find`, for a built-in resource that is always served. @throws InvariantError if it isn't */
-get(group: string, version: string, resource: string): ResourceDefinition;
-findKind(group: string, version: string, kind: string): ResourceDefinition | undefined;
+  get(group: string, version: string, resource: string): ResourceDefinition;
+  findKind(group: string, version: string, kind: string): ResourceDefinition | undefined;
   /** Returns all definitions in the order of registration, which is also the order of discovery. */
   all(): readonly ResourceDefinition[];
   /** Returns the groups, the core group "" first. The preferred version of each group comes first. */

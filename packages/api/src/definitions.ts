@@ -32,11 +32,11 @@ export function createDefinitions(definitions: readonly ResourceDefinition[]): D
   return {
     find: (group, version, resource) => byResource.get(key(group, version, resource)),
     get(group, version, resource) {
-const found = byResource.get(key(group, version, resource));
-assert(found, `the resource ${resource} of ${group}/${version} isn't registered`);
-return found;
-},
-findKind: (group, version, kind) => byKind.get(key(group, version, kind)),
+      const found = byResource.get(key(group, version, resource));
+      assert(found, `the resource ${resource} of ${group}/${version} isn't registered`);
+      return found;
+    },
+    findKind: (group, version, kind) => byKind.get(key(group, version, kind)),
     all: () => ordered,
     groups: () => groupsOf(ordered),
     add,

@@ -65,7 +65,7 @@ function splitTerm(text: string, part: string): { label: string; equal: boolean;
 function readerOf(def: ResourceDefinition, label: string): Term["read"] {
   if (label === "metadata.name") return (obj) => obj.metadata.name ?? "";
   const read = Object.hasOwn(def.selectableFields, label) ? def.selectableFields[label] : undefined;
-if (read) return read;
+  if (read) return read;
   const hasOwnList = def.custom !== undefined || Object.keys(def.selectableFields).length > 0;
   // Kinds without a list of their own share one that has the namespace, even if their objects have none.
   if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) return (obj) => obj.metadata.namespace ?? "";

@@ -269,7 +269,8 @@ function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[],
   metadata.deletionTimestamp = rfc3339(Math.min(end_ms, LAST_TIME_MS));
   metadata.deletionGracePeriodSeconds = period_seconds;
   // Kinds that mark their deletion in their own way keep their generation.
-  if (!again && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0) metadata.generation = incremented(metadata.generation);
+  if (!again && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0)
+    metadata.generation = incremented(metadata.generation);
   def.strategy.markDeleted?.(object);
   return object;
 }

@@ -74,10 +74,10 @@ export function dns1035LabelErrors(value: string): string[] {
 export function qualifiedNameErrors(value: string): string[] {
   const errors: string[] = [];
   const parts = split(value, "/");
-let name = parts[0];
-if (parts.length === 2 && parts[1] !== undefined) {
-    const prefix = parts[0]!;
-    name = parts[1]!;
+  let name = parts[0];
+  if (parts.length === 2 && parts[1] !== undefined) {
+    const prefix = parts[0];
+    name = parts[1];
     if (prefix === "") errors.push("prefix part must be non-empty");
     else for (const error of subdomainErrors(prefix, maxLength(253))) errors.push(`prefix part ${error}`);
   } else if (parts.length > 2) {

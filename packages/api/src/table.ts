@@ -29,6 +29,6 @@ export function partialObject({ hiddenAnnotation }: ResourceDefinition, { metada
   const partial = { kind: "PartialObjectMetadata", apiVersion: `meta.k8s.io/${version}` };
   if (hiddenAnnotation === undefined || metadata.annotations?.[hiddenAnnotation] === undefined) return { ...partial, metadata };
   const { annotations, ...rest } = metadata;
-  const { [hiddenAnnotation]: _, ...others } = annotations!;
+  const { [hiddenAnnotation]: _, ...others } = annotations;
   return { ...partial, metadata: { ...rest, ...(Object.keys(others).length > 0 ? { annotations: others } : {}) } };
 }

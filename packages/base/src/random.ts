@@ -15,8 +15,8 @@ export function randomInt(random: Random, bound: number): number {
 
 /** Returns a uniformly chosen item. @throws InvariantError if the list is empty */
 export function randomItem<T>(random: Random, list: readonly T[]): T {
-assert(list.length > 0, "cannot choose from an empty list");
-return list[randomInt(random, list.length)]!;
+  assert(list.length > 0, "cannot choose from an empty list");
+  return list[randomInt(random, list.length)]!;
 }
 
 /** Lengthens `base` by a random part of up to `factor` times itself, as wait.Jitter in apimachinery does. */

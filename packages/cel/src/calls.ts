@@ -58,7 +58,8 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   const candidates = matching.map(({ overload }) => overload);
   compiler.calls.set(node, { name, overloads: candidates, namespaced });
   const same = matching.every(({ result }) => typeText(result) === typeText(first.result));
-  const certain = matching.length === 1 && zip(args, first.overload.parameters).every(([{ type }, parameter]) => isCertain(type, parameter));
+  const certain =
+    matching.length === 1 && zip(args, first.overload.parameters).every(([{ type }, parameter]) => isCertain(type, parameter));
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };

@@ -66,7 +66,7 @@ export function compileWithCost(expression: string, options: CompileOptions, roo
 
 function check(expression: string, options: CompileOptions): { program: Program; node: Node; compiler: Compiler } {
   const node = parse(expression, options.binds);
-  const names = Object.keys(options.variables);
+
   const variables = new Map<string, Variable>(Object.entries(options.variables).map(([name, type], slot) => [name, { slot, type }]));
   const compiler = new Compiler(functionsOf(options.libraries ?? []), variables, {
     homogeneous: !options.heterogeneous,

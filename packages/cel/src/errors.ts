@@ -52,8 +52,8 @@ function reportAll(expression: string, issues: readonly Issue[]): string {
   for (const issue of issues) {
     if (reports.length >= REPORTS_MAX || chars >= REPORTS_CHARS_MAX) break;
     const text = report(expression, issue);
-reports.push(text);
-chars += Math.max(text.length, expression.length);
+    reports.push(text);
+    chars += Math.max(text.length, expression.length);
   }
   if (reports.length < issues.length) reports.push(`${issues.length - reports.length} more errors were truncated`);
   return reports.join("\n");

@@ -1,5 +1,5 @@
 /** Declares functions: a signature for the type checker and the code to run. */
-import { captures, assert } from "@flotilla/base";
+import { assert, captures } from "@flotilla/base";
 import type { Evaluation } from "./evaluation.ts";
 import type { CelType } from "./types.ts";
 import * as types from "./types.ts";
@@ -20,7 +20,6 @@ export interface Overload {
 
 export type Library = readonly Overload[];
 
-// biome-ignore lint/suspicious/noExplicitAny: the types of the arguments come from a signature text, which CEL's checker enforces
 type Run = (args: any[], evaluation: Evaluation) => Value;
 
 /** Declares a function: `fn("size", "list<A> -> int", …)`. */
@@ -68,10 +67,10 @@ function typeOf(text: string): CelType {
   const inner = captures(/^(list|map|optional)<(.*)>$/, text, 2);
   if (inner) {
     const [kind, parameters] = inner;
-const [first, second] = splitTop(parameters).map(typeOf);
-assert(first, `${text} has no parameter`);
-if (kind === "map" && second) return types.mapOf(first, second);
-return kind === "list" ? types.listOf(first) : types.optionalOf(first);
+    const [first, second] = splitTop(parameters).map(typeOf);
+    assert(first, `${text} has no parameter`);
+    if (kind === "map" && second) return types.mapOf(first, second);
+    return kind === "list" ? types.listOf(first) : types.optionalOf(first);
   }
   if (/^[A-Z]$/.test(text)) return { kind: "param", name: text };
   return SIMPLE[text] ?? types.opaque(text);

@@ -1,5 +1,3 @@
-/** Splits text into tokens (CEL language definition, "Syntax"). */
-import { split } from "@flotilla/base";
 import { CompileError, type Issue } from "./errors.ts";
 import { bytesOf, textOf } from "./literals.ts";
 import { Uint, type Value } from "./values.ts";

@@ -1,5 +1,5 @@
 /** Recognizes macros, which look like method calls: comprehensions, cel.bind and optMap. */
-import { type Tuple, hasLength, hasAtLeast } from "@flotilla/base";
+import { hasAtLeast, hasLength, type Tuple } from "@flotilla/base";
 import type { Macro, Node } from "./ast.ts";
 import type { Issue } from "./errors.ts";
 
@@ -42,15 +42,15 @@ export function memberMacro(target: Node, name: string, args: readonly Node[], a
   if (binds && target.kind === "ident" && target.name === "cel" && name === "bind" && hasLength(args, 3)) return bind(args, at);
   if ((name === "optMap" || name === "optFlatMap") && hasLength(args, 2)) {
     const [variable, body] = args;
-    if (variable!.kind !== "ident") return misused(variable!, `${name}() variable name must be a simple identifier`);
-    return { kind: "optMap", at, target, name: variable.name, body: body!, flat: name === "optFlatMap" };
+    if (variable.kind !== "ident") return misused(variable, `${name}() variable name must be a simple identifier`);
+    return { kind: "optMap", at, target, name: variable.name, body, flat: name === "optFlatMap" };
   }
   const shape = SHAPES[`${name}/${args.length}`];
   if (!shape || !hasAtLeast(args, 2)) return undefined;
   const [first, second] = args;
-  if (first!.kind !== "ident") return misused(first!, "argument must be a simple name");
-  if (shape.variables === 2 && second!.kind !== "ident") return misused(second!, "argument must be a simple name");
-  if (shape.variables === 2 && second!.kind === "ident" && second.name === first.name)
+  if (first.kind !== "ident") return misused(first, "argument must be a simple name");
+  if (shape.variables === 2 && second.kind !== "ident") return misused(second, "argument must be a simple name");
+  if (shape.variables === 2 && second.kind === "ident" && second.name === first.name)
     return misused(second, `duplicate variable name: ${first.name}`);
   if (first.name === "__result__") return misused(first, "iteration variable overwrites accumulator variable");
   return {
@@ -66,6 +66,6 @@ export function memberMacro(target: Node, name: string, args: readonly Node[], a
 }
 
 function bind([variable, value, body]: Tuple<Node, 3>, at: number): Node | Issue {
-  if (variable!.kind !== "ident") return misused(variable!, "cel.bind() variable names must be simple identifiers");
-  return { kind: "bind", at, name: variable.name, value: value!, body: body! };
+  if (variable.kind !== "ident") return misused(variable, "cel.bind() variable names must be simple identifiers");
+  return { kind: "bind", at, name: variable.name, value, body };
 }

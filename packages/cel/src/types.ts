@@ -69,9 +69,9 @@ export function objectType(name: string, fields: Record<string, CelType>): Objec
     kind: "object",
     name,
     field: (field) => {
-const type = Object.hasOwn(fields, field) ? fields[field] : undefined;
-return type && { type, json: field };
-},
+      const type = Object.hasOwn(fields, field) ? fields[field] : undefined;
+      return type && { type, json: field };
+    },
   };
 }
 

@@ -29,7 +29,8 @@ export const ownKey = ({ metadata }: Meta): string => objectKey(metadata);
 
 /** Returns the key of the object's controller (owner reference), if that is of this type. */
 export const controllerKey =
-  (type: ResourceType<unknown>) => (object: Meta): string | undefined => {
+  (type: ResourceType<unknown>) =>
+  (object: Meta): string | undefined => {
     const owner = controllerOf(object);
     return owner && isOfType(owner, type) ? objectKey({ namespace: object.metadata.namespace, name: owner.name }) : undefined;
   };

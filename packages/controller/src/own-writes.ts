@@ -1,4 +1,4 @@
-import type { KubeObject, Stored } from "@flotilla/api";
+import type { Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 
 /**
@@ -13,14 +13,14 @@ export class OwnWrites<T> {
   constructor(informer: Informer<T>) {
     this.informer = informer;
     const forgetOlder = (object: Stored<T>) => void this.latest(object);
-    informer.subscribe({ update: forgetOlder, delete: (object) => this.newer.delete(object.metadata.uid!) });
+    informer.subscribe({ update: forgetOlder, delete: (object) => this.newer.delete(object.metadata.uid) });
   }
 
   /** Remembers an object that the server returned for a write. */
   wrote(object: Stored<T>): void {
     const { name, namespace, uid } = object.metadata;
-    const cached = this.informer.lister.get(name!, namespace);
-    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid!) ?? object)) this.newer.set(uid!, object);
+    const cached = this.informer.lister.get(name, namespace);
+    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid) ?? object)) this.newer.set(uid, object);
   }
 
   /**
@@ -30,19 +30,19 @@ export class OwnWrites<T> {
   current(objects: Stored<T>[]): Stored<T>[] {
     return objects.flatMap((object) => {
       const { name, namespace, uid } = object.metadata;
-      const cached = this.informer.lister.get(name!, namespace);
+      const cached = this.informer.lister.get(name, namespace);
       if (cached?.metadata.uid !== uid) return [];
-      const newest = this.latest(cached!);
+      const newest = this.latest(cached);
       return [isOlder(newest, object) ? object : newest];
     });
   }
 
   /** Returns the object from the cache or the one last written, whichever is newer. */
   latest(cached: Stored<T>): Stored<T> {
-    const own = this.newer.get(cached.metadata.uid!);
+    const own = this.newer.get(cached.metadata.uid);
     if (!own) return cached;
     if (isOlder(cached, own)) return own;
-    this.newer.delete(cached.metadata.uid!);
+    this.newer.delete(cached.metadata.uid);
     return cached;
   }
 }

@@ -104,8 +104,8 @@ const G = `${NAMESPACE}.GroupCheck`;
 const R = `${NAMESPACE}.ResourceCheck`;
 const D = `${NAMESPACE}.Decision`;
 
-export const AUTHORIZER = opaque(A!);
-export const RESOURCE_CHECK = opaque(R!);
+export const AUTHORIZER = opaque(A);
+export const RESOURCE_CHECK = opaque(R);
 
 /** Methods that narrow down the question. Each has the name of the property that it sets. */
 const NARROWING = ["subresource", "namespace", "name", "fieldSelector", "labelSelector"] as const;

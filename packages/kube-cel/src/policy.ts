@@ -3,8 +3,9 @@
  * the types that they must return. When a policy is created, its objects may be of any kind. A type checker later uses the real
  * kinds.
  */
-import { getOrInsert } from "@flotilla/base";
+
 import type { FieldErrors } from "@flotilla/api";
+import { getOrInsert } from "@flotilla/base";
 import {
   type CelType,
   type CompileOptions,

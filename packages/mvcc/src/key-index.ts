@@ -1,4 +1,3 @@
-import { split } from "@flotilla/base";
 import type { Bytes } from "./types.ts";
 import type { Version } from "./version.ts";
 
@@ -68,7 +67,7 @@ export class KeyIndex {
       const { keys, heads } = this.leaves[leaf]!;
       // Most leaves are in the range as a whole, so their keys needn't be compared.
       const isWhole = keys.length === 0 || end === undefined || keys[keys.length - 1]! < end;
-      const to = isWhole ? keys.length : firstNotBelow(keys, end!);
+      const to = isWhole ? keys.length : firstNotBelow(keys, end);
       for (; at < to; at++) if (visit(heads[at]!)) return;
       if (!isWhole) return;
     }

@@ -203,7 +203,7 @@ export class Values {
   private spillNow(): void {
     const slab = this.file && this.full.find((s) => s.state === "movable");
     if (!slab) return;
-    const place = this.file!.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
+    const place = this.file.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
     if (place === undefined) this.refused(slab);
     else this.moved(slab, place);
   }

@@ -14,16 +14,13 @@ const EFFECTIVE = 1;
 export function capabilityText(attribute: Buffer): string | undefined {
   if (attribute.length < BYTES) return undefined;
   // The 32-bit words are: magic, permitted and inheritable (low halves), permitted and inheritable (high halves).
-const word = (index: number) => attribute.readUInt32LE(4 * index);
+  const word = (index: number) => attribute.readUInt32LE(4 * index);
   const numbers = (low: number, high: number) =>
     Array.from({ length: 64 }, (_, bit) => bit).filter((bit) => ((bit < 32 ? low : high) >>> (bit % 32)) & 1);
   const effective = word(0) & EFFECTIVE ? "e" : "";
   const clause = (list: number[], flags: string) => (list.length > 0 ? [`${list.join(",")}+${flags}`] : []);
   return (
-    [
-      ...clause(numbers(word(1), word(3)), `${effective}p`),
-      ...clause(numbers(word(2), word(4)), `${effective}i`),
-    ].join(" ") || undefined
+    [...clause(numbers(word(1), word(3)), `${effective}p`), ...clause(numbers(word(2), word(4)), `${effective}i`)].join(" ") || undefined
   );
 }
 

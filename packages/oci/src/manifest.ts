@@ -33,8 +33,14 @@ export interface ImageConfig {
   diffIds: string[];
 }
 
-const INDEX_TYPES: NonEmpty<string> = ["application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json"];
-const MANIFEST_TYPES: NonEmpty<string> = ["application/vnd.oci.image.manifest.v1+json", "application/vnd.docker.distribution.manifest.v2+json"];
+const INDEX_TYPES: NonEmpty<string> = [
+  "application/vnd.oci.image.index.v1+json",
+  "application/vnd.docker.distribution.manifest.list.v2+json",
+];
+const MANIFEST_TYPES: NonEmpty<string> = [
+  "application/vnd.oci.image.manifest.v1+json",
+  "application/vnd.docker.distribution.manifest.v2+json",
+];
 export const ACCEPTED = [...INDEX_TYPES, ...MANIFEST_TYPES].join(", ");
 
 /** The most layers of an image, as in Docker. overlayfs supports no more. */
@@ -61,7 +67,7 @@ export function parseManifest(text: string): { kind: "manifest"; manifest: Manif
 /** Returns the media type of a manifest or an index. OCI's are allowed to leave it out. @throws ImageError */
 export function mediaTypeOf(text: string): string {
   const { mediaType, manifests } = parseObject(text, "manifest");
-  return typeof mediaType === "string" ? mediaType : manifests ? INDEX_TYPES[0]! : MANIFEST_TYPES[0]!;
+  return typeof mediaType === "string" ? mediaType : manifests ? INDEX_TYPES[0] : MANIFEST_TYPES[0];
 }
 
 /**

@@ -1,6 +1,6 @@
-import { deleteOldest } from "@flotilla/base";
 import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { deleteOldest } from "@flotilla/base";
 import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { ImageError } from "./errors.ts";

@@ -1,5 +1,5 @@
-import { captures } from "@flotilla/base";
 import { BlockList, isIP } from "node:net";
+import { captures } from "@flotilla/base";
 
 /** The proxies from the usual environment variables. "" means that the variable isn't set. */
 export interface Proxies {

@@ -62,7 +62,9 @@ function onlyFields(given: object | null, where: string, fields: readonly string
 export function repositoryAt({ rewrites = {} }: Endpoint, repository: string): string {
   const [pattern, replacement] = Object.entries(rewrites).find(([text]) => new RegExp(text).test(repository)) ?? [];
   // Go writes groups as $1 or ${1}.
-  return pattern === undefined || replacement === undefined ? repository : repository.replace(new RegExp(pattern, "g"), replacement!.replaceAll(/\$\{(\d+)\}/g, "$$$1"));
+  return pattern === undefined || replacement === undefined
+    ? repository
+    : repository.replace(new RegExp(pattern, "g"), replacement.replaceAll(/\$\{(\d+)\}/g, "$$$1"));
 }
 
 const isLocal = (host: string): boolean => /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?$/.test(host);

@@ -134,7 +134,7 @@ export class Repository {
     }
     const { token, access_token } = parseJson(text) as { token?: string; access_token?: string };
     const granted = token || access_token;
-if (!granted) throw new ImageError("denied", "failed to authorize: the token server sent no token");
+    if (!granted) throw new ImageError("denied", "failed to authorize: the token server sent no token");
     return granted;
   }
 

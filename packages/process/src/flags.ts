@@ -1,6 +1,6 @@
 import { accessSync, constants } from "node:fs";
 import { parseArgs } from "node:util";
-import { formatDuration, groupBy, parseDuration, captures } from "@flotilla/base";
+import { captures, formatDuration, groupBy, parseDuration } from "@flotilla/base";
 
 /**
  * Parses command-line flags as upstream's components do (with pflag):
@@ -94,13 +94,13 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   };
   for (const [name, spec] of Object.entries(specs)) {
     options[name] = { type: spec.type === "bool" ? "boolean" : "string", multiple: true };
-    if (name === "v") options[name] = { ...options[name]!, short: "v" };
+    if (name === "v") options[name] = { ...options[name], short: "v" };
   }
   // pflag allows --bool=false, but Node's parseArgs doesn't. These flags are read here, and the rest is left to parseArgs.
   const rest: string[] = [];
   for (const arg of argv) {
     const match = captures(/^--([^=]+)=(.*)$/s, arg, 2);
-if (match && specs[match[0]]?.type === "bool") yield [match[0], match[1]];
+    if (match && specs[match[0]]?.type === "bool") yield [match[0], match[1]];
     else rest.push(arg);
   }
   let parsed: ReturnType<typeof parseArgs>;

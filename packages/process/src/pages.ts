@@ -1,6 +1,6 @@
 import http, { type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { ConnectionLimiter, errorMessage } from "@flotilla/base";
+import { beforeFirst, ConnectionLimiter, errorMessage } from "@flotilla/base";
 import { type HealthCheck, healthPage } from "./health.ts";
 
 /** The answer to a request for a small page, such as a health check or metrics. */

@@ -84,15 +84,15 @@ export async function startMapped(
 ): Promise<ChildProcess> {
   const child = spawn("unshare", ["--user", ...flags, "sh", "-c", WAIT, "sh", ...argv], { ...options, stdio: ["pipe", "pipe", "pipe"] });
   let errors = "";
-  child.stderr!.on("data", (text) => (errors += text));
-  child.stdin!.on("error", () => {}); // the command may end without reading all input
+  child.stderr.on("data", (text) => (errors += text));
+  child.stdin.on("error", () => {}); // the command may end without reading all input
   await new Promise<void>((resolve, reject) => {
     child.once("error", reject);
     child.once("exit", () => reject(new Error(errors.trim() || "unshare --user has ended")));
-    child.stdout!.once("data", () => resolve());
+    child.stdout.once("data", () => resolve());
   });
   mapIds(child.pid!);
-  child.stdin!.write("\n");
+  child.stdin.write("\n");
   return child;
 }
 

@@ -128,8 +128,8 @@ export class RaftLog {
   /** Called when the disk has stored everything that it was given up to this token. */
   written(token: number): void {
     while (this.writes[0] && this.writes[0].token <= token) {
-this.persisted = Math.max(this.persisted, this.writes[0].last);
-this.writes.shift();
+      this.persisted = Math.max(this.persisted, this.writes[0].last);
+      this.writes.shift();
     }
   }
 

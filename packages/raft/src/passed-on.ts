@@ -1,4 +1,4 @@
-import { type Random, randomInt, deleteOldest } from "@flotilla/base";
+import { deleteOldest, type Random, randomInt } from "@flotilla/base";
 import type { NodeId } from "./message.ts";
 
 /** How many ids below the highest one are remembered. Older ids count as duplicates. */

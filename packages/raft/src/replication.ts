@@ -32,8 +32,8 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
       entries,
     });
     const last = entries.at(-1);
-if (!last) return;
-progress.sent(last.index, size(entries));
+    if (!last) return;
+    progress.sent(last.index, size(entries));
     first = false;
   }
 }

@@ -118,7 +118,8 @@ function withId(reply: Buffer, query: Buffer): Buffer {
   return copy;
 }
 
-const rcodeOf = (reply: Buffer): string => ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ?? "other";
+const rcodeOf = (reply: Buffer): string =>
+  ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ?? "other";
 
 /**
  * How long a reply may be kept: the smallest TTL in it. For negative answers the SOA record says

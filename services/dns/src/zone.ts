@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import type { Service } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { type ClusterFacts, type Endpoint, isHeadless, serviceIPs } from "./facts.ts";
 import type { Answer, Question, Record } from "./records.ts";
 import { addressOfDashed, addressOfReverse } from "./reverse.ts";
@@ -73,7 +73,7 @@ function find(labels: string[], facts: ClusterFacts, domain: string): Found {
 function findPod(labels: string[], namespace: string, facts: ClusterFacts, domain: string): Found {
   if (!facts.namespaceExists(namespace)) return { kind: "none" };
   if (labels.length === 0) return { kind: "branch" };
-  const ip = hasLength(labels, 1) ? addressOfDashed(labels[0]!) : undefined;
+  const ip = hasLength(labels, 1) ? addressOfDashed(labels[0]) : undefined;
   return ip === undefined ? { kind: "none" } : { kind: "hosts", hosts: [{ name: `${labels[0]}.${namespace}.pod.${domain}`, ip, port: 0 }] };
 }
 
@@ -88,7 +88,7 @@ function findService(labels: string[], namespace: string, facts: ClusterFacts, d
     return rest.length === 0 ? { kind: "alias", target: (service.spec.externalName ?? "").replace(/\.$/, "") } : { kind: "none" };
   }
   if (rest.length > 2) return { kind: "none" };
-  const filter = hasLength(rest, 2) ? { port: unscore(rest[0]!), protocol: unscore(rest[1]!) } : undefined;
+  const filter = hasLength(rest, 2) ? { port: unscore(rest[0]), protocol: unscore(rest[1]) } : undefined;
   const endpoint = rest.length === 1 ? rest[0] : undefined;
   // "_tcp.service" has only the names of ports below it.
   if (endpoint === "_tcp" || endpoint === "_udp") return { kind: "branch" };

@@ -1,5 +1,5 @@
-import { zip } from "@flotilla/base";
 import type { Service } from "@flotilla/api";
+import { zip } from "@flotilla/base";
 
 export interface Address {
   ip?: string;

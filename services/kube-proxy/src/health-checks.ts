@@ -1,4 +1,4 @@
-import { type EndpointSlice, needsHealthCheck, type Service, type Stored } from "@flotilla/api";
+import { type EndpointSlice, needsHealthCheck, type Service } from "@flotilla/api";
 import { familyOf, joinHostPort, type Logger } from "@flotilla/base";
 import type { Page } from "@flotilla/process";
 import { endpointsOf } from "./endpoints.ts";
@@ -18,7 +18,7 @@ export interface HealthCheck {
  * endpoint. This function is pure.
  */
 export function planHealthChecks(
-  services: readonly Stored<Service>[],
+  services: readonly Service[],
   slices: readonly EndpointSlice[],
   nodeName: string,
 ): Map<number, HealthCheck> {
@@ -26,9 +26,9 @@ export function planHealthChecks(
   const slicesOf = asking.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
   return new Map(
     asking.map(({ metadata, spec }) => {
-      const [namespace, name, port] = [metadata.namespace!, metadata.name!, spec!.healthCheckNodePort!];
+      const [namespace, name, port] = [metadata.namespace!, metadata.name!, spec.healthCheckNodePort!];
       const own = slicesOf.get(`${namespace}/${name}`) ?? [];
-      const endpoints = (spec!.ports ?? []).flatMap((p) => endpointsOf(own, p.name ?? "", p.protocol ?? "TCP", nodeName));
+      const endpoints = (spec.ports ?? []).flatMap((p) => endpointsOf(own, p.name ?? "", p.protocol ?? "TCP", nodeName));
       const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
       // A pod with addresses of both families must not get twice the weight.
       const ipv6 = ips.filter((ip) => familyOf(ip) === "IPv6").length;

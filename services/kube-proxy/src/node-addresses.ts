@@ -27,9 +27,9 @@ export function nodePortAddresses(
 /** Whether the range `cidr` contains the address `ip`. @throws Error if `cidr` is invalid */
 export function inCIDR(ip: string, cidr: string): boolean {
   const [base, bits] = split(cidr, "/");
-  const family = net.isIPv6(base!) ? "ipv6" : "ipv4";
+  const family = net.isIPv6(base) ? "ipv6" : "ipv4";
   const list = new net.BlockList();
-  list.addSubnet(base!, Number(bits), family);
+  list.addSubnet(base, Number(bits), family);
   return list.check(ip, net.isIPv6(ip) ? "ipv6" : "ipv4") && (net.isIPv6(ip) ? "ipv6" : "ipv4") === family;
 }
 

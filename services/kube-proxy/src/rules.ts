@@ -51,7 +51,7 @@ function proxied(service: Service): boolean {
 }
 
 function* rulesOf(service: Service, slices: readonly EndpointSlice[], facts: NodeFacts, inside: readonly string[]): Generator<Rule> {
-  const spec = service.spec!;
+  const spec = service.spec;
   const affinity =
     spec.sessionAffinity === "ClientIP"
       ? { affinity_ms: (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) * 1000 }
@@ -118,7 +118,7 @@ function servingFor(endpoints: readonly PortEndpoint[], address: string): string
 
 function clusterIPs(service: Service): string[] {
   const all = service.spec?.clusterIPs;
-  return all && all.length > 0 ? all : [service.spec!.clusterIP!];
+  return all && all.length > 0 ? all : [service.spec.clusterIP!];
 }
 
 /**

@@ -38,7 +38,7 @@ export class Cache {
     }
     this.byName.set(name, new NodeInfo(node));
     for (const [key, pod] of this.homeless) {
-      if (pod.spec!.nodeName !== name) continue;
+      if (pod.spec.nodeName !== name) continue;
       this.homeless.delete(key);
       this.put(pod);
     }
@@ -73,12 +73,12 @@ export class Cache {
 
   assume(pod: Pod, nodeName: string): void {
     this.assumed.add(podKey(pod));
-    this.put({ ...pod, spec: { ...pod.spec!, nodeName } });
+    this.put({ ...pod, spec: { ...pod.spec, nodeName } });
   }
 
   /** Returns what the pod is counted with on its node. */
   requestsOf(pod: Pod): Amounts | undefined {
-    return this.byName.get(pod.spec!.nodeName ?? "")?.pods.get(podKey(pod))?.amounts.requested;
+    return this.byName.get(pod.spec.nodeName ?? "")?.pods.get(podKey(pod))?.amounts.requested;
   }
 
   isAssumed(pod: Pod): boolean {
@@ -92,7 +92,7 @@ export class Cache {
 
   private put(pod: Pod): void {
     const key = podKey(pod);
-    const name = pod.spec!.nodeName!;
+    const name = pod.spec.nodeName!;
     const before = this.placed.get(key);
     if (before !== undefined && before !== name) this.byName.get(before)?.remove(key);
     this.homeless.delete(key);

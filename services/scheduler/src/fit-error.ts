@@ -43,7 +43,7 @@ export function remedies(
 
 /** Tells that no devices can be taken from other claims, as upstream's plug-in DynamicResources does it for every pod. */
 function claimsError({ pod, amounts, listers }: Cycle, refusal: string | undefined): string {
-  const needsDevices = (pod.spec!.resourceClaims ?? []).length > 0 || listers.devices.offered(amounts.requested).size > 0;
+  const needsDevices = (pod.spec.resourceClaims ?? []).length > 0 || listers.devices.offered(amounts.requested).size > 0;
   return needsDevices && refusal === undefined ? "still not schedulable" : "no new claims to deallocate";
 }
 

@@ -21,9 +21,7 @@ export class Nominations {
    * elsewhere by now.
    */
   outrank(pod: Pod, nodeName: string): Pod[] {
-    const lower = [...this.byPod.values()].filter(
-      (n) => n.nodeName === nodeName && (n.pod.spec!.priority ?? 0) < (pod.spec!.priority ?? 0),
-    );
+    const lower = [...this.byPod.values()].filter((n) => n.nodeName === nodeName && (n.pod.spec.priority ?? 0) < (pod.spec.priority ?? 0));
     for (const { pod: outranked } of lower) this.remove(outranked);
     return lower.map((n) => n.pod);
   }
@@ -32,7 +30,7 @@ export class Nominations {
   apply(nodes: readonly NodeInfo[], pod: Pod): readonly NodeInfo[] {
     if (this.byPod.size === 0) return nodes;
     const own = podKey(pod);
-    const counted = [...this.byPod].filter(([key, n]) => key !== own && (n.pod.spec!.priority ?? 0) >= (pod.spec!.priority ?? 0));
+    const counted = [...this.byPod].filter(([key, n]) => key !== own && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0));
     if (counted.length === 0) return nodes;
     return nodes.map((node) => {
       const guests = counted.filter(([, n]) => n.nodeName === node.name);

@@ -48,7 +48,7 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
 export const cheapest = (candidates: readonly Preemption[]): Preemption => candidates.reduce((a, b) => (cheaper(b, a) ? b : a));
 
 function ineligible({ pod, nodes }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
-  if (pod.spec!.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
+  if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const nominated = nodes.find((n) => n.name === pod.status?.nominatedNodeName);
   // Waiting for the victims is of no use if the node would refuse the pod without them, too.
   if (!nominated || rejections.get(nominated.name)?.unresolvable) return undefined;

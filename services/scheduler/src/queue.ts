@@ -237,7 +237,7 @@ function dueAt({ place }: Entry): number {
 }
 
 function rank({ pod, order }: Entry): [number, number] {
-  return [-(pod.spec!.priority ?? 0), order];
+  return [-(pod.spec.priority ?? 0), order];
 }
 
 function compare(a: [number, number], b: [number, number]): number {

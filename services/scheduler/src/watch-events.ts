@@ -36,13 +36,13 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
       if (nodeChanged(node, old)) happened("node-changed");
     },
     delete(node) {
-      cache.removeNode(node.metadata.name!);
+      cache.removeNode(node.metadata.name);
       happened("node-removed");
     },
   });
   const seen = (pod: Pod, old?: Pod) => {
     if (isPodTerminal(pod)) return gone(pod);
-    if (pod.spec!.nodeName) {
+    if (pod.spec.nodeName) {
       const event = storeBound(ports, pod, old);
       return event && happened(event);
     }
@@ -67,7 +67,7 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
     ports.poke();
   };
   const gone = (pod: Pod) => {
-    const placed = pod.spec!.nodeName || pod.status?.nominatedNodeName || cache.isAssumed(pod);
+    const placed = pod.spec.nodeName || pod.status?.nominatedNodeName || cache.isAssumed(pod);
     cache.removePod(pod);
     queue.remove(pod);
     nominations.remove(pod);
@@ -77,7 +77,7 @@ export function watchCluster(sources: SchedulerSources, ports: WatchPorts): void
   watchOthers(sources, happened);
 }
 
-const isGated = (pod: Pod): boolean => (pod.spec!.schedulingGates ?? []).length > 0;
+const isGated = (pod: Pod): boolean => (pod.spec.schedulingGates ?? []).length > 0;
 
 /** Watches the kinds other than nodes and pods, which plug-ins read through the listers. */
 function watchOthers(sources: SchedulerSources, happened: (event: ClusterEvent) => void): void {

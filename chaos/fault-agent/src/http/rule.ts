@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import type { HttpFault } from "@flotilla/rpc/control";
 import { wildcard } from "../wildcard.ts";
 

@@ -1,5 +1,5 @@
-import { beforeFirst } from "@flotilla/base";
 import { DaemonSets, Deployments, matchesLabels, type Service, Services, StatefulSets, type Stored } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ACTIONS, podFault, writeExperiment } from "./compose.ts";
 
@@ -74,7 +74,7 @@ function protocolOf({ protocol = "TCP", appProtocol, name = "", port, targetPort
 }
 
 function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
-  const service = metadata.name!;
+  const service = metadata.name;
   const { clusterIP = "None", ports = [] } = spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
   const found = ports.find((port) => protocolOf(port) === "http");
@@ -88,14 +88,14 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
   const lists = [Deployments, StatefulSets, DaemonSets].map(async (type) => {
     const { items } = await api.list(type as typeof Deployments, { namespace });
     return items.map(({ metadata, spec }) => ({
-      workload: { kind: type.kind as Workload["kind"], name: metadata.name! },
+      workload: { kind: type.kind as Workload["kind"], name: metadata.name },
       labels: spec?.template.metadata?.labels ?? {},
     }));
   });
   const workloads = (await Promise.all(lists)).flat();
   const { items } = await api.list(Services, { namespace });
   const services = items.flatMap((service): App[] => {
-    const name = service.metadata.name!;
+    const name = service.metadata.name;
     const selector = service.spec?.selector ?? {};
     // Without a selector nobody knows its pods.
     if (Object.keys(selector).length === 0) return [];

@@ -1,12 +1,12 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod, Stored } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { idOf, podTargets, runningTargets } from "./components.ts";
 import type { FaultContext } from "./fault-kind.ts";
 
-const pod = (name: string, phase: string): Stored<Pod> => asStored(({ metadata: { name, namespace: "a" }, status: { phase } }) as Pod);
+const pod = (name: string, phase: string): Stored<Pod> => asStored({ metadata: { name, namespace: "a" }, status: { phase } } as Pod);
 
 test("a pod that is just starting or has ended isn't hit, and doesn't save the others", () => {
   const pods = [pod("starting", "Pending"), pod("done", "Succeeded"), pod("web", "Running")];

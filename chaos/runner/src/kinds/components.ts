@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod, Stored } from "@flotilla/api";
 import type { Component, PodPlace } from "@flotilla/rpc/control";
 import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
 import type { Choice, PodSelector } from "./selector.ts";
@@ -28,7 +28,7 @@ export function podTargets(
   key: SelectorKey = ".",
 ): PodTarget[] {
   const components = new Map(context.components.map((component) => [component.name, component]));
-  const componentOf = ({ metadata }: Stored<Pod>) => (metadata.namespace === "kube-system" ? components.get(metadata.name!) : undefined);
+  const componentOf = ({ metadata }: Stored<Pod>) => (metadata.namespace === "kube-system" ? components.get(metadata.name) : undefined);
   const labelled = context.pods.map((pod) => (componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod));
   const selected = context.chosen
     ? chosenPods(targets.selector, context, key)
@@ -46,13 +46,13 @@ export function podTargets(
 function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: FaultContext, key: SelectorKey): Stored<Pod>[] {
   const namespaces = new Set(namespacesOf(selector, namespace));
   const ids = new Set(chosen.filter(({ selectorKey }) => selectorKey === key).map(({ id }) => id));
-  return pods.filter((pod) => namespaces.has(pod.metadata.namespace!) && ids.has(idOf(pod)));
+  return pods.filter((pod) => namespaces.has(pod.metadata.namespace) && ids.has(idOf(pod)));
 }
 
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
 export const placeOf = (pod: Stored<Pod>): PodPlace => ({
   machine: pod.spec?.nodeName ?? "",
-  uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid!,
+  uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid,
 });
 
 /**

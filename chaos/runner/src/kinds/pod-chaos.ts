@@ -1,4 +1,4 @@
-import { isMirrorPod, isNotFound, type Pod, Pods } from "@flotilla/api";
+import { isMirrorPod, isNotFound, type Pod, Pods, type Stored } from "@flotilla/api";
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import {
   describe,
@@ -80,7 +80,7 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
     case "pod-kill": {
       // Deleting a mirror pod would leave its containers running.
       if (isStaticPod(pod)) return { ...strike, kind: "once", run: killContainers };
-      const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid!] };
+      const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid] };
       return { ...strike, hits, kind: "once", run: () => deletePod(pod, gracePeriod, context) };
     }
     case "container-kill":
@@ -108,8 +108,8 @@ async function deletePod(
   { api, now }: FaultContext,
 ): Promise<Done> {
   const atMs = now();
-  await api.delete(Pods, name!, { namespace: namespace!, gracePeriodSeconds, preconditions: { uid: uid! } });
-  const left = await api.get(Pods, name!, { namespace: namespace! }).catch((error) => {
+  await api.delete(Pods, name, { namespace, gracePeriodSeconds, preconditions: { uid } });
+  const left = await api.get(Pods, name, { namespace }).catch((error) => {
     if (isNotFound(error)) return undefined;
     throw error;
   });

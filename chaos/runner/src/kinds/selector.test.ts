@@ -1,12 +1,12 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Node, Pod, Stored } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { choose, type PodSelector, selectPods } from "./selector.ts";
 
 const pod = (name: string, namespace: string, node: string, labels = {}, phase = "Running"): Stored<Pod> =>
-  asStored(({ metadata: { name, namespace, labels }, spec: { nodeName: node, containers: [] }, status: { phase } }) as unknown as Pod);
+  asStored({ metadata: { name, namespace, labels }, spec: { nodeName: node, containers: [] }, status: { phase } } as unknown as Pod);
 const pods = [
   pod("web-1", "default", "worker1", { app: "web" }),
   pod("web-2", "default", "worker2", { app: "web" }, "Pending"),

@@ -98,14 +98,19 @@ export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, own: s
 }
 
 /** @param own the namespace in which to look if the selector names none */
-export function selectPods(pods: readonly Stored<Pod>[], nodes: readonly Stored<Node>[], selector: PodSelector, own: string): Stored<Pod>[] {
+export function selectPods(
+  pods: readonly Stored<Pod>[],
+  nodes: readonly Stored<Node>[],
+  selector: PodSelector,
+  own: string,
+): Stored<Pod>[] {
   const named = new Map(Object.entries(selector.pods ?? {}));
-  if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace!)?.includes(metadata.name!));
+  if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
   const namespaces = namespacesOf(selector, own);
   const machines = nodesOf(nodes, selector);
   return pods.filter(
     (pod) =>
-      namespaces.includes(pod.metadata.namespace!) &&
+      namespaces.includes(pod.metadata.namespace) &&
       matchesLabels(selector.labelSelectors ?? {}, pod.metadata.labels) &&
       matchesLabels(selector.annotationSelectors ?? {}, pod.metadata.annotations) &&
       matchesLabelSelector({ matchExpressions: selector.expressionSelectors ?? [] }, pod.metadata.labels) &&
@@ -120,7 +125,7 @@ function nodesOf(nodes: readonly Stored<Node>[], { nodes: named = [], nodeSelect
   const hasLabels = Object.keys(nodeSelectors).length > 0;
   if (named.length === 0 && !hasLabels) return undefined;
   const found = hasLabels ? nodes.filter((node) => matchesLabels(nodeSelectors, node.metadata.labels)) : [];
-  return new Set([...named, ...found.map((node) => node.metadata.name!)]);
+  return new Set([...named, ...found.map((node) => node.metadata.name)]);
 }
 
 function matchesPhase(phases: readonly string[], phase: string): boolean {

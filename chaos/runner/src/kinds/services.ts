@@ -25,8 +25,8 @@ export function servicesOf(services: readonly Stored<Service>[], slices: readonl
   const keyOf = (namespace: string | undefined, name: string | undefined) => `${namespace}/${name}`;
   const byService = Map.groupBy(slices, ({ metadata }) => keyOf(metadata.namespace, metadata.labels?.[SERVICE_LABEL]));
   return services.map(({ metadata, spec }) => ({
-    namespace: metadata.namespace!,
-    name: metadata.name!,
+    namespace: metadata.namespace,
+    name: metadata.name,
     addresses: (spec?.clusterIPs ?? []).filter((address) => address !== "None"),
     endpoints: (byService.get(keyOf(metadata.namespace, metadata.name)) ?? []).flatMap(endpointsOf),
   }));

@@ -83,7 +83,7 @@ function stress({ stressors, containerNames }: StressChaos, { pod, component }: 
   const value: StressFault = {
     target: component ? targetOf(component) : "",
     pod: component ? undefined : placeOf(pod),
-    containers: containerNames ?? [pod.spec!.containers[0]!.name],
+    containers: containerNames ?? [pod.spec.containers[0]!.name],
     cpuWorkers: cpu?.workers ?? 0,
     cpuLoadPercent: cpu?.load ?? 0,
     memoryWorkers: memory?.workers ?? 0,

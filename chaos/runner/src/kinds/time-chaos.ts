@@ -38,7 +38,7 @@ export const timeChaos: FaultKind<TimeChaos> = {
 };
 
 function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Strike {
-  const containerNames = named ?? [pod.spec!.containers[0]!.name];
+  const containerNames = named ?? [pod.spec.containers[0]!.name];
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : idOf(pod)}`;
   const fault = faultOf(pod, component, containerNames, Math.round(parseDuration(timeOffset)!));

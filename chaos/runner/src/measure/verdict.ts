@@ -1,4 +1,4 @@
-import { parseDuration, beforeFirst } from "@flotilla/base";
+import { beforeFirst, parseDuration } from "@flotilla/base";
 import type { HistoryVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";

@@ -155,11 +155,11 @@ export class FaultController {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
     if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
-    const context = await readContext(this.ports, object.metadata.namespace!, listedObjects(this.ports.api));
+    const context = await readContext(this.ports, object.metadata.namespace, listedObjects(this.ports.api));
     try {
       const all = this.kind.strikes(object.spec, chosen ? { ...context, chosen } : context);
       // A static pod goes on when its mirror pod is deleted.
-      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid!]));
+      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid]));
       // A kill that is retried must not hit the replacement of its pod, which may have the same name.
       const isReplaced = ({ id, kind }: Strike) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
       const strikes = all.filter((strike) => !isReplaced(strike) && (!chosen || chosen.some(({ id }) => id === strike.id)));
@@ -233,7 +233,7 @@ export class FaultController {
 
   private async injectionsOf(object: Stored<ChaosObject>): Promise<Injections> {
     const key = ownKey(object) as string;
-    const uid = object.metadata.uid!;
+    const uid = object.metadata.uid;
     const known = this.injections.get(key);
     if (known?.uid === uid) return known;
     await this.forget(key);
@@ -264,8 +264,8 @@ export class FaultController {
   }
 
   private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
-    const options = { namespace: metadata.namespace! };
-    const written = await this.ports.api.patch(this.type, metadata.name!, { type: "merge", body }, options).catch(undefinedIfGone);
+    const options = { namespace: metadata.namespace };
+    const written = await this.ports.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(undefinedIfGone);
     if (written) this.ownWrites.wrote(written);
   }
 }

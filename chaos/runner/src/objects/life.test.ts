@@ -1,13 +1,13 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
-import type { Stored } from "@flotilla/api";
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { mayGo, newRecord, recorded, statusOf, wishOf } from "./life.ts";
 import type { ChaosObject } from "./types.ts";
 
 const CREATED_MS = Date.UTC(2026, 0, 1);
 const object = (metadata: object = {}, spec: object = {}): Stored<ChaosObject> =>
-  asStored(({ metadata: { name: "x", creationTimestamp: new Date(CREATED_MS).toISOString(), ...metadata }, spec }) as ChaosObject);
+  asStored({ metadata: { name: "x", creationTimestamp: new Date(CREATED_MS).toISOString(), ...metadata }, spec } as ChaosObject);
 
 test("a fault lasts for its duration, counted from its creation, or until it is deleted", () => {
   const minute = object({}, { duration: "1m" });

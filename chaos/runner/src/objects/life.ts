@@ -19,7 +19,7 @@ export type Wish = { phase: "Run"; end_ms?: number } | { phase: "Stop"; why: "de
 export function wishOf({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, now_ms: number): Wish {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
-  const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp!) + parseDuration(spec.duration)!;
+  const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp) + parseDuration(spec.duration)!;
   if (end_ms !== undefined && now_ms >= end_ms) return { phase: "Stop", why: "over" };
   if (isPaused({ metadata })) return { phase: "Stop", why: "paused" };
   return end_ms === undefined ? { phase: "Run" } : { phase: "Run", end_ms };

@@ -1,4 +1,4 @@
-import { type KubeObject, type ResourceType, resourceType, type Namespaced } from "@flotilla/api";
+import { type KubeObject, type Namespaced, type ResourceType, resourceType } from "@flotilla/api";
 import type { StatusCheckStatus } from "../flow/status-check.ts";
 import type { ScheduleSpec, StatusCheckSpec, StepFields, Workflow } from "../flow/types.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";

@@ -12,7 +12,7 @@ const CODES = ["no error", "malformed query", "server failure", "no such name", 
 /** Asks for a name over TCP, because the sockets that lead into the cluster's network carry nothing else. */
 export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"]>, { api, reach }: RequestPorts): Promise<Attempt> {
   const service = server ? undefined : await api.get(Services, "kube-dns", { namespace: "kube-system" });
-  const host = server ?? service!.spec!.clusterIP!;
+  const host = server ?? service!.spec.clusterIP!;
   const target = server && !isIP(server) ? { host, port: PORT } : { path: await reach(`${host}:${PORT}`) };
   const question = streamEncode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
   return (signal) =>

@@ -1,5 +1,5 @@
-import { afterLast } from "@flotilla/base";
 import { stripVTControlCharacters } from "node:util";
+import { afterLast } from "@flotilla/base";
 
 /** Reports keep this many characters of what a check has printed. */
 export const OUTPUT_LENGTH_MAX = 4096;

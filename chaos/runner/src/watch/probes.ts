@@ -1,4 +1,3 @@
-import { split } from "@flotilla/base";
 import { connect } from "node:net";
 import {
   DaemonSets,
@@ -11,6 +10,7 @@ import {
   resourceType,
   StatefulSets,
 } from "@flotilla/api";
+import { split } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Probe } from "../experiment/types.ts";
 import type { Attempt, RequestPorts } from "./attempt.ts";
@@ -90,10 +90,10 @@ type WithConditions = KubeObject & { status?: { conditions?: { type: string; sta
 function conditionAttempt(condition: NonNullable<Probe["condition"]>, api: ApiClient): Attempt {
   const { resource, namespace, name, labelSelector, type, status } = condition;
   const [plural, version, ...group] = split(resource, ".");
-  const kind = resourceType<WithConditions>(group.join("."), version!, plural!, plural!, namespace !== undefined);
+  const kind = resourceType<WithConditions>(group.join("."), version!, plural, plural, namespace !== undefined);
   return async (signal) => {
     const { items } = await api.list(kind, { ...fromCache(labelSelector, signal), ...(namespace ? { namespace } : {}) });
-    const wrong = select(items, name, plural!).flatMap((object) => {
+    const wrong = select(items, name, plural).flatMap((object) => {
       const found = findCondition(object.status?.conditions, type)?.status ?? "missing";
       return found === status ? [] : [`${object.metadata.name}: ${type} is ${found}`];
     });

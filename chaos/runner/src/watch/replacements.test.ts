@@ -1,16 +1,16 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EndpointSlice, Pod, Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { NOTHING_HIT } from "../kinds/fault-kind.ts";
 import { Replacements } from "./replacements.ts";
 
 const pod = (uid: string, node: string, ready = true, kind = "ReplicaSet"): Stored<Pod> =>
-  asStored(({
+  asStored({
     metadata: { uid, name: uid, ownerReferences: [{ kind, name: "web", uid: `owner-${kind}`, controller: true }] },
     spec: { nodeName: node, containers: [] },
     status: { conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
-  }) as unknown as Pod);
+  } as unknown as Pod);
 
 test("deleted pods are replaced when as many others are ready", () => {
   const replacements = new Replacements();

@@ -29,7 +29,7 @@ export class Hosts {
     const { items } = await this.api.list(Pods, { ...HELPERS, fieldSelector: `spec.nodeName=${host}` });
     const pod = items.find(isPodReady);
     if (!pod) throw new UsageError(`${host} can't be reached: no pod of the DaemonSet pod-network is ready there`);
-    return startInPod(this.access, pod.metadata.name!, command);
+    return startInPod(this.access, pod.metadata.name, command);
   }
 
   /** Runs a program on a host until it ends, and resolves to what it has printed. @throws Error with what it complained about */

@@ -48,9 +48,9 @@ export async function actOnPod(
   );
   if (!pod || ids.length === 0) throw new UsageError(`no container of ${key} runs just now`);
   const [signal, done] = SIGNALS[action];
-  const send = (signal: string) => hosts.run(pod.spec!.nodeName!, signalContainers(signal, ids));
+  const send = (signal: string) => hosts.run(pod.spec.nodeName!, signalContainers(signal, ids));
   const pids = (await send(signal)).trim().split("\n").filter(Boolean);
-  if (pids.length === 0) throw new UsageError(`the processes of ${key} were not found on ${pod.spec!.nodeName}`);
+  if (pids.length === 0) throw new UsageError(`the processes of ${key} were not found on ${pod.spec.nodeName}`);
   // A container that starts anew has another id, so this only hits what has not ended.
   if (action === ActRequest_Action.RESTART) {
     sleep(clock, GRACE_MS)

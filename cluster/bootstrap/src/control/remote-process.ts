@@ -76,8 +76,8 @@ export function startInPod({ server, tls }: ClientConfig, pod: string, command: 
   }).finally(() => socket.close());
   return Object.assign(printed, {
     ended,
-    write: (text: string) => send(STDIN!, Buffer.from(text)),
-    end: () => send(CLOSE!, Buffer.of(STDIN!)),
+    write: (text: string) => send(STDIN, Buffer.from(text)),
+    end: () => send(CLOSE, Buffer.of(STDIN)),
   });
 }
 

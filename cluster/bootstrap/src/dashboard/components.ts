@@ -65,7 +65,7 @@ export function parts({ clock, live, nodes }: Sources): Collector<HostsCluster> 
         set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
       }
       for (const pod of pods.items) {
-        const key: Key<"process"> = `process/${pod.spec!.nodeName}/${pod.metadata.labels?.["component"]}`;
+        const key: Key<"process"> = `process/${pod.spec.nodeName}/${pod.metadata.labels?.["component"]}`;
         const before = live.get(key);
         const entry = entryOf(pod);
         set(key, entry);

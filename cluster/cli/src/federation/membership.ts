@@ -91,7 +91,7 @@ async function deleteOwned<T extends KubeObject>(api: ApiClient, type: ResourceT
   const existing = await find(api, type, metadata);
   if (!existing || !isOwned(existing)) return;
   const { name, namespace, uid } = existing.metadata;
-  await api.delete(type, name!, { ...(namespace ? { namespace } : {}), preconditions: { uid: uid! } }).catch(undefinedIfGone);
+  await api.delete(type, name, { ...(namespace ? { namespace } : {}), preconditions: { uid } }).catch(undefinedIfGone);
 }
 
 /** Repeats `look` until it returns something. Returns undefined if the time is up. */
@@ -131,7 +131,7 @@ export async function join(
 ): Promise<string | undefined> {
   const known = await checkFederation(federation);
   if (await member.api.list(Clusters).catch(undefinedIfGone)) throw new UsageError(`"${name}" is a federation itself, and runs no pods`);
-  const id = (await member.api.get(Namespaces, "kube-system")).metadata.uid!;
+  const id = (await member.api.get(Namespaces, "kube-system")).metadata.uid;
   const same = known.find(({ metadata, spec }) => spec.id === id || metadata.name === name);
   if (same) throw new UsageError(`the cluster has joined already, as "${same.metadata.name}"`);
   const apiEndpoint = await addressOf(member.api, member.server);

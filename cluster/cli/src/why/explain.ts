@@ -57,7 +57,7 @@ async function withAlternative(
   const { items } = await api.list(type, { namespace, resourceVersion: "0" });
   const name = similarName(
     wanted,
-    items.map(({ metadata }) => metadata.name!),
+    items.map(({ metadata }) => metadata.name),
   );
   throw name === undefined ? error : new Error(`${(error as Error).message}; did you mean "${name}"?`);
 }

@@ -54,7 +54,7 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
   });
   const byUid = new Map<string, Pod>(chosen.map((pod) => [pod.metadata.uid!, pod]));
   if (byUid.size === 0) return [];
-  const request = { pods: [...byUid].map(([uid, { spec }]) => ({ uid, machine: spec!.nodeName! })) };
+  const request = { pods: [...byUid].map(([uid, { spec }]) => ({ uid, machine: spec.nodeName! })) };
   const { pods } = await control.call(ControlService.listening, request).catch((error) => {
     // The explanation works without the ports, which clusters over several hosts don't report.
     if (!(error instanceof ControlError)) throw error;

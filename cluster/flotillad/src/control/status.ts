@@ -81,5 +81,5 @@ async function unreadyPods(client: ApiClient): Promise<Set<string>> {
   // As above, any failure of the API only means that nothing is added to the status.
   const list = await client.list(Pods, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
   const unready = (list?.items ?? []).filter((pod) => pod.status?.conditions && !isConditionTrue(pod.status.conditions, "Ready"));
-  return new Set(unready.map((pod) => pod.metadata.name!));
+  return new Set(unready.map((pod) => pod.metadata.name));
 }

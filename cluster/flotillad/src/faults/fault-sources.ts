@@ -36,7 +36,7 @@ export async function stopCauses(api: ApiClient): Promise<string[]> {
     return Promise.all(
       active.map(async ({ metadata: { name, namespace } }) => {
         const body = { metadata: { annotations: { [stop]: "true" } } };
-        await api.patch(type, name!, { type: "merge", body }, { ...options, namespace: namespace! });
+        await api.patch(type, name, { type: "merge", body }, { ...options, namespace: namespace! });
         return `${done} the ${type.kind} ${namespace}/${name}`;
       }),
     );

@@ -158,7 +158,7 @@ export class Directory {
    */
   private wayTo(service: Service, port: PortOfService, pod?: string): Way {
     const { clusterIP } = service.spec ?? {};
-    const own = pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port!)];
+    const own = pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
     const { metadata } = service;
     const first = async (addresses: readonly string[]): Promise<Socket | undefined> => {
       for (const address of addresses) {

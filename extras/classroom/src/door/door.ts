@@ -8,7 +8,7 @@ import {
 } from "node:http";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { type Logger, beforeFirst } from "@flotilla/base";
+import { beforeFirst, type Logger } from "@flotilla/base";
 import { type Listening, listenOn } from "@flotilla/process";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { isAuthenticated } from "../links.ts";

@@ -39,8 +39,8 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
   const { classroom, sets, now_ms } = view;
   const students = [...new Set(classroom.spec.students)];
   const isOwn = (set: StatefulSet) => controllerOf(set)?.uid === classroom.metadata.uid;
-  const wanted = new Set(students.map((student) => clusterName(classroom.metadata.name!, student)));
-  const remove = sets.filter((set) => isOwn(set) && !wanted.has(set.metadata.name!)).map((set) => set.metadata.name!);
+  const wanted = new Set(students.map((student) => clusterName(classroom.metadata.name, student)));
+  const remove = sets.filter((set) => isOwn(set) && !wanted.has(set.metadata.name)).map((set) => set.metadata.name);
   const write: ClusterWrite[] = [];
   const clusters: StudentCluster[] = [];
   const taken: string[] = [];

@@ -36,8 +36,8 @@ export function clusterMaker(template: ClusterTemplate, key: string, classroom: 
   const text = JSON.stringify(template.map((object) => withMachines(object, classroom)));
   const versions = new Map(Object.entries(classroom.spec.linkVersions ?? {}));
   return (student) => {
-    const name = clusterName(classroom.metadata.name!, student);
-    const labels = { [CLASSROOM]: classroom.metadata.name!, [STUDENT]: student };
+    const name = clusterName(classroom.metadata.name, student);
+    const labels = { [CLASSROOM]: classroom.metadata.name, [STUDENT]: student };
     const version = versions.get(student) ?? 0;
     const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, pageToken(key, name, version)));
     const objects = own.map((object) => prepare(object, classroom, labels, version));

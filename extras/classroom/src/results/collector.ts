@@ -43,7 +43,7 @@ export class ResultsCollector {
     const sets = informers.informer(StatefulSets, { namespace: this.namespace });
     while (!signal.aborted) {
       const running = sets.lister.list({ namespace: this.namespace }).flatMap((set) => {
-        const server = set.metadata.labels?.[STUDENT] && places.serverOf(set.metadata.name!);
+        const server = set.metadata.labels?.[STUDENT] && places.serverOf(set.metadata.name);
         return server ? [{ set, server }] : [];
       });
       for (const server of this.answered.keys()) if (!running.some((one) => one.server === server)) this.answered.delete(server);

@@ -1,7 +1,7 @@
 import { type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
-import { FakeApiClient, asStored } from "@flotilla/client/fake/index.ts";
+import { asStored, FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { startClassroomController } from "../controller.ts";
 import { readTemplate } from "../plan/template.ts";
@@ -32,10 +32,11 @@ spec:
 export const KEY = "key";
 export const NAMESPACE = "school";
 
-export const classroom = (students: string[], more: Partial<Classroom["spec"]> = {}) => asStored<Classroom>({
-metadata: { name: "math", namespace: NAMESPACE, uid: "u-math", generation: 1 },
-spec: { students, controlPlanes: 1, workers: 2, idleTimeout: "30m", ...more },
-});
+export const classroom = (students: string[], more: Partial<Classroom["spec"]> = {}) =>
+  asStored<Classroom>({
+    metadata: { name: "math", namespace: NAMESPACE, uid: "u-math", generation: 1 },
+    spec: { students, controlPlanes: 1, workers: 2, idleTimeout: "30m", ...more },
+  });
 
 /** Starts the controller with virtual time and an API server in memory. */
 export function startWithClassroom(spec: Classroom) {

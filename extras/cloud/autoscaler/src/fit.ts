@@ -86,7 +86,7 @@ export class Simulation {
     const found = withRoom.find((node) =>
       instances.every(({ refusal, nodeNames, filter }) => refusal === undefined && nodeNames?.has(node.name) !== false && !filter?.(node)),
     );
-    found?.add({ ...pod, spec: { ...pod.spec!, nodeName: found.name } });
+    found?.add({ ...pod, spec: { ...pod.spec, nodeName: found.name } });
     return found !== undefined;
   }
 }

@@ -19,7 +19,7 @@ export function canMove({ metadata, spec, ...pod }: Pod): boolean {
 /** The share of its resources that the pods of a node have requested: that of cpu or memory, whichever is larger. */
 export function utilization(node: Node, pods: readonly Pod[]): number {
   const share = (name: string) => {
-    const sum = pods.reduce((total, { spec }) => total + quantityMilliValue(podRequests(spec!)[name] ?? "0"), 0);
+    const sum = pods.reduce((total, { spec }) => total + quantityMilliValue(podRequests(spec)[name] ?? "0"), 0);
     return sum / Math.max(1, quantityMilliValue(node.status?.allocatable?.[name] ?? "0"));
   };
   return Math.max(share("cpu"), share("memory"));

@@ -1,4 +1,4 @@
-import { type Condition, type KubeObject, resourceType, type Namespaced } from "@flotilla/api";
+import { type Condition, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
 
 /** Offers the Service of the same name to all clusters of the federation (KEP-1645). */
 export interface ServiceExport extends Namespaced<KubeObject> {

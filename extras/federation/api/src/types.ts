@@ -1,4 +1,13 @@
-import { type Condition, type KubeObject, type LabelSelector, type ResourceList, resourceType, type Taint, type Toleration, type Namespaced } from "@flotilla/api";
+import {
+  type Condition,
+  type KubeObject,
+  type LabelSelector,
+  type Namespaced,
+  type ResourceList,
+  resourceType,
+  type Taint,
+  type Toleration,
+} from "@flotilla/api";
 
 /** A cluster that belongs to the federation (cluster.karmada.io/v1alpha1). */
 export interface Cluster extends KubeObject {

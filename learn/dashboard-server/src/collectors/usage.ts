@@ -12,10 +12,10 @@ export function usage({ nodes }: Sources): Collector<AnyCluster> {
     async look(cluster) {
       const { items } = await cluster.apiClient().list(NodeMetricsResource, { signal: AbortSignal.timeout(TIMEOUT_MS) });
       for (const { metadata, usage } of items) {
-        const node = nodes.get(metadata.name!);
+        const node = nodes.get(metadata.name);
         if (!node) continue;
         const measured = { cpuMillicores: quantityMilliValue(usage["cpu"]), memoryBytes: quantityValue(usage["memory"]) };
-        nodes.set(metadata.name!, { ...node, ...measured });
+        nodes.set(metadata.name, { ...node, ...measured });
       }
     },
   };

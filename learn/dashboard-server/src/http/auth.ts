@@ -73,7 +73,7 @@ export class Access {
     }
     const isRead = (method === "GET" || method === "HEAD") && headers.upgrade === undefined;
     // A proxy that ends TLS passes requests on by plain HTTP.
-    const own = isOuter ? this.outer!.origin : `http://${host}`;
+    const own = isOuter ? this.outer.origin : `http://${host}`;
     if (headers.origin === undefined ? isRead : headers.origin === own) return undefined;
     return { code: 403, message: "Other web sites may not use this page\n" };
   }

@@ -35,7 +35,7 @@ interface Listener {
 
 function numberOf({ spec }: Pod, target: string | number): number | undefined {
   if (typeof target === "number" || /^\d+$/.test(target)) return Number(target);
-  const containers = [...spec!.containers, ...(spec!.initContainers ?? [])];
+  const containers = [...spec.containers, ...(spec.initContainers ?? [])];
   return containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === target)?.containerPort;
 }
 
@@ -72,7 +72,7 @@ function silence(service: Service, { port }: ServicePort, at: number, known: rea
     {
       weight: "problem",
       text,
-      evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec!.ports![at]!.targetPort ?? port)],
+      evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec.ports![at]!.targetPort ?? port)],
       ...(all && !inside && open.length === 1 && { next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'` }),
     },
   ];

@@ -32,12 +32,12 @@ export const attach = command({
     check(call);
     const found = await namedObject(call, args.join("/"));
     const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
-    const { metadata, status, spec } = pod!;
+    const { metadata, status, spec } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot attach a container in a completed pod; current phase is ${status.phase}`);
-    const name = containerNamed(() => containerOf(pod!, flags.container, flags.quiet ? () => {} : complain));
-    const isExtra = spec!.ephemeralContainers?.some((container) => container.name === name) ?? false;
-    const all = [...spec!.containers, ...(spec!.initContainers ?? []), ...(spec!.ephemeralContainers ?? [])];
+    const name = containerNamed(() => containerOf(pod, flags.container, flags.quiet ? () => {} : complain));
+    const isExtra = spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
+    const all = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
     if (flags.tty && !hasTerminal && !flags.quiet) complain(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
     const isTyped = flags.stdin && hasTerminal && env.terminal !== undefined;

@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import type { Pod } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { packFiles } from "../copy/pack.ts";
 import { type Place, placeOf } from "../copy/place.ts";
@@ -27,7 +27,7 @@ export const cp = command({
   flags: FLAGS,
   async run(call) {
     if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
-    const [from, to] = [placeOf(call.args[0]!), placeOf(call.args[1]!)];
+    const [from, to] = [placeOf(call.args[0]), placeOf(call.args[1])];
     if (from.pod && to.pod) throw new CommandError("one of src or dest must be a local file specification");
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");
     if (from.pod) return copyFrom(call, from as Remote, to.path);

@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import { type ApiError, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { differences, patchTypeOf } from "../apply/client-side.ts";
 import { type Call, command } from "../command.ts";
 import { CommandError, messageOf, PlainError, throwAll } from "../errors.ts";
@@ -41,7 +41,7 @@ export const edit = command({
     const { found, errors } = await findTargets(call, call.args, { subresource: call.flags.subresource });
     throwAll(errors);
     if (!hasLength(found, 1)) throw new CommandError("this kubectl edits one object at a time");
-    await editUntilValid(call, found[0]!);
+    await editUntilValid(call, found[0]);
   },
 });
 

@@ -29,10 +29,10 @@ export const exec = command({
     if (program.length === 0) throw new CommandError("you must specify at least one command for the container");
     const found = await namedObject(call, args[0]!);
     const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
-    const { metadata, status } = pod!;
+    const { metadata, status } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${status.phase}`);
-    const container = containerOf(pod!, flags.container, flags.quiet ? () => {} : call.complain);
+    const container = containerOf(pod, flags.container, flags.quiet ? () => {} : call.complain);
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/exec`,
       query: { container, tty: flags.tty || undefined },

@@ -1,5 +1,5 @@
-import { split } from "@flotilla/base";
 import { isNotFound } from "@flotilla/api";
+import { split } from "@flotilla/base";
 import { command } from "../command.ts";
 import { CommandError, PlainError } from "../errors.ts";
 import { explainedAsBefore } from "../explain/old-format.ts";
@@ -64,5 +64,5 @@ async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: str
     const kind = await kinds.find(parts.slice(0, length).join("."));
     if (kind) return { kind, path: parts.slice(length) };
   }
-  return { kind: await kinds.named(parts[0]!), path: parts.slice(1) };
+  return { kind: await kinds.named(parts[0]), path: parts.slice(1) };
 }

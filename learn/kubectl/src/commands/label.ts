@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import { labelValueErrors } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { command } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { changeMetadata, checkMetadataFlags, metadataFlags } from "../objects/labels.ts";

@@ -1,5 +1,5 @@
-import { hasAtLeast } from "@flotilla/base";
 import type { Pod } from "@flotilla/api";
+import { hasAtLeast } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll, usageError } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
@@ -73,7 +73,7 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   const object = await namedObject(call, args[0]!).catch((error) => Promise.reject(inNamespace(error, namespace)));
   const pods = await podsOf(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
-  if (hasAtLeast(pods, 2)) call.complain(`Found ${pods.length} pods, using pod/${pods[0]!.metadata.name}\n`);
+  if (hasAtLeast(pods, 2)) call.complain(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
   return pods.slice(0, 1);
 }
 
@@ -102,7 +102,7 @@ function queryOf({ flags, given }: LogsCall): Query {
 }
 
 function containersOf({ flags, args, complain }: LogsCall, pod: Pod): string[] {
-  const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec!;
+  const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
   if (flags["all-containers"]) return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
   return [containerOf(pod, flags.container || args[1] || "", flags["all-pods"] ? () => {} : complain)];
 }

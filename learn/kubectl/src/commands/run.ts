@@ -1,6 +1,6 @@
-import { beforeFirst } from "@flotilla/base";
 import type { KubeObject, Pod } from "@flotilla/api";
 import { envVarNameErrors } from "@flotilla/api/names.ts";
+import { beforeFirst } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { CommandError, PlainError, usageError } from "../errors.ts";
 import { bool, duration, repeated, text } from "../flags/flag.ts";

@@ -29,7 +29,7 @@ export const pod = describer<Pod>({
       });
     conditions(out, object);
     describeVolumes(out, spec?.volumes);
-    out.line(0, "QoS Class:", status?.qosClass ?? podQosClass(spec!));
+    out.line(0, "QoS Class:", status?.qosClass ?? podQosClass(spec));
     out.labels("Node-Selectors", spec?.nodeSelector);
     out.values("Tolerations", tolerationTexts(spec?.tolerations));
     describeSpread(out, spec);

@@ -39,7 +39,7 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
     const { metadata, spec, status } = object;
     head(out, object);
     out.line(0, "CreationTimestamp:", longTime(metadata.creationTimestamp));
-    const { kind, name } = spec!.scaleTargetRef;
+    const { kind, name } = spec.scaleTargetRef;
     out.line(0, "Reference:", `${kind}/${name}`);
     out.line(0, "Metrics:", "( current / target )");
     for (const [at, metric] of (spec?.metrics ?? []).entries()) describeMetric(out, metric, status?.currentMetrics?.[at]);

@@ -1,5 +1,5 @@
-import { afterLast } from "@flotilla/base";
 import { isObject } from "@flotilla/api";
+import { afterLast } from "@flotilla/base";
 
 /** The part of an OpenAPI schema that `kubectl explain` shows. */
 export interface Schema {

@@ -1,6 +1,7 @@
 /** Copies values from one object into others, as the field `replacements` says. */
-import { isNonEmpty, assert } from "@flotilla/base";
+
 import { cloneJson, isObject } from "@flotilla/api";
+import { assert, isNonEmpty } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 import type { FieldOptions, Replacement, Selector } from "./kustomization.ts";
 import type { Resource } from "./resource.ts";
@@ -44,15 +45,15 @@ const textOf = ({ kind = "", name = "", namespace }: Selector): string =>
 function sourceValue(resources: readonly Resource[], { source, sourceValue: given }: Replacement): unknown {
   if (given !== undefined) return given;
   assert(source, "a replacement without a value has a source");
-const found = resources.filter((one) => isSelected(one, source));
-  if (!isNonEmpty(found)) throw new CommandError(`nothing selected by ${textOf(source!)}:${source!.fieldPath ?? DEFAULT_PATH}`);
-  if (found.length > 1) throw new CommandError(`multiple matches for selector ${textOf(source!)}:${source!.fieldPath ?? DEFAULT_PATH}`);
-  const path = source!.fieldPath || DEFAULT_PATH;
-  const [place] = placesOf(found[0]!.object, partsOf(path), false);
+  const found = resources.filter((one) => isSelected(one, source));
+  if (!isNonEmpty(found)) throw new CommandError(`nothing selected by ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`);
+  if (found.length > 1) throw new CommandError(`multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`);
+  const path = source.fieldPath || DEFAULT_PATH;
+  const [place] = placesOf(found[0].object, partsOf(path), false);
   const value = place?.parent[place.key];
   if (value === undefined || value === null)
-    throw new CommandError(`fieldPath \`${path}\` is missing for replacement source ${textOf(source!)}`);
-  const { delimiter, index = 0 } = source!.options ?? {};
+    throw new CommandError(`fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`);
+  const { delimiter, index = 0 } = source.options ?? {};
   if (!delimiter) return value;
   const part = String(value).split(delimiter)[index];
   if (part === undefined) throw new CommandError(`options.index ${index} is out of bounds for value ${value}`);

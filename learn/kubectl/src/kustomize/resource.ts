@@ -59,7 +59,7 @@ export class Resource {
   texts(which: "labels" | "annotations"): Record<string, string> {
     const { metadata } = this.object;
     if (!isObject(metadata[which])) metadata[which] = {};
-    return metadata[which]!;
+    return metadata[which];
   }
 
   /** "ConfigMap.v1.[noGrp]/one.[noNs]", as kustomize names objects in errors. */

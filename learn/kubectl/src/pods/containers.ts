@@ -9,7 +9,7 @@ const namesOf = (containers: readonly { name: string }[] | undefined, mark = "")
   (containers ?? []).map(({ name }) => name + mark);
 
 export const hasSeveral = ({ spec }: Pod): boolean =>
-  spec!.containers.length > 1 || Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);
+  spec.containers.length > 1 || Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);
 
 /** "web, debugger (ephem), setup (init)" */
 const listOf = ({ spec }: Pod): string =>
@@ -24,7 +24,7 @@ export function containerOf(pod: Pod, asked: string, tell: (text: string) => voi
   const { spec, metadata } = pod;
   const name = asked || metadata.annotations?.[DEFAULT_CONTAINER] || "";
   if (name === "") {
-    const first = spec!.containers[0]!.name;
+    const first = spec.containers[0]!.name;
     if (hasSeveral(pod)) tell(`Defaulted container ${quoted(first)} out of: ${listOf(pod)}\n`);
     return first;
   }

@@ -1,5 +1,5 @@
-import { isNotFound, isPodReady, type Pod, type LabelSelector, type Stored } from "@flotilla/api";
-import { sleep, type NonEmpty, isNonEmpty } from "@flotilla/base";
+import { isNotFound, isPodReady, type LabelSelector, type Pod, type Stored } from "@flotilla/api";
+import { isNonEmpty, type NonEmpty, sleep } from "@flotilla/base";
 import type { Call } from "../command.ts";
 import { CommandError, messageOf } from "../errors.ts";
 import { readArguments } from "../objects/arguments.ts";
@@ -44,7 +44,7 @@ export async function podsOf(call: FindCall, { kind, object }: Found, timeout_ms
 /** Pods that are ready come first, and among them the oldest. */
 function byUse(a: Stored<Pod>, b: Stored<Pod>): number {
   const rank = (pod: Pod) => Number(!pod.spec?.nodeName) * 4 + Number(pod.status?.phase !== "Running") * 2 + Number(!isPodReady(pod));
-  return rank(a) - rank(b) || Date.parse(a.metadata.creationTimestamp!) - Date.parse(b.metadata.creationTimestamp!);
+  return rank(a) - rank(b) || Date.parse(a.metadata.creationTimestamp) - Date.parse(b.metadata.creationTimestamp);
 }
 
 /** The errors of `kubectl logs` also name the namespace. */

@@ -1,5 +1,5 @@
-import { hasLength, beforeFirst } from "@flotilla/base";
 import type { Container, Pod, Service } from "@flotilla/api";
+import { beforeFirst, hasLength } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 
 /** A port on the user's computer, and the port of the pod to which it leads. */
@@ -47,10 +47,10 @@ const isNumber = (text: string): boolean => /^[-+]?\d+$/.test(text);
 
 function split(text: string): [local: string, remote: string] {
   const parts = text.split(":");
-return hasLength(parts, 2) ? parts : [beforeFirst(text, ":"), beforeFirst(text, ":")];
+  return hasLength(parts, 2) ? parts : [beforeFirst(text, ":"), beforeFirst(text, ":")];
 }
 
-const containersOf = ({ spec }: Pod): Container[] => [...spec!.containers, ...(spec!.initContainers ?? [])];
+const containersOf = ({ spec }: Pod): Container[] => [...spec.containers, ...(spec.initContainers ?? [])];
 
 function namedPort(pod: Pod, name: string): number {
   const found = containersOf(pod)

@@ -1,8 +1,9 @@
 /** The formats of -o that print whole objects. */
-import { afterLast } from "@flotilla/base";
+
 import { groupOf, isObject, type KubeObject, schemaOf } from "@flotilla/api";
 import { deeplySorted, inGoOrder } from "@flotilla/api/patch/go-order.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
+import { afterLast } from "@flotilla/base";
 import type { Files } from "../environment.ts";
 import { CommandError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";

@@ -1,7 +1,8 @@
 /** Prints the tables with which the API server answers `kubectl get`. */
-import { afterLast } from "@flotilla/base";
+
 import type { Column, KubeObject, Table } from "@flotilla/api";
 import { jsonEqual } from "@flotilla/api";
+import { afterLast } from "@flotilla/base";
 import { goText } from "./go-text.ts";
 
 export interface TableOptions {

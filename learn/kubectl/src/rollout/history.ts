@@ -38,7 +38,7 @@ async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revis
   const { old, newest } = await replicaSetsOf(read, deployment);
   return [...old, ...(newest ? [newest] : [])].map((set) => {
     const cause = set.metadata.annotations?.[CHANGE_CAUSE];
-    const template = set.spec!.template!;
+    const template = set.spec.template!;
     const annotations = { ...template.metadata?.annotations, ...(cause ? { [CHANGE_CAUSE]: cause } : {}) };
     return {
       number: revisionOf(set),

@@ -21,13 +21,14 @@ function ofDeployment({ metadata, spec, status }: Deployment, revision: number):
   const running = Number(metadata.annotations?.[REVISION] ?? 0);
   if (revision > 0 && revision !== running)
     throw new CommandError(`desired revision (${revision}) is different from the running revision (${running})`);
-  if ((metadata.generation ?? 0) > (status?.observedGeneration ?? 0)) return waiting("Waiting for deployment spec update to be observed...\n");
+  if ((metadata.generation ?? 0) > (status?.observedGeneration ?? 0))
+    return waiting("Waiting for deployment spec update to be observed...\n");
   const name = JSON.stringify(metadata.name);
   if (status?.conditions?.some(({ type, reason }) => type === "Progressing" && reason === "ProgressDeadlineExceeded"))
     throw new CommandError(`deployment ${name} exceeded its progress deadline`);
   const { updatedReplicas: updated = 0, replicas = 0, availableReplicas: available = 0 } = status ?? {};
   const finish = `Waiting for deployment ${name} rollout to finish`;
-  if (updated < spec!.replicas!) return waiting(`${finish}: ${updated} out of ${spec!.replicas} new replicas have been updated...\n`);
+  if (updated < spec.replicas!) return waiting(`${finish}: ${updated} out of ${spec.replicas} new replicas have been updated...\n`);
   if (replicas > updated) return waiting(`${finish}: ${replicas - updated} old replicas are pending termination...\n`);
   if (available < updated) return waiting(`${finish}: ${available} of ${updated} updated replicas are available...\n`);
   return done(`deployment ${name} successfully rolled out\n`);
@@ -39,7 +40,8 @@ function checkStrategy(type: string | undefined): void {
 
 function ofDaemonSet({ metadata, spec, status }: DaemonSet): RolloutStatus {
   checkStrategy(spec?.updateStrategy?.type);
-  if ((metadata.generation ?? 0) > (status?.observedGeneration ?? 0)) return waiting("Waiting for daemon set spec update to be observed...\n");
+  if ((metadata.generation ?? 0) > (status?.observedGeneration ?? 0))
+    return waiting("Waiting for daemon set spec update to be observed...\n");
   const { updatedNumberScheduled: updated = 0, desiredNumberScheduled: desired = 0, numberAvailable: available = 0 } = status ?? {};
   const name = JSON.stringify(metadata.name);
   const finish = `Waiting for daemon set ${name} rollout to finish`;
@@ -53,7 +55,7 @@ function ofStatefulSet({ metadata, spec, status }: StatefulSet): RolloutStatus {
   const observed = status?.observedGeneration ?? 0;
   if (observed === 0 || (metadata.generation ?? 0) > observed) return waiting("Waiting for statefulset spec update to be observed...\n");
   const { readyReplicas: ready = 0, updatedReplicas: updated = 0, currentReplicas: current = 0 } = status ?? {};
-  const wanted = spec!.replicas!;
+  const wanted = spec.replicas!;
   if (ready < wanted) return waiting(`Waiting for ${wanted - ready} pods to be ready...\n`);
   const rolling = spec?.updateStrategy?.rollingUpdate;
   if (rolling) {

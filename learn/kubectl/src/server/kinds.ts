@@ -1,5 +1,5 @@
-import { isNonEmpty } from "@flotilla/base";
 import type { ResourceType } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
 import { ALL_GROUPS, type GroupDiscoveryList, type ServedKind, servedKinds } from "@flotilla/client/rest/served-kinds.ts";
 import { CommandError } from "../errors.ts";
 import type { Server } from "./server.ts";
@@ -81,7 +81,7 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
     return found.find(exact) ?? found[0];
   };
   if (!isNonEmpty(rest)) return among(() => true);
-  const [version, group] = [rest[0]!, rest.slice(1).join(".")];
+  const [version, group] = [rest[0], rest.slice(1).join(".")];
   return (
     (rest.length > 1 ? among((kind) => kind.version === version && kind.group === group) : undefined) ??
     among((kind) => kind.group === rest.join(".") || (kind.group.startsWith(`${rest.join(".")}.`) && rest.length === 1))

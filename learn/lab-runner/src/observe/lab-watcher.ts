@@ -1,6 +1,6 @@
 import type { KubeObject, ResourceType } from "@flotilla/api";
 import * as kinds from "@flotilla/api/kinds/types.ts";
-import { type Clock, type Logger, type Random, beforeFirst } from "@flotilla/base";
+import { beforeFirst, type Clock, type Logger, type Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
 import type { Lab, Observation, Step } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";

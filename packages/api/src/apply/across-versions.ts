@@ -69,7 +69,7 @@ async function inVersionsOf(
   const converted = new Map<string, KubeObject>();
   for (const apiVersion of new Set(managers.map((entry) => entry.apiVersion))) {
     if (apiVersion === groupVersion(group, version) || !versions?.find(apiVersion)) continue;
-    converted.set(apiVersion, obj ? await convert(versions!, obj, apiVersion) : { metadata: {} });
+    converted.set(apiVersion, obj ? await convert(versions, obj, apiVersion) : { metadata: {} });
   }
   return converted;
 }

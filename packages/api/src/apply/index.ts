@@ -4,7 +4,7 @@
  * another manager owns it, too.
  */
 
-import { rfc3339, hasLength } from "@flotilla/base";
+import { hasLength, rfc3339 } from "@flotilla/base";
 import { bodyText } from "../decode/json.ts";
 import { duplicateKeysError, readYaml, type YamlText } from "../decode/yaml-text.ts";
 import { decodeTree, groupVersion } from "../decode.ts";
@@ -285,5 +285,9 @@ export function changesWithin(
   subresource: string | undefined,
   { added, modified, removed }: Comparison,
 ): Comparison {
-  return { added: within(def, subresource, added), modified: within(def, subresource, modified), removed: within(def, subresource, removed) };
+  return {
+    added: within(def, subresource, added),
+    modified: within(def, subresource, modified),
+    removed: within(def, subresource, removed),
+  };
 }

@@ -1,5 +1,5 @@
 /** Reads and writes metadata.managedFields, which say what manager owns which fields, and by which operation. */
-import { rfc3339, hasLength } from "@flotilla/base";
+import { hasLength, rfc3339 } from "@flotilla/base";
 import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
 import { type FieldSet, inOrder, isEmptySet, union } from "./field-set.ts";

@@ -71,7 +71,7 @@ export function protobufSchemaOf(obj: { apiVersion?: string; kind?: string }): s
   if (group === "meta.k8s.io") return found(`meta/v1.${obj.kind}`);
   if (group === "") return found(`core/${version}.${obj.kind}`) ?? found(`meta/${version}.${obj.kind}`);
   // The name of a package is the first label of the group: rbac.authorization.k8s.io is called rbac.
-  return group!.endsWith(".k8s.io") || !group!.includes(".") ? found(`${group!.split(".")[0]}/${version}.${obj.kind}`) : undefined;
+  return group.endsWith(".k8s.io") || !group.includes(".") ? found(`${group.split(".")[0]}/${version}.${obj.kind}`) : undefined;
 }
 
 const found = (schema: string): string | undefined => (findStruct(schema) ? schema : undefined);

@@ -49,7 +49,9 @@ export function usageDelta(usage: ResourceList, before: ResourceList): ResourceL
 
 /** Returns the names of resources with a negative amount. Such amounts are refused, because they would make room in the quota. */
 export const negativeNames = (usage: ResourceList): string[] =>
-  Object.entries(usage).filter(([, amount]) => parseQuantity(amount).nanos < 0n).map(([name]) => name)
+  Object.entries(usage)
+    .filter(([, amount]) => parseQuantity(amount).nanos < 0n)
+    .map(([name]) => name)
     .sort();
 
 export type Charge = { ok: true; used: ResourceList } | { ok: false; message: string };
@@ -60,7 +62,7 @@ export function chargeQuota(name: string, hard: ResourceList, used: ResourceList
   const exceeded: string[] = [];
   for (const resource of Object.keys(delta).sort()) {
     if (hard[resource] === undefined || delta[resource] === undefined) continue;
-    const sum = addQuantity(parseQuantity(used[resource] ?? "0"), parseQuantity(delta[resource]!));
+    const sum = addQuantity(parseQuantity(used[resource] ?? "0"), parseQuantity(delta[resource]));
     after[resource] = formatQuantity(sum);
     if (sum.nanos > parseQuantity(hard[resource]).nanos) exceeded.push(resource);
   }

@@ -15,7 +15,7 @@ const disk = (shareable: boolean | undefined, ...names: unknown[]): InlineDisk =
 
 /** Returns the pod's disks of the kinds that only one pod of a node may write to. */
 export function inlineDisksOf(pod: Pod): InlineDisk[] {
-  return (pod.spec!.volumes ?? []).flatMap(({ gcePersistentDisk: gce, awsElasticBlockStore: ebs, iscsi, rbd }) => {
+  return (pod.spec.volumes ?? []).flatMap(({ gcePersistentDisk: gce, awsElasticBlockStore: ebs, iscsi, rbd }) => {
     if (gce) return disk(gce.readOnly, "gce", gce.pdName);
     // Not even readers can share a volume of EBS.
     if (ebs) return disk(false, "ebs", ebs.volumeID);

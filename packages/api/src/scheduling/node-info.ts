@@ -85,7 +85,7 @@ export function podKey(pod: Pod): string {
 }
 
 export function hostPortsOf(pod: Pod): HostPort[] {
-  const containers = [...pod.spec!.containers, ...(pod.spec!.initContainers ?? []).filter((c) => c.restartPolicy === "Always")];
+  const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always")];
   return containers.flatMap((c) =>
     (c.ports ?? []).flatMap((p) => (p.hostPort ? [{ ip: p.hostIP || "0.0.0.0", protocol: p.protocol ?? "TCP", port: p.hostPort }] : [])),
   );

@@ -1,5 +1,5 @@
 /** Checks the IP addresses and networks in API objects. */
-import { formatIp, type IpRange, parseCidr, parseIp, rangeIncludes, beforeFirst } from "@flotilla/base";
+import { beforeFirst, formatIp, type IpRange, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 
 const INVALID_IP = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 const INVALID_CIDR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";

@@ -1,4 +1,4 @@
-import { parseIp, beforeFirst } from "@flotilla/base";
+import { beforeFirst, parseIp } from "@flotilla/base";
 
 /** Returns whether Go's url.ParseRequestURI accepts the text. These are absolute URLs, and absolute paths with or without a query. */
 export function isRequestUri(text: string): boolean {

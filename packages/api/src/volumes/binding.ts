@@ -30,7 +30,7 @@ export function isReservedFor(volume: PersistentVolume, claim: PersistentVolumeC
 export function reserveFor(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume {
   const { name, namespace, uid, resourceVersion } = claim.metadata;
   const ours = isReservedFor(volume, claim);
-  if (ours && volume.spec!.claimRef?.uid === uid) return volume;
+  if (ours && volume.spec.claimRef?.uid === uid) return volume;
   const annotations = ours ? volume.metadata.annotations : { ...volume.metadata.annotations, [BOUND_BY_CONTROLLER]: "yes" };
   const claimRef = { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid, resourceVersion };
   return { ...volume, metadata: { ...volume.metadata, annotations }, spec: { ...volume.spec, claimRef } };
@@ -77,11 +77,11 @@ export interface MatchOptions {
  * Returns the volume that is reserved for the claim, or else the smallest free one that fits. As in upstream, volumes with
  * fewer access modes come first.
  */
-export function findVolumeFor(
+export function findVolumeFor<V extends PersistentVolume>(
   claim: PersistentVolumeClaim,
-  volumes: readonly PersistentVolume[],
+  volumes: readonly V[],
   { node, taken, waits = false }: MatchOptions = {},
-): PersistentVolume | undefined {
+): V | undefined {
   const usable = volumes.filter(
     (volume) =>
       !volume.metadata.deletionTimestamp &&
@@ -102,7 +102,7 @@ export function findVolumeFor(
       (!claim.spec?.selector || matchesLabelSelector(claim.spec.selector, volume.metadata.labels)) &&
       (!node || isReachableFrom(volume, node)),
   );
-  return free.reduce<PersistentVolume | undefined>((best, volume) => (best && !isTighter(volume, best) ? best : volume), undefined);
+  return free.reduce<V | undefined>((best, volume) => (best && !isTighter(volume, best) ? best : volume), undefined);
 }
 
 /** Returns whether a volume is free by its phase. "Pending" means that the binder has not looked at it yet. */

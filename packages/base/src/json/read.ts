@@ -34,5 +34,7 @@ const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
 /** Returns whether the characters around the digits can be those around a whole number. Digits in strings mostly have others. */
 function standsAlone(text: string, start: number, end: number): boolean {
-  return (start === 0 || ":,[- \n\r\t".includes(text.charAt(start - 1))) && (end === text.length || ",]} \n\r\t".includes(text.charAt(end)));
+  return (
+    (start === 0 || ":,[- \n\r\t".includes(text.charAt(start - 1))) && (end === text.length || ",]} \n\r\t".includes(text.charAt(end)))
+  );
 }

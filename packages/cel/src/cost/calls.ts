@@ -31,8 +31,9 @@ export function estimateCall(estimator: Estimator, node: Extract<Node, { kind: "
   const args = [...receiver, ...node.args].map((arg) => estimator.estimate(arg));
   const argsCost = args.reduce((sum, arg) => plus(sum, arg.cost), 0);
   const [left, right] = args;
-if (node.name === "dyn" && left) return estimator.made(node, plus(argsCost, 1), left.size, left.entries);
-  if ((node.name === "_==_" || node.name === "_!=_") && left && right) return estimator.made(node, plus(argsCost, equalityCost(left, right)));
+  if (node.name === "dyn" && left) return estimator.made(node, plus(argsCost, 1), left.size, left.entries);
+  if ((node.name === "_==_" || node.name === "_!=_") && left && right)
+    return estimator.made(node, plus(argsCost, equalityCost(left, right)));
   if (!resolved) return estimator.made(node, argsCost);
   // If only the values decide about the overload, the most expensive one counts.
   let [cost, size]: [number, Size | undefined] = [0, undefined];

@@ -1,5 +1,5 @@
 /** The estimates for all functions that don't simply cost 1, by name. */
-import { type Indexes, hasAtLeast, assert } from "@flotilla/base";
+import { assert, hasAtLeast, type Indexes } from "@flotilla/base";
 import { type CelType, typeText } from "../types.ts";
 import { type CallCost, type CallEstimator, compareCost, elementOf, patternCost, textCost } from "./calls.ts";
 import type { Estimate } from "./estimate.ts";
@@ -61,8 +61,7 @@ export const comparesAll = ({ size }: Estimate, item: CelType | undefined): Call
   makesList(multiplySizes(size, size), item && isText(typeText(item)) ? 2 + TRAVERSAL : 2);
 
 /** For functions of sets, which are lists. They search for each element of one list in the other. */
-const crosses =
-  (factor: number): CallEstimator =>
+const crosses = (factor: number): CallEstimator =>
   taking(2, ([a, b]) => ({ cost: plus(scaled(times(a.size.max, b.size.max), factor), 1) }));
 
 const adds = taking(2, ([a, b], { result }) => {
@@ -116,8 +115,7 @@ const quotes = taking(1, ([text]) => ({
 }));
 
 /** For functions that compare two addresses. An argument that is a string has to be parsed first. */
-const containsAddress =
-  (more: number): CallEstimator =>
+const containsAddress = (more: number): CallEstimator =>
   taking(2, (args, { parameters }) => ({
     cost: plus(scaled(2 * ADDRESS_MAX, TRAVERSAL) + more, isNamed(parameters[1], "string") ? textCost(args[1]) : 0),
   }));

@@ -87,8 +87,8 @@ export const CONVERSIONS: Library = [
   fn("bool", "bool -> bool", ([value]) => value),
   fn("bool", "string -> bool", ([text]) => {
     const value = BOOLS[text];
-if (typeof value !== "boolean") throw notConvertible("bool");
-return value;
+    if (typeof value !== "boolean") throw notConvertible("bool");
+    return value;
   }),
   fn("bytes", "bytes -> bytes", ([value]) => value),
   fn("bytes", "string -> bytes", ([text]) => ENCODER.encode(text)),

@@ -59,9 +59,10 @@ export function sortedBy(items: readonly Value[], keys: readonly Value[], evalua
   chargeComparisons(evaluation, keys);
   const [first] = keys;
   if (first !== undefined && compare(first, first) === undefined) throw new EvaluationError("list elements must be comparable");
-  if (first !== undefined && keys.some((key) => typeNameOf(key) !== typeNameOf(first))) throw new EvaluationError("list elements must have the same type");
+  if (first !== undefined && keys.some((key) => typeNameOf(key) !== typeNameOf(first)))
+    throw new EvaluationError("list elements must have the same type");
   const sorted = zip(keys, items).sort(([a], [b]) => compare(a, b)!);
-return new ArrayList(sorted.map(([, item]) => item));
+  return new ArrayList(sorted.map(([, item]) => item));
 }
 
 function range(count: bigint, evaluation: Evaluation): ListValue {

@@ -1,5 +1,5 @@
 /** Kubernetes' functions for IP addresses and CIDR ranges (netip.Addr and netip.Prefix in Go). */
-import { formatIp, parseIp, beforeFirst } from "@flotilla/base";
+import { beforeFirst, formatIp, parseIp } from "@flotilla/base";
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
 import { Opaque } from "../values.ts";

@@ -1,5 +1,3 @@
-/** Arithmetic, comparisons, membership and size (CEL language definition, "List of Standard Definitions"). */
-import type { Tuple } from "@flotilla/base";
 import { compare, equal, sizeOf } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";

@@ -2,7 +2,7 @@
  * Kubernetes' functions for semantic versions such as "1.2.3-rc.1+build", which are ordered according to semver.org (2.0.0,
  * section 11).
  */
-import { zip, split } from "@flotilla/base";
+import { split, zip } from "@flotilla/base";
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
 import { Opaque } from "../values.ts";
@@ -66,7 +66,7 @@ function parse(text: string): Version {
 /** Removes a leading v and leading zeros, and adds a missing minor or patch number. */
 function normalized(text: string): string {
   const [major, minor, ...rest] = split(text.replace(/^v/, ""), ".");
-  const parts = [major!, ...(minor === undefined ? [] : [minor]), ...(rest.length === 0 ? [] : [rest.join(".")])];
+  const parts = [major, ...(minor === undefined ? [] : [minor]), ...(rest.length === 0 ? [] : [rest.join(".")])];
   if (parts.length < 3 && /[+-]/.test(minor ?? major)) throw wrong("short version cannot contain PreRelease/Build meta data");
   while (parts.length < 3) parts.push("0");
   return parts.map((part) => part.replace(/^0+(?=\d)/, "")).join(".");
@@ -75,12 +75,12 @@ function normalized(text: string): string {
 /** Returns -1, 0 or 1. A pre-release is lower than its release, and build metadata is ignored. */
 function compareVersions(a: Version, b: Version): number {
   for (const [left, right] of zip(a.numbers, b.numbers)) {
-const order = sign(left, right);
+    const order = sign(left, right);
     if (order !== 0) return order;
   }
   if (a.before.length === 0 || b.before.length === 0) return Math.sign(b.before.length - a.before.length);
   for (const [left, right] of zip(a.before, b.before)) {
-const order = compareIdentifiers(left, right);
+    const order = compareIdentifiers(left, right);
     if (order !== 0) return order;
   }
   return Math.sign(a.before.length - b.before.length);

@@ -48,5 +48,5 @@ export function createPageAccess(
 
 function refusal(reason: "Unauthorized" | "Forbidden", message: string): { code: number; body: object } {
   const { status } = apiError(reason, message);
-  return { code: status.code!, body: status };
+  return { code: status.code, body: status };
 }

@@ -1,5 +1,5 @@
-import { assert } from "@flotilla/base";
 import { builtinDefinitions, customDefinitions, type Definitions, type ResourceDefinition, type ResourceType } from "@flotilla/api";
+import { assert } from "@flotilla/base";
 
 let builtin: Definitions | undefined;
 const custom = new Map<string, ResourceDefinition>();
@@ -28,6 +28,6 @@ function customDefinitionOf({ group, version, resource, kind, namespaced }: Reso
   const ports = { rules: () => undefined, converter: () => async (objects: readonly never[]) => objects };
   const [definition] = customDefinitions(crd as Parameters<typeof customDefinitions>[0], ports);
   assert(definition, "the CustomResourceDefinition has one version");
-custom.set(key, definition!);
-  return definition!;
+  custom.set(key, definition);
+  return definition;
 }

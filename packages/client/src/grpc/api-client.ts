@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
-import { Backoff, type Clock, type Logger, type Random, beforeFirst } from "@flotilla/base";
+import { Backoff, beforeFirst, type Clock, type Logger, type Random } from "@flotilla/base";
 import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";

@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
-import { type Clock, beforeFirst } from "@flotilla/base";
+import { beforeFirst, type Clock } from "@flotilla/base";
 import type { ApiClient, DeleteOptions, ListOptions, WriteOptions } from "../client.ts";
 import { deleteBody, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import type { TokenSource } from "../credentials.ts";

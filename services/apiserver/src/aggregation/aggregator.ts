@@ -63,7 +63,7 @@ export class Aggregator {
     services.subscribe({
       add: (api) => this.changed(api),
       update: (api) => this.changed(api),
-      delete: ({ metadata }) => this.forget(metadata.name!),
+      delete: ({ metadata }) => this.forget(metadata.name),
     });
     const availability = new Reconciler(kernel, {
       name: "apiservice-availability",
@@ -183,7 +183,7 @@ export class Aggregator {
   private async ask(remote: Remote): Promise<Verdict> {
     const { namespace = "", name = "" } = remote.api.spec!.service!;
     const { store } = this.kernel;
-    const service = cachedObject(store, "services", namespace!, name!);
+    const service = cachedObject(store, "services", namespace, name);
     const slices = cachedObjects(store, "endpointslices", namespace).filter(
       ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === name,
     );

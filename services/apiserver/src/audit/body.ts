@@ -1,6 +1,6 @@
-import { beforeFirst } from "@flotilla/base";
 import { type Definitions, decodeAs, parseJson } from "@flotilla/api";
 import { readYaml } from "@flotilla/api/decode/yaml-text.ts";
+import { beforeFirst } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import { isMutating } from "../request/request-info.ts";
 
@@ -21,7 +21,9 @@ export function noteBody(call: Call): () => Uint8Array | undefined {
 /** Returns the body for the event, with YAML and Protobuf turned into JSON, or undefined if it is empty or can't be decoded. */
 export function shownBody(definitions: Pick<Definitions, "find">, call: Call, bytes: Uint8Array | undefined): unknown {
   if (!bytes || bytes.length === 0) return undefined;
-  const mediaType = beforeFirst(call.contentType ?? "", ";").trim().toLowerCase();
+  const mediaType = beforeFirst(call.contentType ?? "", ";")
+    .trim()
+    .toLowerCase();
   try {
     if (mediaType === PROTOBUF) return decoded(definitions, call, bytes);
     const text = Buffer.from(bytes).toString();

@@ -1,6 +1,6 @@
-import { isNonEmpty } from "@flotilla/base";
 import { dns1123LabelErrors, dns1123SubdomainErrors, FieldErrors } from "@flotilla/api";
 import { validateDomainPath } from "@flotilla/api/validation/common.ts";
+import { isNonEmpty } from "@flotilla/base";
 import { checkOf } from "../authz/attributes.ts";
 import { type Attributes, type Authorizer, PRIVILEGED_GROUP } from "../authz/authorizer.ts";
 import type { Credentials, User } from "../request/call.ts";

@@ -70,7 +70,7 @@ export class NodeRelations {
     return cachedObjects(this.store, "persistentvolumes").some(
       (volume) =>
         secretsOfVolume(volume).some((secret) => secret.name === name && secret.namespace === namespace) &&
-        this.mounts(node, volume.metadata.name!),
+        this.mounts(node, volume.metadata.name),
     );
   }
 
@@ -87,7 +87,7 @@ export class NodeRelations {
     const drop = (key: string, node: string | undefined) => {
       const set = node === undefined ? undefined : podsOf.get(node);
       // Nodes without pods are removed. Otherwise the names of all nodes that ever existed would stay in memory.
-      if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node!);
+      if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node);
     };
     const cache = this.store.cache("pods");
     for (const entry of cache.readable(folderPrefix("pods"))) add(entry.key, nodeNameOf(entry.object));
@@ -141,7 +141,7 @@ function secretsOfVolume({ spec }: PersistentVolume): { name?: string | undefine
 
 /** Returns the names of the pod's claims. A generic ephemeral volume has a claim with the name POD-VOLUME. */
 function claimsOf({ metadata, spec }: Pod): (string | undefined)[] {
-  return (spec!.volumes ?? []).map(({ name, persistentVolumeClaim, ephemeral }) =>
+  return (spec.volumes ?? []).map(({ name, persistentVolumeClaim, ephemeral }) =>
     ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName,
   );
 }
@@ -149,6 +149,6 @@ function claimsOf({ metadata, spec }: Pod): (string | undefined)[] {
 /** Returns the names of the pod's claims to devices. The status has the names of those that were created for it. */
 function deviceClaimsOf({ spec, status }: Pod): (string | undefined)[] {
   const created = new Map((status?.resourceClaimStatuses ?? []).map((claim) => [claim.name, claim.resourceClaimName]));
-  const named = (spec!.resourceClaims ?? []).map(({ name, resourceClaimName }) => resourceClaimName ?? created.get(name));
+  const named = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => resourceClaimName ?? created.get(name));
   return [...named, status?.extendedResourceClaimStatus?.resourceClaimName];
 }

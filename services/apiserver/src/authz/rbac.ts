@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import { type ClusterRole, type ClusterRoleBinding, labelSelectorMatcher, type RoleBinding } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import type { User } from "../request/call.ts";
 import { cachedObjects } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";

@@ -120,7 +120,7 @@ export class KubernetesService {
   }
 
   private async writeEndpoints(): Promise<void> {
-    const addresses = cachedObjects(this.kernel.store, LEASES).map(({ metadata }) => metadata.name!);
+    const addresses = cachedObjects(this.kernel.store, LEASES).map(({ metadata }) => metadata.name);
     const ports = [{ name: "https", port: this.advertised.port, protocol: "TCP" }];
     const endpoints = {
       kind: "Endpoints",

@@ -1,4 +1,3 @@
-import { hasLength } from "@flotilla/base";
 import { createHash } from "node:crypto";
 import {
   aggregatedDiscovery,
@@ -14,6 +13,7 @@ import {
   openApiV3Index,
   type SwaggerDocument,
 } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { HealthMetrics, type ZPages } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import type { Aggregator } from "../aggregation/aggregator.ts";
@@ -118,10 +118,10 @@ export class Documents {
     if (path === "/version") return indented(versionDocument());
     if (path === "/api") return json(legacyVersions(definitions, this.sources.serverAddress));
     if (path === "/apis") return json(mergeGroupList(legacyGroupList(definitions), remotes, priorities));
-    if (parts[0] === "api" && hasLength(parts, 2)) return json(legacyResourceList(definitions, "", parts[1]!, storageHash));
+    if (parts[0] === "api" && hasLength(parts, 2)) return json(legacyResourceList(definitions, "", parts[1], storageHash));
     if (parts[0] === "apis" && hasLength(parts, 2))
-      return json(mergeGroup(legacyGroup(definitions, parts[1]!), parts[1]!, remotes, priorities));
-    if (parts[0] === "apis" && hasLength(parts, 3)) return json(legacyResourceList(definitions, parts[1]!, parts[2]!, storageHash));
+      return json(mergeGroup(legacyGroup(definitions, parts[1]), parts[1], remotes, priorities));
+    if (parts[0] === "apis" && hasLength(parts, 3)) return json(legacyResourceList(definitions, parts[1], parts[2], storageHash));
     if (path === "/openapi/v3") return json(mergeOpenApiIndex(openApiV3Index(definitions), await this.remoteIndex()));
     if (path.startsWith("/openapi/v3/api/")) return json(await openApiV3(definitions, "", parts[3]!));
     if (path.startsWith("/openapi/v3/apis/") && parts.length === 5) {

@@ -12,7 +12,7 @@ import {
   type KubeObject,
 } from "@flotilla/api";
 import { validateAnnotations, validateLabels } from "@flotilla/api/meta/validate.ts";
-import { type Random, uuid, isNonEmpty } from "@flotilla/base";
+import { isNonEmpty, type Random, uuid } from "@flotilla/base";
 import type { WebhookClient, WebhookTarget } from "../network/webhook-client.ts";
 import { aggregate } from "../request/errors.ts";
 
@@ -33,7 +33,7 @@ export function webhookConverter({ webhooks, random }: ConversionPorts, crd: Cus
     const desired = `${group}/${version}`;
     const foreign = objects.filter((object) => object.apiVersion !== desired);
     if (!isNonEmpty(foreign)) return objects;
-    const error = (what: string) => errorWithoutReason(`conversion webhook for ${foreign[0]!.apiVersion}, Kind=${names.kind} ${what}`);
+    const error = (what: string) => errorWithoutReason(`conversion webhook for ${foreign[0].apiVersion}, Kind=${names.kind} ${what}`);
     if (!target) throw error("failed: no webhook is configured");
     const uid = uuid(random);
     const request = { uid, desiredAPIVersion: desired, objects: foreign };

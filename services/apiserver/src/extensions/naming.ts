@@ -26,10 +26,10 @@ export function startNaming(kernel: Kernel, signal: AbortSignal): void {
   });
   // If a definition gives up names, other definitions of its group may get them. So those with rejected names are checked again.
   controller.watch(cachedEvents(store, CRDS), (crd) => [
-    crd.metadata.name!,
+    crd.metadata.name,
     ...others(crd)
       .filter((other) => !areNamesAccepted(other))
-      .map(({ metadata }) => metadata.name!),
+      .map(({ metadata }) => metadata.name),
   ]);
   controller.start(signal);
 }

@@ -41,7 +41,7 @@ export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): voi
   controller.watch(cachedEvents(store, SCHEMAS), ownKey, { settle_ms: SETTLE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
-  controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name!), {
+  controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {
     on: ["add", "delete"],
     settle_ms: SETTLE_MS,
   });

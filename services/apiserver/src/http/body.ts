@@ -1,6 +1,6 @@
-import { hasLength } from "@flotilla/base";
 import type { IncomingMessage } from "node:http";
 import { apiError } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 
 /** Highest size of a request's body, as upstream. An object must also fit into the store's limit for a request. */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024;

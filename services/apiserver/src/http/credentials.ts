@@ -1,6 +1,6 @@
-import { isNonEmpty } from "@flotilla/base";
 import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
+import { isNonEmpty } from "@flotilla/base";
 import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
 import type { Credentials } from "../request/call.ts";
 import { certificatesOf, chainOf, isUnder } from "../tls/authorities.ts";
@@ -101,11 +101,11 @@ function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "
   if (headers.upgrade?.toLowerCase() !== "websocket") return {};
   const offered = (headers["sec-websocket-protocol"] ?? "").split(",").map((name) => name.trim());
   const tokens = offered.filter((name) => name.startsWith(TOKEN_PROTOCOL));
-const others = offered.filter((name) => !name.startsWith(TOKEN_PROTOCOL));
-if (!isNonEmpty(tokens)) return {};
-  headers["sec-websocket-protocol"] = others!.join(", ");
+  const others = offered.filter((name) => !name.startsWith(TOKEN_PROTOCOL));
+  if (!isNonEmpty(tokens)) return {};
+  headers["sec-websocket-protocol"] = others.join(", ");
   // An empty token is refused later.
-  if (tokens!.length > 1 || others!.length === 0) return { bearerToken: "" };
+  if (tokens.length > 1 || others.length === 0) return { bearerToken: "" };
   return { bearerToken: Buffer.from(tokens[0].slice(TOKEN_PROTOCOL.length), "base64url").toString() };
 }
 

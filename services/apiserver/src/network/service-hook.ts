@@ -81,7 +81,7 @@ const internalError = (why: string) => apiError("InternalError", `Internal error
 
 /** Claims an address for each IP family of the Service, unless the Service has it already. */
 async function allocateAddresses(network: Reservations, service: Service, old: Service | undefined, claims: Companion[]): Promise<void> {
-  const spec = service.spec!;
+  const spec = service.spec;
   const held = hasAddress(old?.spec?.type) ? (old?.spec?.clusterIPs ?? []) : [];
   const addresses: string[] = [];
   for (const [index, family] of spec.ipFamilies!.entries()) {
@@ -111,7 +111,7 @@ async function allocateAddress(
   }
   const refuse = (why: string) => {
     const errors = new FieldErrors();
-    errors.invalid("spec.clusterIPs", service.spec!.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
+    errors.invalid("spec.clusterIPs", service.spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
     return invalidError("", "Service", service.metadata.name!, errors);
   };
   const claim = await addresses.claim(wanted, owner);
@@ -149,7 +149,7 @@ async function allocatePort(
 
 async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: Companion[]): Promise<void> {
   const held = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
-  const ports = service.spec!.ports ?? [];
+  const ports = service.spec.ports ?? [];
   const seen = new Set<string>();
   const firstNodePorts = new Map(
     ports
@@ -160,11 +160,11 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
   for (const [index, port] of ports.entries()) {
     // A new Service has the same node port for all protocols of a port, such as TCP and UDP of a DNS server.
     const same = old ? undefined : firstNodePorts.get(port.port);
-    if (!port.nodePort && same && takesNodePorts(service.spec!)) port.nodePort = same;
+    if (!port.nodePort && same && takesNodePorts(service.spec)) port.nodePort = same;
     const key = `${port.protocol} ${port.nodePort}`;
     if (old && port.nodePort && seen.has(key)) throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
-    if (port.nodePort ? held.has(port.nodePort) : !takesNodePorts(service.spec!)) continue;
+    if (port.nodePort ? held.has(port.nodePort) : !takesNodePorts(service.spec)) continue;
     const refuse = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);

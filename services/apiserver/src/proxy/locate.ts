@@ -1,5 +1,5 @@
 import { apiError, type Node, type Pod, type Service } from "@flotilla/api";
-import { type Random, randomInt, randomItem } from "@flotilla/base";
+import { randomItem } from "@flotilla/base";
 import { type Address, readyAddresses } from "../network/service-endpoint.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { getEntry } from "../registry/reads/get.ts";
@@ -53,4 +53,3 @@ function portNumber(text: string): number {
   if (!Number.isInteger(port) || port < 1 || port > 65_535) throw apiError("BadRequest", `invalid port ${JSON.stringify(text)}`);
   return port;
 }
-

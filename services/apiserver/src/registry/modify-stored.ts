@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceDefinition } from "@flotilla/api";
+import type { KubeObject, ResourceDefinition, Stored } from "@flotilla/api";
 import type { Entry } from "../storage/entry.ts";
 import { storedBytes } from "../storage/views.ts";
 import type { Kernel } from "./kernel.ts";

@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import { ApiError, apiError, BUILTIN_RESOURCES, type ResourceDefinition } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import type { User } from "./call.ts";
 import type { RequestInfo } from "./request-info.ts";
 

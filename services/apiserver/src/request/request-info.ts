@@ -54,8 +54,8 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   const watchPrefix = segments[0] === "watch" && segments.length > 1;
   if (watchPrefix) segments = segments.slice(1);
   if (segments[0] === "namespaces" && segments[1] !== undefined) {
-    info.namespace = segments[1]!;
-    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2]!)) segments = segments.slice(2);
+    info.namespace = segments[1];
+    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2])) segments = segments.slice(2);
   }
   info.resource = segments[0]!;
   info.name = segments[1] ?? "";

@@ -1,4 +1,14 @@
-import { apiError, bindingProblem, boundPod, errorWithoutReason, type KubeObject, type Pod, type ResourceDefinition, removeSystemFields, type Stored } from "@flotilla/api";
+import {
+  apiError,
+  bindingProblem,
+  boundPod,
+  errorWithoutReason,
+  type KubeObject,
+  type Pod,
+  type ResourceDefinition,
+  removeSystemFields,
+  type Stored,
+} from "@flotilla/api";
 import type { Kernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
@@ -62,8 +72,8 @@ function nodeOf(binding: KubeObject): string {
 
 /** A binding with a UID or a version is only meant for the pod that has them. */
 function unmetPrecondition({ metadata: { uid, resourceVersion } }: KubeObject, { metadata: pod }: Stored): string | undefined {
-  if (uid && uid !== pod.uid) return unexpected("UID", uid, pod.uid!);
+  if (uid && uid !== pod.uid) return unexpected("UID", uid, pod.uid);
   if (resourceVersion && resourceVersion !== pod.resourceVersion)
-    return unexpected("ResourceVersion", resourceVersion, pod.resourceVersion!);
+    return unexpected("ResourceVersion", resourceVersion, pod.resourceVersion);
   return undefined;
 }

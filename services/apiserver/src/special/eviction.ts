@@ -104,7 +104,7 @@ async function markPod(
     }
     return withTarget(current, kernel.clock.now());
   });
-  return { ...(uid ? { uid } : {}), ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion! } : {}) };
+  return { ...(uid ? { uid } : {}), ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion } : {}) };
 }
 
 function withTarget(current: KubeObject, now_ms: number): KubeObject {

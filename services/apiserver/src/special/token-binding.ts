@@ -31,7 +31,7 @@ export async function bindingOf(kernel: Kernel, namespace: string, account: stri
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const def = kernel.definitions.get("", "v1", resource);
   const target = (await getEntry(kernel, def, def.namespaced ? namespace : "", name)).object;
-  const own = { name, uid: target.metadata.uid! };
+  const own = { name, uid: target.metadata.uid };
   const binding =
     resource === "secrets" ? { secret: own } : resource === "nodes" ? { node: own } : podBinding(kernel, account, target as Pod, own);
   if (uid && uid !== own.uid) {

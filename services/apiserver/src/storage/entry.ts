@@ -74,8 +74,8 @@ export function entryOfStored(key: string, value: Buffer, revision: number, leas
 }
 
 function parse(key: string, json: Buffer): KubeObject {
-try {
-return readJson<KubeObject>(json.toString());
+  try {
+    return readJson<KubeObject>(json.toString());
   } catch (error) {
     throw apiError("InternalError", `Internal error occurred: unable to decode key ${JSON.stringify(key)}: ${(error as Error).message}`);
   }

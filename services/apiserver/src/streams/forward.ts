@@ -1,10 +1,10 @@
-import { split, beforeFirst } from "@flotilla/base";
 import { type ClientRequest, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { apiError } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { HtmlLinks, type RewriteLink } from "./html-links.ts";
 
@@ -54,7 +54,9 @@ export async function forward(
 
 /** Returns the streams that rewrite the links of an HTML page. A page in an unknown encoding is forwarded unchanged. */
 function pageChanges({ headers }: IncomingMessage, { rewriteLink }: Destination): Duplex[] {
-  const type = beforeFirst(headers["content-type"] ?? "", ";").trim().toLowerCase();
+  const type = beforeFirst(headers["content-type"] ?? "", ";")
+    .trim()
+    .toLowerCase();
   if (!rewriteLink || type !== "text/html") return [];
   const links = new HtmlLinks(rewriteLink);
   const encoding = headers["content-encoding"] ?? "";

@@ -1,5 +1,5 @@
-import { hasLength } from "@flotilla/base";
 import { apiError, type Pod, type ResourceDefinition } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import type { Kernel } from "../registry/kernel.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import type { Call } from "../request/call.ts";
@@ -25,7 +25,7 @@ export async function podTarget(kernel: Kernel, call: Call, def: ResourceDefinit
  * @throws ApiError BadRequest if the container doesn't exist, or if a name is required
  */
 export function containerOf(pod: Pod, asked: string | null): string {
-  const spec = pod.spec!;
+  const spec = pod.spec;
   const { name } = pod.metadata;
   const init = (spec.initContainers ?? []).map((container) => container.name);
   const main = spec.containers.map((container) => container.name);

@@ -24,11 +24,11 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
   };
   const pods: Measure = async (kernel, filter) => {
     const running = (objects(kernel, "pods", filter) as Pod[]).filter(({ spec, status }) => spec?.nodeName && status?.phase === "Running");
-    const usage = await collector.read([...new Set(running.map(({ spec }) => spec!.nodeName!))]);
+    const usage = await collector.read([...new Set(running.map(({ spec }) => spec.nodeName!))]);
     const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
     return running.flatMap((pod) => {
       const { name, namespace } = pod.metadata;
-      const node = pod.spec!.nodeName!;
+      const node = pod.spec.nodeName!;
       const known = usage.get(node);
       const measured = known && podUsage(pod, known, containers.get(node)!.get(`${namespace}/${name}`));
       return measured ? [measured] : [];

@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sleep, deleteOldest } from "@flotilla/base";
+import { deleteOldest, sleep } from "@flotilla/base";
 import { criErrors, matchesContainer, nanos } from "@flotilla/cri";
 import {
   type Container,

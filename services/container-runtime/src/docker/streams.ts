@@ -142,7 +142,7 @@ export async function execSync(context: DockerContext, id: string, command: stri
   timer?.cancel();
   if (late) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeout_s);
   const [out, err] = await Promise.all(collected);
-  return { stdout: out!, stderr: err!, exitCode: (await exec.inspect()).ExitCode ?? 0 };
+  return { stdout: out, stderr: err, exitCode: (await exec.inspect()).ExitCode ?? 0 };
 }
 
 async function collect(source: PassThrough): Promise<Buffer> {

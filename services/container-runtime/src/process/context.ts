@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { type Clock, hasLength, type Logger, type Random } from "@flotilla/base";
 import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri";
 import type { Cgroups } from "@flotilla/linux/cgroups.ts";
 import type { ProcessImages } from "./image-source.ts";

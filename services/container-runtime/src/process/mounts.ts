@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, normalize } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
+import { beforeFirst, unlessErrorCode } from "@flotilla/base";
 import { criErrors, isMachine, treeOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";

@@ -1,4 +1,4 @@
-import { isAlreadyExists, Nodes, undefinedIfGone, type VolumeAttachment, VolumeAttachments, type Stored } from "@flotilla/api";
+import { isAlreadyExists, Nodes, undefinedIfGone, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
@@ -63,16 +63,16 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   sources.attachments.subscribe({
     update(attachment, old) {
       const note = changeOf(attachment, old);
-      const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name!);
+      const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name);
       if (wanted) tell(wanted, note(wanted.volume));
     },
   });
 }
 
 /** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be behind. */
-async function detach(client: ApiClient, sources: AttachmentSources, view: ClusterView, attachment: Stored<VolumeAttachment>): Promise<void> {
+async function detach(client: ApiClient, sources: AttachmentSources, view: ClusterView, attachment: VolumeAttachment): Promise<void> {
   const name = attachment.metadata.name!;
-  const node = await client.get(Nodes, attachment.spec!.nodeName).catch(undefinedIfGone);
+  const node = await client.get(Nodes, attachment.spec.nodeName).catch(undefinedIfGone);
   if (node && isHeld(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
   await tolerateGone(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }

@@ -131,7 +131,7 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
     const { metadata, spec, status } = attachment;
     const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
     if (!csi || !status?.attached || metadata.deletionTimestamp || leaving.has(attachment)) continue;
-    attached.get(spec!.nodeName)?.push(csiVolumeName(csi.driver, csi.volumeHandle));
+    attached.get(spec.nodeName)?.push(csiVolumeName(csi.driver, csi.volumeHandle));
   }
   for (const { metadata, status } of view.nodes) {
     const names = attached.get(metadata.name!)!.sort();

@@ -47,7 +47,7 @@ export class AttachmentSources {
     this.expectations = new Expectations(clock);
     this.attachments.subscribe({
       add: ({ spec }) => this.expectations.creationObserved(spec?.source?.persistentVolumeName ?? ""),
-      delete: ({ metadata }) => this.unneeded.delete(metadata.name!),
+      delete: ({ metadata }) => this.unneeded.delete(metadata.name),
     });
   }
 

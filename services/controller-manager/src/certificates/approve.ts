@@ -23,14 +23,14 @@ const ANY_NODE: Permission = {
  * Serving certificates are left to an administrator: a node reports its addresses itself, so it could claim those of any server.
  */
 export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCsr): Permission[] {
-  const { signerName, usages = [], username } = request.spec!;
+  const { signerName, usages = [], username } = request.spec;
   if (signerName !== CLIENT_SIGNER || SIGNER_RULES[CLIENT_SIGNER]!(csr, usages)) return [];
   return username === csr.subject.commonName ? [OWN_NODE, ANY_NODE] : [ANY_NODE];
 }
 
 /** Returns the question whether the sender of a request has a permission. */
 export function reviewOf(request: CertificateSigningRequest, { subresource }: Permission): SubjectAccessReview {
-  const { username: user, uid, groups, extra } = request.spec!;
+  const { username: user, uid, groups, extra } = request.spec;
   const target = { group: "certificates.k8s.io", version: "*", resource: "certificatesigningrequests", subresource };
   const spec = { user, uid, groups, extra, resourceAttributes: { verb: "create", ...target } };
   return { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;

@@ -1,4 +1,4 @@
-import { type CertificateSigningRequest, CertificateSigningRequests, SubjectAccessReviews, type Stored } from "@flotilla/api";
+import { type CertificateSigningRequest, CertificateSigningRequests, type Stored, SubjectAccessReviews } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { ownKey, TerminalError } from "@flotilla/controller";
 import { type ParsedCsr, parseCsr } from "@flotilla/pki";
@@ -34,7 +34,7 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
 
 /** No event tells when the sender gets the permission, so the question is repeated. The older the request is, the less often. */
 function pause_ms({ metadata }: Stored<CertificateSigningRequest>, now_ms: number): number {
-  const age_ms = now_ms - Date.parse(metadata.creationTimestamp!);
+  const age_ms = now_ms - Date.parse(metadata.creationTimestamp);
   return Math.min(Math.max(age_ms, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS);
 }
 

@@ -15,7 +15,7 @@ export function startCsrCleaner(context: Needs<"client" | "informers">): void {
     name: "certificatesigningrequest_cleaner",
     reconcile: async () => {
       for (const { metadata } of requests.lister.list().filter((request) => isObsolete(request, clock.now()))) {
-        await unlessChanged(client.delete(CertificateSigningRequests, metadata.name!, { preconditions: { uid: metadata.uid } }));
+        await unlessChanged(client.delete(CertificateSigningRequests, metadata.name, { preconditions: { uid: metadata.uid } }));
       }
       return { requeueAfter_ms: HOUR_MS };
     },

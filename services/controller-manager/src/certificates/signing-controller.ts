@@ -28,7 +28,7 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
       const request = requests.lister.get(name);
       if (!request || request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied", "Failed"))
         return;
-      const { signerName, usages = [] } = request.spec!;
+      const { signerName, usages = [] } = request.spec;
       if (!Object.hasOwn(SIGNER_RULES, signerName)) return;
       const csr = decodeRequest(request);
       const problem = SIGNER_RULES[signerName]!(csr, usages) ?? groupProblem(csr);
@@ -38,7 +38,7 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
   });
 
   function sign(request: CertificateSigningRequest): string {
-    const asked = (request.spec!.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
+    const asked = (request.spec.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
     const validity_ms = Math.max(SHORTEST_MS, Math.min(asked, signing!.duration_ms));
     const pem = signCsr(authority, requestPem(request), { ...usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
     return Buffer.from(pem).toString("base64");

@@ -65,7 +65,7 @@ export class CronJobActions {
    * The Job exists already: this manager created it before a crash, or another one did. If it belongs to this CronJob, it only
    * has to be added to the status.
    */
-  private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Stored<Job>, due_ms: number): Promise<void> {
+  private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Job, due_ms: number): Promise<void> {
     const found = await this.client.get(Jobs, metadata.name!, { namespace: metadata.namespace });
     if (controllerOf(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, started(status, found, due_ms));
   }

@@ -34,7 +34,7 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       record(recorder, cronJob, notes);
       if (cronJob.metadata.deletionTimestamp) return undefined;
       await actions.cleanUp(cronJob, planCleanup(cronJob, children));
-      if (cronJob.spec!.suspend) return undefined;
+      if (cronJob.spec.suspend) return undefined;
       const parsed = scheduleOf(cronJob);
       record(recorder, cronJob, parsed.notes);
       if (!parsed.schedule) return undefined;

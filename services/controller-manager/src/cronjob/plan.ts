@@ -23,7 +23,7 @@ export function reviewJobs(cronJob: CronJob, jobs: Stored<Job>[], missing: Reado
   for (const job of jobs) {
     const { name, uid } = job.metadata;
     const end = endOf(job);
-    if (end) ended.set(uid!, end);
+    if (end) ended.set(uid, end);
     if (end && listed.has(uid))
       notes.push({ type: "Normal", reason: "SawCompletedJob", message: `Saw completed job: ${name}, condition: ${end}` });
     if (!end && !listed.has(uid)) {
@@ -34,7 +34,7 @@ export function reviewJobs(cronJob: CronJob, jobs: Stored<Job>[], missing: Reado
     if (missing.has(uid!)) notes.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
     return !missing.has(uid!) && !ended.has(uid!);
   });
-  const successes = jobs.filter((job) => ended.get(job.metadata.uid!) === "Complete").map(({ status }) => status!.completionTime!);
+  const successes = jobs.filter((job) => ended.get(job.metadata.uid) === "Complete").map(({ status }) => status!.completionTime!);
   const lastSuccessfulTime = [before.lastSuccessfulTime, ...successes]
     .filter((time) => time !== undefined)
     .sort()
@@ -56,9 +56,15 @@ export interface StartPlan {
  * Decides whether a start is due. If several starts were missed, only the latest one is made up for, and none from before
  * `since_ms`, when the schedule last changed.
  */
-export function planStart(cronJob: Stored<CronJob>, status: CronJobStatus, schedule: Schedule, since_ms: number, now_ms: number): StartPlan {
-  const { startingDeadlineSeconds: deadline_seconds, concurrencyPolicy } = cronJob.spec!;
-  const last_ms = Math.max(since_ms, Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp!));
+export function planStart(
+  cronJob: Stored<CronJob>,
+  status: CronJobStatus,
+  schedule: Schedule,
+  since_ms: number,
+  now_ms: number,
+): StartPlan {
+  const { startingDeadlineSeconds: deadline_seconds, concurrencyPolicy } = cronJob.spec;
+  const last_ms = Math.max(since_ms, Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp));
   const opened_ms = deadline_seconds === undefined ? last_ms : Math.max(last_ms, now_ms - Number(deadline_seconds) * 1000);
   const { due_ms, tooMany } = schedule.latest(opened_ms, now_ms);
   const next_ms = schedule.next_ms(due_ms ?? last_ms);
@@ -84,7 +90,7 @@ export const jobName = (cronJob: CronJob, due_ms: number): string => `${cronJob.
 
 /** Builds the Job for a scheduled time. */
 export function jobOf(cronJob: CronJob, { zone }: Schedule, due_ms: number): Job {
-  const { metadata, spec } = cronJob.spec!.jobTemplate;
+  const { metadata, spec } = cronJob.spec.jobTemplate;
   return {
     metadata: {
       name: jobName(cronJob, due_ms),

@@ -4,7 +4,7 @@ import { type Note, warning } from "../shared/notes.ts";
 
 /** Parses the schedule of a CronJob. If it is invalid, the notes say why, and there is none. */
 export function scheduleOf(cronJob: CronJob): { schedule?: Schedule; notes: Note[] } {
-  const { schedule, timeZone } = cronJob.spec!;
+  const { schedule, timeZone } = cronJob.spec;
   const notes: Note[] = [];
   if (schedule.includes("TZ")) {
     const message = `CRON_TZ or TZ used in schedule ${JSON.stringify(schedule)} is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details`;

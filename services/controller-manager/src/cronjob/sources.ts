@@ -1,4 +1,4 @@
-import { type CronJob, CronJobs, type Job, Jobs, undefinedIfGone, type Stored } from "@flotilla/api";
+import { type CronJob, CronJobs, type Job, Jobs, type Stored, undefinedIfGone } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
@@ -18,17 +18,17 @@ export class CronJobSources {
     this.jobs = informers.informer(Jobs, { indexers: controllerIndex });
     this.cronJobs.subscribe({
       update: (cronJob, old) => this.updated(cronJob, old, clock),
-      delete: ({ metadata }) => this.changed_ms.delete(metadata.uid!),
+      delete: ({ metadata }) => this.changed_ms.delete(metadata.uid),
     });
   }
 
   jobsOf({ metadata }: Stored<CronJob>): Stored<Job>[] {
-    return this.jobs.lister.byIndex("controller", metadata.uid!);
+    return this.jobs.lister.byIndex("controller", metadata.uid);
   }
 
   /** Returns when the schedule was changed. Earlier times of the new schedule don't count as missed. */
   changedAt_ms({ metadata }: Stored<CronJob>): number {
-    return this.changed_ms.get(metadata.uid!) ?? 0;
+    return this.changed_ms.get(metadata.uid) ?? 0;
   }
 
   /**
@@ -46,8 +46,8 @@ export class CronJobSources {
   }
 
   private updated(cronJob: Stored<CronJob>, old: CronJob, clock: Clock): void {
-    const { schedule, timeZone } = old.spec!;
-    const isSame = cronJob.spec!.schedule === schedule && cronJob.spec!.timeZone === timeZone;
-    if (!isSame) this.changed_ms.set(cronJob.metadata.uid!, clock.now());
+    const { schedule, timeZone } = old.spec;
+    const isSame = cronJob.spec.schedule === schedule && cronJob.spec.timeZone === timeZone;
+    if (!isSame) this.changed_ms.set(cronJob.metadata.uid, clock.now());
   }
 }

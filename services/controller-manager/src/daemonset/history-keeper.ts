@@ -1,4 +1,4 @@
-import { type ControllerRevision, ControllerRevisions, type DaemonSet, DaemonSets, type Pod } from "@flotilla/api";
+import { type ControllerRevision, ControllerRevisions, type DaemonSet, DaemonSets, type Pod, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { controllerIndex } from "../shared/indexes.ts";
@@ -10,7 +10,7 @@ export interface HistoryKeeper {
   /** The cache of this informer must be filled before `keep` is called. */
   revisions: Informer<ControllerRevision>;
   /** Updates the ControllerRevisions. @returns the values of the hash label for pods of the current template */
-  keep(set: DaemonSet, pods: Pod[]): Promise<Pick<DaemonSetView, "hash" | "alike">>;
+  keep(set: Stored<DaemonSet>, pods: Pod[]): Promise<Pick<DaemonSetView, "hash" | "alike">>;
 }
 
 export function createHistoryKeeper({ client, informers }: Needs<"client" | "informers">): HistoryKeeper {

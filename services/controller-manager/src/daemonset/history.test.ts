@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ControllerRevision, DaemonSet, Pod, Stored } from "@flotilla/api";
+import type { ControllerRevision, DaemonSet, Pod } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { planHistory } from "./history.ts";
 import { HASH_LABEL, hashOf } from "./template.ts";
 
@@ -11,7 +12,7 @@ const set = (image: string, revisionHistoryLimit = 10): DaemonSet => {
     spec: { revisionHistoryLimit, selector: { matchLabels: { app: "d" } }, template },
   } as DaemonSet;
 };
-const past = (image: string, revision: number): Stored<ControllerRevision> => ({ ...planHistory(set(image), [], []).create!, revision });
+const past = (image: string, revision: number) => asStored<ControllerRevision>({ ...planHistory(set(image), [], []).create!, revision });
 const pod = (image: string): Pod => ({ metadata: { name: image, labels: { [HASH_LABEL]: hashOf(set(image)) } }, spec: { containers: [] } });
 
 test("a new template creates a revision, and one that is used again becomes the newest", () => {

@@ -1,4 +1,4 @@
-import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, sameMeaning, type Stored } from "@flotilla/api";
+import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, type Stored, sameMeaning } from "@flotilla/api";
 import { byRevision, holdsTemplate, newRevision, nextRevision, revisionData, templateOf } from "../shared/revisions.ts";
 import { HASH_LABEL, hashOf } from "./template.ts";
 
@@ -18,7 +18,7 @@ export const hashLabelOf = (object: { metadata: { labels?: Record<string, string
   object.metadata.labels?.[HASH_LABEL];
 
 export function planHistory(set: DaemonSet, revisions: Stored<ControllerRevision>[], pods: Pod[]): HistoryPlan {
-  const { template } = set.spec!;
+  const { template } = set.spec;
   const ordered = [...revisions].sort(byRevision);
   const current = ordered.findLast((r) => holdsTemplate(r, template));
   const old = ordered.filter((r) => r !== current);
@@ -42,6 +42,6 @@ export function planHistory(set: DaemonSet, revisions: Stored<ControllerRevision
  */
 export function alikeHashes(set: DaemonSet, revisions: ControllerRevision[], pods: Pod[]): Set<string> {
   const running = new Set(pods.map(hashLabelOf));
-  const isAlike = (revision: ControllerRevision) => sameMeaning("core/v1.PodTemplateSpec", templateOf(revision), set.spec!.template);
+  const isAlike = (revision: ControllerRevision) => sameMeaning("core/v1.PodTemplateSpec", templateOf(revision), set.spec.template);
   return new Set(revisions.filter((r) => running.has(hashLabelOf(r)) && isAlike(r)).flatMap((r) => hashLabelOf(r) ?? []));
 }

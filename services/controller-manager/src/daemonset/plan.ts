@@ -1,4 +1,4 @@
-import { type DaemonSet, isPodAvailable, isPodReady, isPodTerminal, type Node, type Pod, scaledValue } from "@flotilla/api";
+import { type DaemonSet, isPodAvailable, isPodReady, isPodTerminal, type Node, type Pod, type Stored, scaledValue } from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
 import { fitNode } from "./fit.ts";
 import { hashLabelOf } from "./history.ts";
@@ -12,31 +12,31 @@ export interface DaemonSetView {
   alike: ReadonlySet<string>;
   nodes: Node[];
   /** All pods that the DaemonSet owns. */
-  pods: Pod[];
+  pods: Stored<Pod>[];
   now_ms: number;
 }
 
 export interface DaemonSetPlan {
   /** Names of the nodes that need a new pod. */
   create: string[];
-  delete: Pod[];
+  delete: Stored<Pod>[];
   /** Pods that have ended by themselves. They are deleted, too, the failed ones with a back-off for each node. */
-  succeeded: Pod[];
-  failed: Pod[];
+  succeeded: Stored<Pod>[];
+  failed: Stored<Pod>[];
   status: NonNullable<DaemonSet["status"]>;
 }
 
 /** A node that needs a pod or may keep the one that it has. */
 interface Place {
   node: string;
-  pods: Pod[];
+  pods: Stored<Pod>[];
   shouldRun: boolean;
 }
 
 /** The pods of the current and of an old template on one node. */
 interface Pair extends Omit<Place, "pods"> {
-  fresh?: Pod;
-  stale?: Pod;
+  fresh?: Stored<Pod>;
+  stale?: Stored<Pod>;
 }
 
 /** Pods that have a node come first, and among them the oldest. */
@@ -61,7 +61,7 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
     placeOn(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view) : undefined, plan);
   }
   // Delete pods that were never scheduled and whose node is gone, because nothing else would delete them.
-  const known = new Set(nodes.map((n) => n.metadata.name));
+  const known = new Set<string | undefined>(nodes.map((n) => n.metadata.name));
   plan.delete.push(...view.pods.filter((p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p))));
   if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, places, plan);
   if (set.metadata.deletionTimestamp !== undefined) Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
@@ -71,7 +71,7 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
 
 function placeOn(
   node: string,
-  pods: Pod[],
+  pods: Stored<Pod>[],
   fit: { shouldRun: boolean; mayStay: boolean },
   /** Tells new pods from old ones. Only set for updates with maxSurge. */
   isNew: ((pod: Pod) => boolean) | undefined,
@@ -113,7 +113,7 @@ function rollingUpdate(view: DaemonSetView, places: Place[], plan: Omit<DaemonSe
   }
   const max = Math.max(1, scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, wanted.length, "up"));
   let unavailable = 0;
-  const candidates: Pod[] = [];
+  const candidates: Stored<Pod>[] = [];
   for (const { fresh, stale } of split) {
     if (stale && !fresh) {
       // Replacing an old pod that is not available anyway doesn't reduce availability.
@@ -145,7 +145,7 @@ function surge(split: Pair[], available: (pod: Pod) => boolean, max: number, pla
  * Returns the old pods to delete from nodes that can get no new one. Those that are available only go while more than the desired
  * number are available.
  */
-function withoutSuccessor(split: Pair[], available: (pod: Pod) => boolean, desired: number): Pod[] {
+function withoutSuccessor(split: Pair[], available: (pod: Pod) => boolean, desired: number): Stored<Pod>[] {
   const serving = split.flatMap(({ fresh, stale }) => stale ?? fresh ?? []).filter(available);
   const last = split.flatMap(({ shouldRun, fresh, stale }) => (stale && !fresh && !shouldRun ? [stale] : []));
   return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];
@@ -153,7 +153,7 @@ function withoutSuccessor(split: Pair[], available: (pod: Pod) => boolean, desir
 
 const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => hashLabelOf(pod) === hash || alike.has(hashLabelOf(pod) ?? "");
 
-function statusOf(view: DaemonSetView, wanted: { pods: Pod[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
+function statusOf(view: DaemonSetView, wanted: { pods: Stored<Pod>[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
   const { set, now_ms } = view;
   const minReady = set.spec?.minReadySeconds ?? 0;
   // Only the first pod of a node counts. So a node whose old pod still serves, since the new one isn't available yet, counts as ready but

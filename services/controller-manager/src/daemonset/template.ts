@@ -23,7 +23,7 @@ function daemonTolerations(hostNetwork: boolean) {
 
 /** Returns the pod template with the labels and tolerations that every daemon pod gets. */
 export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
-  const template = set.spec!.template;
+  const template = set.spec.template;
   const generation = set.metadata.annotations?.[GENERATION_ANNOTATION];
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash, ...(generation ? { [GENERATION_LABEL]: generation } : {}) };
   const own = template.spec?.tolerations ?? [];
@@ -37,18 +37,18 @@ export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
 
 /** Returns the hash for a new revision of the template. Afterwards the hash is read from the ControllerRevision. */
 export function hashOf(set: DaemonSet): string {
-  return templateHash(set.spec!.template, set.status?.collisionCount ?? 0);
+  return templateHash(set.spec.template, set.status?.collisionCount ?? 0);
 }
 
 /** Creates a daemon pod. Its affinity allows only this node, so the scheduler can place it nowhere else. */
 export function daemonPod(set: DaemonSet, hash: string, node: string): Pod {
   const pod = podFromTemplate(daemonTemplate(set, hash), set.metadata, controllerRef(DaemonSets, set));
-  const affinity = pod.spec!.affinity ?? {};
+  const affinity = pod.spec.affinity ?? {};
   const matchFields = [{ key: "metadata.name", operator: "In", values: [node] }];
   // The template's own terms have been checked when the node was chosen.
   const terms = [{ matchFields }];
   const nodeAffinity = { ...affinity.nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } };
-  return { ...pod, spec: { ...pod.spec!, affinity: { ...affinity, nodeAffinity } } };
+  return { ...pod, spec: { ...pod.spec, affinity: { ...affinity, nodeAffinity } } };
 }
 
 /** Returns the node on which a daemon pod runs or is supposed to run. */

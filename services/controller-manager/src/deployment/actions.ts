@@ -1,4 +1,4 @@
-import { controllerOf, type Deployment, Deployments, isAlreadyExists, isApiError, type ReplicaSet, ReplicaSets, type Stored } from "@flotilla/api";
+import { controllerOf, type Deployment, Deployments, isAlreadyExists, isApiError, type ReplicaSet, ReplicaSets } from "@flotilla/api";
 import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { type StatusCondition, sameTemplate, semanticEqual, withCondition } from "@flotilla/controller";

@@ -18,19 +18,19 @@ export function ensureNewSet(rollout: Rollout, create: boolean): void {
   const annotations = newSetAnnotations(deployment, set, revision);
   const minReadySeconds = deployment.spec?.minReadySeconds ?? 0;
   if (semanticEqual(annotations, set.metadata.annotations) && minReadySeconds === (set.spec?.minReadySeconds ?? 0)) return;
-  rollout.replace({ ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec!, minReadySeconds } });
+  rollout.replace({ ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec, minReadySeconds } });
 }
 
 function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
   const { deployment } = rollout;
-  const hash = templateHash(deployment.spec!.template, deployment.status?.collisionCount ?? 0);
+  const hash = templateHash(deployment.spec.template, deployment.status?.collisionCount ?? 0);
   const template = withHash(deployment, hash);
-  const selector = { ...deployment.spec!.selector };
+  const selector = { ...deployment.spec.selector };
   return {
     apiVersion: apiVersionOf(ReplicaSets),
     kind: ReplicaSets.kind,
     metadata: {
-      name: `${deployment.metadata.name!.slice(0, NAME_LENGTH_MAX - hash.length - 1)}-${hash}`,
+      name: `${deployment.metadata.name.slice(0, NAME_LENGTH_MAX - hash.length - 1)}-${hash}`,
       namespace: deployment.metadata.namespace,
       labels: template.metadata?.labels,
       annotations: { ...newSetAnnotations(deployment, undefined, revision), ...rollout.sizeAnnotations() },
@@ -46,7 +46,7 @@ function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
 }
 
 function withHash(deployment: Deployment, hash: string) {
-  const template = deployment.spec!.template;
+  const template = deployment.spec.template;
   const labels = { ...template.metadata?.labels, "pod-template-hash": hash };
   return { ...template, metadata: { ...template.metadata, labels } };
 }

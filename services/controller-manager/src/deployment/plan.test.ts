@@ -1,7 +1,7 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Deployment, ReplicaSet, Stored } from "@flotilla/api";
+import type { Deployment, ReplicaSet } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { DESIRED_REPLICAS, MAX_REPLICAS, REVISION } from "./annotations.ts";
 import { eventOf, planDeployment } from "./plan.ts";
 
@@ -16,7 +16,11 @@ const deployment = asStored({
 function set(image: string, revision: number, replicas: number, availableReplicas: number): ReplicaSet {
   const annotations = { [REVISION]: String(revision), [DESIRED_REPLICAS]: "5", [MAX_REPLICAS]: "8" };
   const status = { replicas, availableReplicas };
-  return asStored({ metadata: { name: image, annotations }, spec: { replicas, selector, template: template(image) }, status } as ReplicaSet);
+  return asStored({
+    metadata: { name: image, annotations },
+    spec: { replicas, selector, template: template(image) },
+    status,
+  } as ReplicaSet);
 }
 
 const eventsOf = (...sets: ReplicaSet[]) =>

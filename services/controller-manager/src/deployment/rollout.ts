@@ -1,4 +1,4 @@
-import { type Deployment, type ReplicaSet, resolveFenceposts, sameMeaning, type Stored } from "@flotilla/api";
+import { type Deployment, type ReplicaSet, resolveFenceposts, type Stored, sameMeaning } from "@flotilla/api";
 import { sameTemplate } from "@flotilla/controller";
 import { DESIRED_REPLICAS, MAX_REPLICAS, numberAnnotation } from "./annotations.ts";
 
@@ -80,7 +80,7 @@ export class Rollout {
     const annotated = Object.entries(sizes).every(([name, value]) => set.metadata.annotations?.[name] === value);
     if (from === replicas && annotated) return false;
     const metadata = { ...set.metadata, annotations: { ...set.metadata.annotations, ...sizes } };
-    this.replace({ ...set, metadata, spec: { ...set.spec!, replicas } }, from === replicas ? undefined : { from, to: replicas });
+    this.replace({ ...set, metadata, spec: { ...set.spec, replicas } }, from === replicas ? undefined : { from, to: replicas });
     return from !== replicas;
   }
 

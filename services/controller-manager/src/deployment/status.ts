@@ -93,7 +93,7 @@ export function deadlineLeft_ms(deployment: Deployment, status: DeploymentStatus
   const current = findCondition((status.conditions ?? []) as Conditions, "Progressing");
   if (!hasDeadline(deployment) || !current?.lastUpdateTime) return undefined;
   if (current.reason === NEW_SET_AVAILABLE || current.reason === TIMED_OUT) return undefined;
-  return Date.parse(current.lastUpdateTime) + deployment.spec!.progressDeadlineSeconds! * 1000 - now_ms;
+  return Date.parse(current.lastUpdateTime) + deployment.spec.progressDeadlineSeconds! * 1000 - now_ms;
 }
 
 /** Copies the condition ReplicaFailure from a ReplicaSet that cannot create its pods, for example because of a quota. */

@@ -1,4 +1,14 @@
-import { isConflict, type LabelSelector, matchesLabelSelector, type Pod, type PodDisruptionBudget, PodDisruptionBudgets, Pods, withDisruptionAllowed, type Stored } from "@flotilla/api";
+import {
+  isConflict,
+  type LabelSelector,
+  matchesLabelSelector,
+  type Pod,
+  type PodDisruptionBudget,
+  PodDisruptionBudgets,
+  Pods,
+  type Stored,
+  withDisruptionAllowed,
+} from "@flotilla/api";
 import { type EventRecorder, splitKey } from "@flotilla/client";
 import { keysAround, OwnWrites, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -74,7 +84,12 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
 }
 
 /** Returns how many pods the owners of the matching pods should have. */
-async function expectedPods(owners: OwnerScales, recorder: EventRecorder, budget: PodDisruptionBudget, matching: Stored<Pod>[]): Promise<number> {
+async function expectedPods(
+  owners: OwnerScales,
+  recorder: EventRecorder,
+  budget: PodDisruptionBudget,
+  matching: Stored<Pod>[],
+): Promise<number> {
   try {
     const { scale, unmanaged } = await owners.expected(matching);
     if (unmanaged.length > 0) recorder.event(budget, "Warning", "UnmanagedPods", unmanagedMessage(budget.spec?.selector));

@@ -34,7 +34,7 @@ export class OwnerScales {
      */
     const scales = new Map<string, number>();
     for (const { pod, owner } of owners.values()) {
-      const found = await this.scaleOf(owner, pod.metadata.namespace!);
+      const found = await this.scaleOf(owner, pod.metadata.namespace);
       if (!found) throw new Error(`found no controllers for pod ${JSON.stringify(pod.metadata.name)}`);
       scales.set(found.uid, found.replicas);
     }

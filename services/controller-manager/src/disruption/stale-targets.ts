@@ -41,5 +41,5 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
 function targetSince_ms(pod: Stored<Pod>): number | undefined {
   const target = findCondition(pod.status?.conditions, "DisruptionTarget");
   const stands = target?.status === "True" && target.reason !== "TerminationByKubelet" && !isPodTerminating(pod) && !isPodTerminal(pod);
-  return stands ? Date.parse(target.lastTransitionTime ?? pod.metadata.creationTimestamp!) : undefined;
+  return stands ? Date.parse(target.lastTransitionTime ?? pod.metadata.creationTimestamp) : undefined;
 }

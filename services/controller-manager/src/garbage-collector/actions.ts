@@ -1,4 +1,4 @@
-import { type KubeObject, type OwnerReference, undefinedIfGone, type Stored } from "@flotilla/api";
+import { type KubeObject, type OwnerReference, type Stored, undefinedIfGone } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { releasePatch, semanticEqual } from "@flotilla/controller";

@@ -1,4 +1,4 @@
-import type { KubeObject, Stored } from "@flotilla/api";
+import type { Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { carryOut } from "./actions.ts";
 import { affectedByChange, affectedByRemoval } from "./affected.ts";
@@ -38,8 +38,8 @@ export function startGarbageCollector(context: Needs<"client" | "informers" | "r
   };
 
   const forget = ({ metadata }: Stored) => {
-    const old = graph.remove(metadata.uid!);
-    check(affectedByRemoval(graph, metadata.uid!, old));
+    const old = graph.remove(metadata.uid);
+    check(affectedByRemoval(graph, metadata.uid, old));
   };
   objects.subscribe({
     changed(type, object) {
@@ -49,7 +49,7 @@ export function startGarbageCollector(context: Needs<"client" | "informers" | "r
       check(affectedByChange(graph, item, old));
     },
     deleted(type, object) {
-      if (graph.dependents(object.metadata.uid!).length > 0) owners.wasDeleted(itemOf(type, object));
+      if (graph.dependents(object.metadata.uid).length > 0) owners.wasDeleted(itemOf(type, object));
       forget(object);
     },
     lost: forget,

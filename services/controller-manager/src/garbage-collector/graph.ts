@@ -17,7 +17,7 @@ export interface Item {
 export function itemOf(type: ResourceType<KubeObject>, object: Stored): Item {
   const { uid, name, namespace, ownerReferences, deletionTimestamp, finalizers } = object.metadata;
   const owners = ownerReferences ?? [];
-  return { uid: uid!, type, name: name!, namespace, owners, deleting: deletionTimestamp !== undefined, finalizers: finalizers ?? [] };
+  return { uid, type, name, namespace, owners, deleting: deletionTimestamp !== undefined, finalizers: finalizers ?? [] };
 }
 
 /** Whether the item is being deleted but must wait until its dependents are gone (foreground deletion). */

@@ -1,5 +1,5 @@
-import { deleteOldest } from "@flotilla/base";
 import { isApiError, type KubeObject, type OwnerReference, type ResourceType, type Stored } from "@flotilla/api";
+import { deleteOldest } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type Item, itemOf, type OwnerGraph, waitsForDependents } from "./graph.ts";
 import type { OwnerState } from "./plan.ts";

@@ -1,4 +1,4 @@
-import { Events, type KubeObject, type ResourceType } from "@flotilla/api";
+import { Events, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
@@ -9,11 +9,11 @@ import { ListingGate } from "./listing-gate.ts";
 
 export interface ObjectHandler {
   /** Called when an object was added or updated. */
-  changed(type: ResourceType<KubeObject>, object: KubeObject): void;
+  changed(type: ResourceType<KubeObject>, object: Stored): void;
   /** Called when a watch has reported the deletion of an object. */
-  deleted(type: ResourceType<KubeObject>, object: KubeObject): void;
+  deleted(type: ResourceType<KubeObject>, object: Stored): void;
   /** Called for each object of a kind that isn't served any more. Nobody can tell whether the object exists. */
-  lost(object: KubeObject): void;
+  lost(object: Stored): void;
   /** Called when the objects of another kind will follow. */
   typeAdded(): void;
 }
@@ -72,7 +72,7 @@ export class ObjectSource {
   }
 
   private follow(type: ResourceType<KubeObject>, informer: Informer<KubeObject>, until: AbortSignal, handler: ObjectHandler): void {
-    const changed = (object: KubeObject) => handler.changed(type, object);
+    const changed = (object: Stored) => handler.changed(type, object);
     informer.subscribe({ add: changed, update: changed, delete: (object) => handler.deleted(type, object) });
     this.gate.expect(informer.synced(), until);
   }

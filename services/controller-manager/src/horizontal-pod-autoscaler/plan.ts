@@ -47,7 +47,7 @@ export function planBySize(
   { spec }: HorizontalPodAutoscaler,
   current: number,
 ): { kind: "disabled" } | { kind: "resize"; replicas: number; reason: string } | undefined {
-  const { minReplicas: min = 1, maxReplicas: max } = spec!;
+  const { minReplicas: min = 1, maxReplicas: max } = spec;
   if (current === 0 && min !== 0) return { kind: "disabled" };
   if (current > max) return { kind: "resize", replicas: max, reason: "Current number of replicas above Spec.MaxReplicas" };
   if (current < min) return { kind: "resize", replicas: min, reason: "Current number of replicas below Spec.MinReplicas" };
@@ -79,7 +79,7 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   const most = judgeReadings(draft, readings!, current);
   if (!most) return planOf(draft, history);
   const { downWindow_ms } = view;
-  const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec!;
+  const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec;
   const { replicas: proposed, name, statuses } = most;
   const { replicas, able, limited } = settlePace({ current, proposed, min, max, behavior, downWindow_ms, now_ms }, history);
   const next = { ...history, proposals: remember(history.proposals, proposed, now_ms) };

@@ -1,7 +1,7 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod, PodSpec, Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { requestsOf } from "./replicas.ts";
 
 const podWith = (spec: PodSpec): Stored<Pod>[] => [asStored<Pod>({ metadata: { name: "web" }, spec })];

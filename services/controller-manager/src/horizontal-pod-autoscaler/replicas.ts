@@ -1,4 +1,14 @@
-import { findCondition, isPodLevelResource, isPodReady, isPodTerminating, isSidecar, type Pod, podRequests, quantityMilliValue, type Stored } from "@flotilla/api";
+import {
+  findCondition,
+  isPodLevelResource,
+  isPodReady,
+  isPodTerminating,
+  isSidecar,
+  type Pod,
+  podRequests,
+  quantityMilliValue,
+  type Stored,
+} from "@flotilla/api";
 import type { PodMetric, PodValues } from "./metrics.ts";
 
 /** Deviation of the usage from the target that is ignored, as a fraction of the target. */
@@ -72,7 +82,7 @@ export function groupPods(
 ): Groups {
   const groups: Groups = { ready: 0, unready: [], missing: [], counted: new Map() };
   for (const pod of pods) {
-    const name = pod.metadata.name!;
+    const name = pod.metadata.name;
     const value = values.get(name);
     if (isPodTerminating(pod) || pod.status?.phase === "Failed") continue;
     if (pod.status?.phase === "Pending") groups.unready.push(name);
@@ -104,13 +114,13 @@ export function requestsOf(pods: Stored<Pod>[], resource: string, container: str
   return new Map(
     pods.map((pod) => {
       const isWhole = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);
-      return [pod.metadata.name!, isWhole ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
+      return [pod.metadata.name, isWhole ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
     }),
   );
 }
 
 function podLevelRequest({ metadata, spec }: Pod, resource: string): number {
-  const request = podRequests(spec!)[resource];
+  const request = podRequests(spec)[resource];
   if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${metadata.name}`);
   return quantityMilliValue(request);
 }

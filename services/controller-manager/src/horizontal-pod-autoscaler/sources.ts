@@ -1,4 +1,11 @@
-import { type HorizontalPodAutoscaler, HorizontalPodAutoscalers, Pods, parseLabelSelector, quantityMilliValue, type Stored } from "@flotilla/api";
+import {
+  type HorizontalPodAutoscaler,
+  HorizontalPodAutoscalers,
+  Pods,
+  parseLabelSelector,
+  quantityMilliValue,
+  type Stored,
+} from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { type Scale, Scales } from "../shared/scales.ts";
@@ -36,17 +43,20 @@ export class AutoscalerSources {
   }
 
   /** Reads the target, and the metrics if they are needed. */
-  async read(autoscaler: Stored<HorizontalPodAutoscaler>, now_ms: number): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
+  async read(
+    autoscaler: Stored<HorizontalPodAutoscaler>,
+    now_ms: number,
+  ): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
     const target = await this.targetOf(autoscaler).catch((error) => ({ failure: (error as Error).message }));
     if ("failure" in target || planBySize(autoscaler, sizeOf(target))) return { target };
     return { target, readings: await this.readMetrics(autoscaler, target.scale, now_ms) };
   }
 
   private async targetOf({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
-    const { apiVersion = "", kind, name } = spec!.scaleTargetRef;
+    const { apiVersion = "", kind, name } = spec.scaleTargetRef;
     const type = this.scales.typeOf(apiVersion, kind);
     if (!type) throw new Error(`no matches for kind "${kind}" in group "${apiVersion.includes("/") ? apiVersion.split("/")[0] : ""}"`);
-    return { type, scale: await this.scales.get(type, metadata.namespace!, name) };
+    return { type, scale: await this.scales.get(type, metadata.namespace, name) };
   }
 
   private async readMetrics(autoscaler: Stored<HorizontalPodAutoscaler>, scale: Scale, now_ms: number): Promise<Readings> {
@@ -65,7 +75,7 @@ export class AutoscalerSources {
     });
     if (rivals.length > 1) return { kind: "ambiguous", selector, autoscalers: rivals.map(([other]) => other) };
     const target: Measured = {
-      namespace: namespace!,
+      namespace,
       selector,
       pods,
       specReplicas: scale.spec.replicas ?? 0,
@@ -78,7 +88,7 @@ export class AutoscalerSources {
       now_ms,
       resourceOf: (apiVersion, kind) => this.resourceOf(apiVersion, kind),
     };
-    const metrics = (autoscaler.spec!.metrics ?? []).map((metric) => measure(metric, target, this.metrics).catch(asReading));
+    const metrics = (autoscaler.spec.metrics ?? []).map((metric) => measure(metric, target, this.metrics).catch(asReading));
     return { kind: "measured", metrics: await Promise.all(metrics) };
   }
 

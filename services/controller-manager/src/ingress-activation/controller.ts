@@ -57,7 +57,7 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
       const step = planActivation(deployment, unusedSince_ms === undefined ? undefined : clock.monotonic() - unusedSince_ms);
       if (step.kind === "none") return;
       if (step.kind === "wait") return { requeueAfter_ms: step.rest_ms };
-      await client.update(Deployments, { ...deployment, spec: { ...deployment.spec!, replicas: step.replicas } });
+      await client.update(Deployments, { ...deployment, spec: { ...deployment.spec, replicas: step.replicas } });
       const { kind, metadata } = needs ?? { metadata: {} };
       const why = needs ? `${kind} ${metadata.namespace}/${metadata.name} needs it` : "no Ingress and no Gateway is left that needs it";
       recorder.event(deployment, "Normal", needs ? "Started" : "Stopped", `Scaled to ${step.replicas}, because ${why}`);

@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, type Job, Jobs, type Pod, undefinedIfGone, type Stored } from "@flotilla/api";
+import { controllerOf, isOfType, type Job, Jobs, type Pod, type Stored, undefinedIfGone } from "@flotilla/api";
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
@@ -46,6 +46,6 @@ export function startOrphanRelease(
     return !job || job.metadata.uid !== owner.uid || isFinished(job) ? objectKey(pod.metadata) : undefined;
   };
   controller.watch(pods, orphan);
-  const orphansOf = (job: Stored<Job>) => pods.lister.byIndex("controller", job.metadata.uid!).flatMap((pod) => orphan(pod) ?? []);
+  const orphansOf = (job: Stored<Job>) => pods.lister.byIndex("controller", job.metadata.uid).flatMap((pod) => orphan(pod) ?? []);
   controller.watch(jobs, orphansOf, { on: ["update", "delete"], changed: isFinished });
 }

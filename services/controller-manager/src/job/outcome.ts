@@ -45,7 +45,7 @@ function byFailurePolicy({ job, pods }: JobView): Outcome | undefined {
 
 function byLimits(view: JobView): Outcome | undefined {
   const { job, failed, pods } = view;
-  if (failed > job.spec!.backoffLimit! || restartedTooOften(job, pods)) {
+  if (failed > job.spec.backoffLimit! || restartedTooOften(job, pods)) {
     return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
   }
   const left_ms = deadlineLeft_ms(view);
@@ -54,10 +54,10 @@ function byLimits(view: JobView): Outcome | undefined {
 
 /** With the restart policy OnFailure the pod itself never fails, so the restarts of its containers count instead. */
 function restartedTooOften({ spec }: Job, pods: Pod[]): boolean {
-  if (spec!.template.spec?.restartPolicy !== "OnFailure") return false;
+  if (spec.template.spec?.restartPolicy !== "OnFailure") return false;
   const going = pods.filter(({ status }) => status?.phase === "Running" || status?.phase === "Pending");
   const containers = going.flatMap(({ status }) => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]);
-  return containers.reduce((sum, { restartCount }) => sum + restartCount, 0) >= Math.max(1, spec!.backoffLimit!);
+  return containers.reduce((sum, { restartCount }) => sum + restartCount, 0) >= Math.max(1, spec.backoffLimit!);
 }
 
 /** Returns the milliseconds until activeDeadlineSeconds have passed, or undefined if the Job has no deadline or is suspended. */

@@ -34,7 +34,7 @@ export function planPods(view: JobView): PodPlan {
  * number of completions, no more pods are needed after the first success.
  */
 function wantedActive({ job, completions, succeeded, active }: JobView): number {
-  const parallelism = job.spec!.parallelism!;
+  const parallelism = job.spec.parallelism!;
   if (completions === undefined) return succeeded > 0 ? active.length : parallelism;
   return Math.min(parallelism, Math.max(0, completions - succeeded));
 }

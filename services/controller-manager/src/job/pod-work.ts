@@ -53,7 +53,7 @@ export class PodWork {
   }
 
   private async patch({ metadata: { name, namespace } }: Stored<Pod>, metadata: object): Promise<Pod> {
-    const written = await this.client.patch(Pods, name!, { type: "strategic", body: { metadata } }, { namespace });
+    const written = await this.client.patch(Pods, name, { type: "strategic", body: { metadata } }, { namespace });
     this.own.wrote(written);
     return written;
   }

@@ -46,7 +46,7 @@ export function finishedAt_ms(pod: Stored<Pod>): number {
   const notReadySince = ready?.status === "False" ? ready.lastTransitionTime : undefined;
   const deleted_ms = deletionTimestamp ? Date.parse(deletionTimestamp) - Number(deletionGracePeriodSeconds) * 1000 : undefined;
   return (
-    containersFinishedAt_ms(pod) ?? (notReadySince ? Date.parse(notReadySince) : undefined) ?? deleted_ms ?? Date.parse(creationTimestamp!)
+    containersFinishedAt_ms(pod) ?? (notReadySince ? Date.parse(notReadySince) : undefined) ?? deleted_ms ?? Date.parse(creationTimestamp)
   );
 }
 

@@ -48,9 +48,9 @@ export class JobProgress {
     let job = await this.write(view.job, decided);
     this.streaks.set(key, view.streak);
     this.announceSuspension(view.job, job);
-    const held = new Set(view.pods.filter(isTracked).map((pod) => pod.metadata.uid!));
+    const held = new Set(view.pods.filter(isTracked).map((pod) => pod.metadata.uid));
     const { released, error } = await work.release(count.release);
-    for (const pod of released) held.delete(pod.metadata.uid!);
+    for (const pod of released) held.delete(pod.metadata.uid);
     const settled = settle(job.status!, held);
     const uncounted = Object.keys(settled.uncountedTerminatedPods ?? {}).length > 0;
     const ends = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
@@ -61,7 +61,7 @@ export class JobProgress {
   }
 
   private async write(job: Stored<Job>, status: JobStatus): Promise<Stored<Job>> {
-    const cached = this.jobs.lister.get(job.metadata.name!, job.metadata.namespace);
+    const cached = this.jobs.lister.get(job.metadata.name, job.metadata.namespace);
     const before = cached ? this.own.latest(cached).status : undefined;
     if (before && semanticEqual(status, before) && before.ready !== undefined) return { ...job, status };
     const written = await this.client.updateStatus(Jobs, { ...job, status });

@@ -15,11 +15,11 @@ const PREFIX_CHARS_MAX = 58;
  */
 export function podOf(view: JobView, index: number | undefined): Pod {
   const { job } = view;
-  const { metadata = {}, spec } = job.spec!.template;
+  const { metadata = {}, spec } = job.spec.template;
   const finalizers = [...new Set([...(metadata.finalizers ?? []), TRACKING_FINALIZER])];
   const make = (template: PodTemplateSpec) => podFromTemplate(template, job.metadata, controllerRef(Jobs, job));
   if (index === undefined) return make({ metadata: { ...metadata, finalizers }, spec });
-  const name = job.metadata.name!;
+  const name = job.metadata.name;
   const pod = make({
     metadata: {
       ...metadata,

@@ -26,7 +26,7 @@ export interface Count {
 
 export function countPods(view: JobView, status: JobStatus, outcome: Outcome | undefined): Count {
   const tracked = view.pods.filter(isTracked);
-  const settled = settle(status, new Set(tracked.map((pod) => pod.metadata.uid!)));
+  const settled = settle(status, new Set(tracked.map((pod) => pod.metadata.uid)));
   const succeeded = new Set(settled.uncountedTerminatedPods?.succeeded);
   const failed = new Set(settled.uncountedTerminatedPods?.failed);
   const release: Stored<Pod>[] = [];
@@ -34,7 +34,7 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
   for (const pod of removable) {
     if (succeeded.size + failed.size >= UNCOUNTED_MAX || release.length >= UNCOUNTED_MAX) break;
     release.push(pod);
-    const uid = pod.metadata.uid!;
+    const uid = pod.metadata.uid;
     if (pod.status?.phase === "Succeeded") {
       if (!view.indexed && !failed.has(uid)) succeeded.add(uid);
     } else if (countsAsFailed(view, pod, outcome)) failed.add(uid);

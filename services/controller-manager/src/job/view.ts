@@ -54,8 +54,8 @@ export class JobView {
     const tracked = pods.filter((pod) => isTracked(pod) && this.hasPlace(pod));
     const ended = tracked.filter((pod) => pod.status?.phase === "Succeeded");
     const failures = tracked.filter((pod) => isFailed(pod, job));
-    const newlyEnded = ended.filter((pod) => !counted.succeeded.includes(pod.metadata.uid!));
-    const newlyFailed = failures.filter((pod) => !counted.failed.includes(pod.metadata.uid!));
+    const newlyEnded = ended.filter((pod) => !counted.succeeded.includes(pod.metadata.uid));
+    const newlyFailed = failures.filter((pod) => !counted.failed.includes(pod.metadata.uid));
     this.countedIndexes = IndexSet.parse(this.indexed ? completedIndexes : "", this.completions ?? 0);
     this.succeededIndexes = this.indexed ? this.countedIndexes.union(this.indexesOf(ended)) : IndexSet.EMPTY;
     this.succeeded = this.indexed ? this.succeededIndexes.size : succeeded + counted.succeeded.length + newlyEnded.length;
@@ -82,7 +82,7 @@ export class JobView {
   /** Whether the pod's index has now failed for good. */
   private endsIndex(pod: Pod): boolean {
     const { action, counts } = judgeFailure(this.job, pod);
-    return action === "FailIndex" || (counts && inheritedCount(pod, FAILURES) >= this.job.spec!.backoffLimitPerIndex!);
+    return action === "FailIndex" || (counts && inheritedCount(pod, FAILURES) >= this.job.spec.backoffLimitPerIndex!);
   }
 
   private findAwaiting(failures: Stored<Pod>[], failed: IndexSet): void {

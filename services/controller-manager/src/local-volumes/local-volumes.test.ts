@@ -1,4 +1,3 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -12,6 +11,7 @@ import {
   type StorageClass,
   StorageClasses,
 } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { startVolumeBinder } from "../persistent-volumes/controller.ts";
 import { startVolumeProtection } from "../storage-protection/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
@@ -179,7 +179,10 @@ test("the directory of a volume that only claims to be ours is not deleted", () 
     spec: { persistentVolumeReclaimPolicy: "Delete", hostPath: { path: "/etc" } },
     status: { phase: "Released" },
   } as const;
-  assert.deepEqual(planRemoval(asStored<PersistentVolume>(volume), undefined, []), { kind: "failed", why: "etc was not created by flotilla.dev/local-path" });
+  assert.deepEqual(planRemoval(asStored(volume), undefined, []), {
+    kind: "failed",
+    why: "etc was not created by flotilla.dev/local-path",
+  });
 });
 
 test("the kubelet's expansion of variables doesn't change the directory that is deleted", async () => {

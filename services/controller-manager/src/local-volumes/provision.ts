@@ -1,4 +1,15 @@
-import { type Node, type PersistentVolume, type PersistentVolumeClaim, PROVISIONED_BY, SELECTED_NODE, STORAGE_PROVISIONER, type StorageClass, storageClassOf, storageRequest, type Stored } from "@flotilla/api";
+import {
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PROVISIONED_BY,
+  SELECTED_NODE,
+  STORAGE_PROVISIONER,
+  type StorageClass,
+  type Stored,
+  storageClassOf,
+  storageRequest,
+} from "@flotilla/api";
 
 export const PROVISIONER = "flotilla.dev/local-path";
 /** Keeps a volume's object until its folder has been deleted. All external provisioners use this name. */
@@ -17,7 +28,11 @@ export type Provision =
   /** The claim needs another provisioner, or is not ready for provisioning. */
   { kind: "none" } | { kind: "refuse"; why: string } | { kind: "create"; volume: PersistentVolume };
 
-export function planProvision(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, node: Stored<Node> | undefined): Provision {
+export function planProvision(
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass | undefined,
+  node: Stored<Node> | undefined,
+): Provision {
   const asked = STORAGE_PROVISIONER.some((name) => claim.metadata.annotations?.[name] === PROVISIONER);
   if (!asked || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) return { kind: "none" };
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
@@ -43,8 +58,8 @@ function volumeFor(
 ): PersistentVolume {
   const { name: claimName, namespace, uid, resourceVersion } = claim.metadata;
   const name = `pvc-${uid}`;
-  const folder = parameters.nodePath.replaceAll("$(NODE_NAME)", node.metadata.name!).replace(/\/+$/, "");
-  const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name!;
+  const folder = parameters.nodePath.replaceAll("$(NODE_NAME)", node.metadata.name).replace(/\/+$/, "");
+  const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
   return {
     metadata: {
       name,

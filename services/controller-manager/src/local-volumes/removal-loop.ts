@@ -1,4 +1,14 @@
-import { isAlreadyExists, type Node, Nodes, type PersistentVolume, PersistentVolumes, type Pod, Pods, undefinedIfGone, type Stored } from "@flotilla/api";
+import {
+  isAlreadyExists,
+  type Node,
+  Nodes,
+  type PersistentVolume,
+  PersistentVolumes,
+  type Pod,
+  Pods,
+  type Stored,
+  undefinedIfGone,
+} from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -32,14 +42,14 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
       // This deletes data for good. Our cache may be behind: somebody may want to keep the volume now, or its node may be new.
       const live = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
       if (live?.metadata.uid !== volume.metadata.uid) return;
-      await carryOut({ client, recorder }, live!, helper, planRemoval(live!, helper, (await client.list(Nodes)).items));
+      await carryOut({ client, recorder }, live, helper, planRemoval(live, helper, (await client.list(Nodes)).items));
     },
   });
 
   loop.watch(volumes, ownKey);
   const prefix = helperName("");
-  const isHelper = ({ metadata }: Stored<Pod>) => metadata.namespace === HELPER_NAMESPACE && metadata.name!.startsWith(prefix);
-  loop.watch(pods, (pod) => (isHelper(pod) ? pod.metadata.name!.slice(prefix.length) : undefined));
+  const isHelper = ({ metadata }: Stored<Pod>) => metadata.namespace === HELPER_NAMESPACE && metadata.name.startsWith(prefix);
+  loop.watch(pods, (pod) => (isHelper(pod) ? pod.metadata.name.slice(prefix.length) : undefined));
 }
 
 async function carryOut(
@@ -64,12 +74,12 @@ async function carryOut(
     case "forget":
       await letGo(client, volume);
       // The helper pod is removed after the volume's object has been deleted.
-      await tolerateGone(client.delete(PersistentVolumes, name!, { preconditions: { uid } }));
+      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid } }));
   }
 }
 
 const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Stored<Pod>): Promise<void> =>
-  unlessChanged(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
+  unlessChanged(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
 
 async function letGo(client: ApiClient, volume: PersistentVolume): Promise<void> {
   const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);

@@ -1,4 +1,4 @@
-import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY } from "@flotilla/api";
+import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY, type Stored } from "@flotilla/api";
 import { escapeContainerArg } from "@flotilla/base";
 import { FINALIZER, HELPER_IMAGE, PROVISIONER } from "./provision.ts";
 
@@ -34,7 +34,7 @@ export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | unde
     return { kind: "failed", why: `${path ?? "nothing"} is not the folder of ${metadata.name}` };
   }
   // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand would have /etc deleted.
-  if (!metadata.name!.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
+  if (!metadata.name.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
   if (helper?.status?.phase === "Succeeded") return { kind: "forget" };
   if (helper?.status?.phase === "Failed") return { kind: "failed", why: wordsOf(helper) };
   if (helper) return { kind: "wait" };
@@ -42,7 +42,7 @@ export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | unde
   const node = nodes.find((one) => (one.metadata.labels?.["kubernetes.io/hostname"] ?? one.metadata.name) === hostname);
   // The node no longer exists, and neither does the folder.
   if (!node) return { kind: "forget" };
-  return { kind: "start-helper", pod: helperPod(volume, node.metadata.name!, path) };
+  return { kind: "start-helper", pod: helperPod(volume, node.metadata.name, path) };
 }
 
 export const helperName = (volume: string): string => `helper-pod-delete-${volume}`;
@@ -53,7 +53,7 @@ export const isOwnHelper = (pod: Pod): boolean => pod.metadata.labels?.[MANAGED_
 function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: string): Pod {
   return {
     metadata: {
-      name: helperName(volume.metadata.name!),
+      name: helperName(volume.metadata.name),
       namespace: HELPER_NAMESPACE,
       labels: { [MANAGED_BY]: MANAGER },
     },

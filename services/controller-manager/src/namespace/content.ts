@@ -47,6 +47,6 @@ async function deleteAll(client: ApiClient, type: ResourceType<any>, namespace: 
     await client.deleteCollection(type, options);
   } catch (error) {
     if (!type.extension || !isApiError(error, "MethodNotAllowed")) throw error;
-    for (const { metadata } of items) await tolerateGone(client.delete(type, metadata.name!, options));
+    for (const { metadata } of items) await tolerateGone(client.delete(type, metadata.name, options));
   }
 }

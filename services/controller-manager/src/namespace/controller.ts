@@ -1,4 +1,4 @@
-import { APIServices, isConflict, isNotFound, type Namespace, Namespaces, Pods, undefinedIfGone, type Stored } from "@flotilla/api";
+import { APIServices, isConflict, isNotFound, type Namespace, Namespaces, Pods, type Stored, undefinedIfGone } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -52,7 +52,7 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
   controller.watch(namespaces, terminating);
   controller.watch(apiServices, () => namespaces.lister.list().flatMap((each) => terminating(each) ?? []), { on: ["update", "delete"] });
   // Namespaces usually wait for their last pod, so its deletion triggers the next check.
-  controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace!)), { on: ["delete"] });
+  controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace)), { on: ["delete"] });
 }
 
 function againIn_ms({ metadata }: Namespace, now_ms: number): number {
@@ -69,7 +69,7 @@ async function report(client: ApiClient, namespace: Stored<Namespace>, condition
   } catch (error) {
     if (isNotFound(error)) return undefined;
     if (isConflict(error)) {
-      const live = await client.get(Namespaces, namespace.metadata.name!).catch(undefinedIfGone);
+      const live = await client.get(Namespaces, namespace.metadata.name).catch(undefinedIfGone);
       return live?.metadata.uid === namespace.metadata.uid ? live : undefined;
     }
     throw error;

@@ -35,7 +35,7 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
     changed: ({ spec }, old) =>
       spec?.nodeName !== old.spec?.nodeName || JSON.stringify(spec?.tolerations) !== JSON.stringify(old.spec?.tolerations),
   });
-  controller.watch(nodes, ({ metadata }) => pods.lister.byIndex("node", metadata.name!).map((pod) => objectKey(pod.metadata)), {
+  controller.watch(nodes, ({ metadata }) => pods.lister.byIndex("node", metadata.name).map((pod) => objectKey(pod.metadata)), {
     on: ["add", "update"],
     changed: ({ spec }, old) => JSON.stringify(spec?.taints) !== JSON.stringify(old.spec?.taints),
   });

@@ -54,14 +54,14 @@ export function startNodeIpamController(
     const parts = partsOf(node);
     if (parts.length === 0) return;
     parts.forEach(occupy);
-    promised.delete(node.metadata.name!);
+    promised.delete(node.metadata.name);
   };
   controller.watch(nodes, (node) => (node.spec?.podCIDR ? undefined : ownKey(node)));
   nodes.subscribe({
     add: known,
     update: known,
     delete: (node) => {
-      const name = node.metadata.name!;
+      const name = node.metadata.name;
       const parts = promised.get(name) ?? partsOf(node);
       promised.delete(name);
       parts.forEach(release);

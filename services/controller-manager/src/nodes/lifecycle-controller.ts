@@ -1,4 +1,4 @@
-import { findCondition, isConditionTrue, type Lease, Leases, type Node, Nodes, Pods, type Taint, type Stored } from "@flotilla/api";
+import { findCondition, isConditionTrue, type Lease, Leases, type Node, Nodes, Pods, type Stored, type Taint } from "@flotilla/api";
 import { ownKey } from "@flotilla/controller";
 import type { ManagerConfig } from "../config.ts";
 import { type Needs, startReconciler } from "../context.ts";
@@ -61,17 +61,17 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   async function describe(node: Stored<Node>, { conditions }: HealthPlan): Promise<Stored<Node>> {
     const current = conditions ? await client.updateStatus(Nodes, { ...node, status: { ...node.status, conditions } } as Node) : node;
     const labels = planOlderLabels(current);
-    return labels ? client.patch(Nodes, node.metadata.name!, { type: "merge", body: { metadata: { labels } } }) : current;
+    return labels ? client.patch(Nodes, node.metadata.name, { type: "merge", body: { metadata: { labels } } }) : current;
   }
 
   async function writeTaints({ metadata: { name, resourceVersion } }: Stored<Node>, taints: Taint[]): Promise<void> {
-    await client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
+    await client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
   }
 
   controller.watch(nodes, ownKey);
   // Heartbeats only trigger a check if the node is considered dead.
   const thoughtDead = ({ metadata }: Stored<Lease>) => {
-    const node = metadata.namespace === LEASE_NAMESPACE ? nodes.lister.get(metadata.name!) : undefined;
+    const node = metadata.namespace === LEASE_NAMESPACE ? nodes.lister.get(metadata.name) : undefined;
     return node && !isConditionTrue(node.status?.conditions, "Ready") ? metadata.name : undefined;
   };
   controller.watch(leases, thoughtDead, { on: ["update"] });

@@ -1,7 +1,7 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, type Node, Nodes, type Pod, Pods, type Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startPodGarbageCollector } from "./pod-gc.ts";
 import { planPodGc } from "./pod-gc-plan.ts";
@@ -9,7 +9,11 @@ import { planPodGc } from "./pod-gc-plan.ts";
 const TIME = "2025-01-01T00:00:00Z";
 const terminating = { deletionTimestamp: TIME };
 const pod = (name: string, nodeName: string | undefined, status: object, metadata = {}): Stored<Pod> =>
-  asStored(({ metadata: { name, namespace: "default", finalizers: ["a/b"], ...metadata }, spec: { nodeName, containers: [] }, status }) as Pod);
+  asStored({
+    metadata: { name, namespace: "default", finalizers: ["a/b"], ...metadata },
+    spec: { nodeName, containers: [] },
+    status,
+  } as Pod);
 const outOfService = (name: string, status: string): Node => ({
   metadata: { name },
   spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }] },

@@ -20,14 +20,14 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
   const collector = startReconciler(context, [nodes, pods], {
     name: "pod_gc",
     reconcile: async () => {
-      const byName = new Map(nodes.lister.list().map((n) => [n.metadata.name!, n]));
+      const byName = new Map(nodes.lister.list().map((n) => [n.metadata.name, n]));
       const plan = planPodGc(pods.lister.list(), byName, config.terminatedPodGcThreshold);
       const gone = await confirmedGone(plan.orphaned);
       const lost = { reason: "DeletionByPodGC", message: "PodGC: node no longer exists", phase: "Failed" as const };
       // A pod whose deletion is refused, for example by a webhook, must not keep the others from being collected.
       const errors: unknown[] = [];
       const later = (error: unknown) => errors.push(error);
-      for (const pod of plan.orphaned.filter((p) => gone.has(p.spec!.nodeName!))) await remove(pod, lost).catch(later);
+      for (const pod of plan.orphaned.filter((p) => gone.has(p.spec.nodeName!))) await remove(pod, lost).catch(later);
       for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService]) await remove(pod).catch(later);
       if (errors.length === 0) return { requeueAfter_ms: PERIOD_MS };
       // The delay after repeated errors grows beyond the period.
@@ -38,7 +38,7 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
 
   /** Returns the nodes that have been missing for long enough and don't exist on the server either. */
   async function confirmedGone(orphaned: Pod[]): Promise<Set<string>> {
-    const names = new Set(orphaned.map((p) => p.spec!.nodeName!));
+    const names = new Set(orphaned.map((p) => p.spec.nodeName!));
     for (const name of missing.keys()) if (!names.has(name)) missing.delete(name);
     const gone = new Set<string>();
     for (const name of names) {
@@ -58,12 +58,12 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
     log.info("collecting pod", { pod: `${namespace}/${name}`, why: why?.message });
     // A finalizer may keep the pod, and a Job may wait for its end before it replaces it.
     if (!isPodTerminal(pod)) await (why ? markDisrupted(context, pod, why) : markFailed(pod));
-    await tolerateGone(client.delete(Pods, name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
+    await tolerateGone(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
   }
 
   async function markFailed({ metadata: { name, namespace, uid, generation } }: Stored<Pod>): Promise<void> {
     const body = { metadata: { uid }, status: { phase: "Failed", observedGeneration: generation } };
-    await tolerateGone(client.patch(Pods, name!, { type: "strategic", body }, { namespace, subresource: "status" }));
+    await tolerateGone(client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }));
   }
 
   collector.queue.add(KEY);

@@ -21,7 +21,7 @@ export class UnreadyMarks {
 
   async mark(node: string, pods: readonly Stored<Pod>[]): Promise<void> {
     const marked = this.marked.get(node);
-    const due = pods.filter((pod) => isConditionTrue(pod.status?.conditions, "Ready") && !marked?.has(pod.metadata.uid!));
+    const due = pods.filter((pod) => isConditionTrue(pod.status?.conditions, "Ready") && !marked?.has(pod.metadata.uid));
     await Promise.all(due.map((pod) => this.markOne(node, pod)));
   }
 
@@ -35,7 +35,7 @@ export class UnreadyMarks {
       if (!isNotFound(error)) throw error;
     });
     const marked = this.marked.get(node) ?? new Set();
-    this.marked.set(node, marked.add(pod.metadata.uid!));
+    this.marked.set(node, marked.add(pod.metadata.uid));
     this.recorder.event(pod, "Warning", "NodeNotReady", "Node is not ready");
   }
 }

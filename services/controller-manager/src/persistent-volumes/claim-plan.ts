@@ -1,11 +1,26 @@
-import { BIND_COMPLETED, BOUND_BY_CONTROLLER, defaultStorageClassOf, findVolumeFor, isPodTerminal, isReservedFor, type PersistentVolume, type PersistentVolumeClaim, type Pod, SELECTED_NODE, type StorageClass, storageClassOf, volumeMismatch, type Stored } from "@flotilla/api";
+import {
+  BIND_COMPLETED,
+  BOUND_BY_CONTROLLER,
+  defaultStorageClassOf,
+  findVolumeFor,
+  isPodTerminal,
+  isReservedFor,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  SELECTED_NODE,
+  type StorageClass,
+  type Stored,
+  storageClassOf,
+  volumeMismatch,
+} from "@flotilla/api";
 import { type Note, normal, warning } from "../shared/notes.ts";
 
 /** The next step for one claim. */
 export type ClaimStep =
   /** The claim has no class, but the cluster has a default class now. */
   | { kind: "assign-class"; className: string }
-  | { kind: "bind"; volume: PersistentVolume }
+  | { kind: "bind"; volume: Stored<PersistentVolume> }
   | { kind: "wait"; note?: Note }
   /** Tell the provisioner, which is a separate program, by an annotation. */
   | { kind: "provision"; provisioner: string; note: Note }
@@ -43,7 +58,7 @@ function planBound(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
 
 /** Plans a claim that requests a volume by name. */
 function planNamed(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimStep {
-  const volume = volumes.find(({ metadata }) => metadata.name === claim.spec!.volumeName);
+  const volume = volumes.find(({ metadata }) => metadata.name === claim.spec.volumeName);
   if (!volume) return { kind: "wait" };
   if (isReservedFor(volume, claim)) return { kind: "bind", volume };
   const { name } = volume.metadata;

@@ -1,27 +1,43 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BIND_COMPLETED, type PersistentVolume, type PersistentVolumeClaim, PROVISIONED_BY, type StorageClass, type Stored } from "@flotilla/api";
+import {
+  BIND_COMPLETED,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PROVISIONED_BY,
+  type StorageClass,
+  type Stored,
+} from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { planClaim } from "./claim-plan.ts";
 import { planVolume } from "./volume-plan.ts";
 
 type ClaimSpec = NonNullable<PersistentVolumeClaim["spec"]>;
 type VolumeSpec = NonNullable<PersistentVolume["spec"]>;
 
-const claim = (spec: Partial<ClaimSpec> = {}, annotations = {}): Stored<PersistentVolumeClaim> => (asStored<PersistentVolumeClaim>({
-  metadata: { name: "data", namespace: "n", uid: "c", annotations },
-  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "disk", resources: { requests: { storage: "1Gi" } }, ...spec },
-}));
-const volume = (spec: Partial<VolumeSpec> = {}, phase = "Available", annotations = {}): Stored<PersistentVolume> => (asStored<PersistentVolume>({
-  metadata: { name: "v", annotations },
-  spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "disk", hostPath: { path: "/x" }, ...spec },
-  status: { phase },
-}));
-const storageClass = (provisioner: string, more: Partial<StorageClass> = {}) => asStored<StorageClass>({ metadata: { name: "disk" }, provisioner, ...more });
+const claim = (spec: Partial<ClaimSpec> = {}, annotations = {}): Stored<PersistentVolumeClaim> =>
+  asStored<PersistentVolumeClaim>({
+    metadata: { name: "data", namespace: "n", uid: "c", annotations },
+    spec: { accessModes: ["ReadWriteOnce"], storageClassName: "disk", resources: { requests: { storage: "1Gi" } }, ...spec },
+  });
+const volume = (spec: Partial<VolumeSpec> = {}, phase = "Available", annotations = {}): Stored<PersistentVolume> =>
+  asStored<PersistentVolume>({
+    metadata: { name: "v", annotations },
+    spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "disk", hostPath: { path: "/x" }, ...spec },
+    status: { phase },
+  });
+const storageClass = (provisioner: string, more: Partial<StorageClass> = {}) =>
+  asStored<StorageClass>({ metadata: { name: "disk" }, provisioner, ...more });
 const refTo = (uid: string) => ({ namespace: "n", name: "data", uid });
 const bound = { [BIND_COMPLETED]: "yes" };
 
-const claims: [name: string, claim: Stored<PersistentVolumeClaim>, volumes: Stored<PersistentVolume>[], classes: Stored<StorageClass>[], expected: string][] = [
+const claims: [
+  name: string,
+  claim: Stored<PersistentVolumeClaim>,
+  volumes: Stored<PersistentVolume>[],
+  classes: Stored<StorageClass>[],
+  expected: string,
+][] = [
   ["a free volume that fits", claim(), [volume()], [], "bind"],
   ["a volume that is too small", claim(), [volume({ capacity: { storage: "1Mi" } })], [], "wait ProvisioningFailed"],
   ["a class with a provisioner", claim(), [], [storageClass("example.com/disks")], "provision ExternalProvisioning"],

@@ -85,7 +85,7 @@ export class BindingSources {
 
   /** Returns the names of the volumes that are reserved for a claim. */
   volumesOf({ metadata }: PersistentVolumeClaim): string[] {
-    return this.volumes.lister.byIndex("claimRef", objectKey(metadata)).map((volume) => volume.metadata.name!);
+    return this.volumes.lister.byIndex("claimRef", objectKey(metadata)).map((volume) => volume.metadata.name);
   }
 
   /** Returns the keys of the claims that a change of this volume concerns. */

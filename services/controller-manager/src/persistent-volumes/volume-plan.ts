@@ -49,7 +49,7 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
 export function withoutClaim(volume: PersistentVolume): PersistentVolume {
   const { [BOUND_BY_CONTROLLER]: ours, ...annotations } = volume.metadata.annotations ?? {};
   const metadata = { ...volume.metadata, annotations };
-  const { claimRef, ...spec } = volume.spec!;
+  const { claimRef, ...spec } = volume.spec;
   if (ours !== undefined) return { ...volume, metadata, spec };
   return { ...volume, metadata, spec: { ...spec, claimRef: { ...claimRef, uid: undefined, resourceVersion: undefined } } };
 }

@@ -1,4 +1,15 @@
-import { BIND_COMPLETED, BOUND_BY_CONTROLLER, canonicalQuantity, type PersistentVolume, type PersistentVolumeClaim, PersistentVolumeClaims, PersistentVolumes, reserveFor, STORAGE_PROVISIONER, type Stored } from "@flotilla/api";
+import {
+  BIND_COMPLETED,
+  BOUND_BY_CONTROLLER,
+  canonicalQuantity,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PersistentVolumeClaims,
+  PersistentVolumes,
+  reserveFor,
+  STORAGE_PROVISIONER,
+  type Stored,
+} from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type OwnWrites, semanticEqual } from "@flotilla/controller";
 import { withoutClaim } from "./volume-plan.ts";
@@ -31,7 +42,7 @@ export class BindingWriter {
     const reserved = reserveFor(volume, claim);
     const owned = reserved === volume ? volume : await this.updateVolume(reserved);
     await this.setPhase(owned, "Bound");
-    const bound = await this.nameVolume(claim, volume.metadata.name!);
+    const bound = await this.nameVolume(claim, volume.metadata.name);
     await this.setClaimStatus(bound, "Bound", volume);
   }
 

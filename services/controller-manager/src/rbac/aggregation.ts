@@ -8,7 +8,7 @@ type Rules = NonNullable<ClusterRole["rules"]>;
  * already has them.
  */
 export function planRules(role: ClusterRole, all: Stored<ClusterRole>[]): Rules | undefined {
-  const others = all.filter((r) => r.metadata.name !== role.metadata.name).sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
+  const others = all.filter((r) => r.metadata.name !== role.metadata.name).sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   const rules = new Map<string, Rules[number]>();
   for (const selector of role.aggregationRule?.clusterRoleSelectors ?? []) {
     for (const other of others.filter((r) => matchesLabelSelector(selector, r.metadata.labels))) {
@@ -36,5 +36,5 @@ export function startClusterRoleAggregation(context: Needs<"client" | "informers
     },
   });
   const aggregated = () => roles.lister.list().filter(({ aggregationRule }) => aggregationRule);
-  controller.watch(roles, () => aggregated().map(({ metadata }) => metadata.name!));
+  controller.watch(roles, () => aggregated().map(({ metadata }) => metadata.name));
 }

@@ -1,4 +1,15 @@
-import { controllerOf, type KubeObject, matchesLabelSelector, type OwnerReference, type Pod, Pods, type ReplicaSet, ReplicaSets, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  controllerOf,
+  type KubeObject,
+  matchesLabelSelector,
+  type OwnerReference,
+  type Pod,
+  Pods,
+  type ReplicaSet,
+  ReplicaSets,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import { type Lister, objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, controllerRef, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -81,7 +92,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
 function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Pod[] {
   const owner = controllerOf(set)?.uid;
   const siblings = owner ? sets.byIndex("controller", owner) : [];
-  return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid!));
+  return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid));
 }
 
 async function carryOut(
@@ -93,6 +104,6 @@ async function carryOut(
 ): Promise<Error | undefined> {
   if (action.kind === "none") return undefined;
   if (action.kind === "delete") return (await podControl.remove(key, set, action.pods)).error as Error | undefined;
-  const pod = podFromTemplate(set.spec!.template!, set.metadata, ref);
+  const pod = podFromTemplate(set.spec.template!, set.metadata, ref);
   return (await podControl.create(key, set, action.count, () => pod)).error as Error | undefined;
 }

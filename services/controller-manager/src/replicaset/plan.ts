@@ -1,4 +1,15 @@
-import { findCondition, isPodActive, isPodAvailable, isPodReady, isPodTerminal, isPodTerminating, matchesLabels, type Pod, type ReplicaSet, type Stored } from "@flotilla/api";
+import {
+  findCondition,
+  isPodActive,
+  isPodAvailable,
+  isPodReady,
+  isPodTerminal,
+  isPodTerminating,
+  matchesLabels,
+  type Pod,
+  type ReplicaSet,
+  type Stored,
+} from "@flotilla/api";
 import { omitEmpty, type StatusCondition, withCondition, withoutCondition } from "@flotilla/controller";
 import { pickForDeletion } from "./ranking.ts";
 

@@ -22,7 +22,7 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       if (!pod) return expectations.forget(key);
       // A claim that was just created may be missing in the cache. The event of its arrival queues the pod again.
       if (!expectations.satisfied(key)) return;
-      const made = madeClaims(pod, claims.lister.byIndex("controller", pod.metadata.uid!));
+      const made = madeClaims(pod, claims.lister.byIndex("controller", pod.metadata.uid));
       if (made.length === 0) return;
       const resourceClaimStatuses = [];
       for (const { entry, claim } of made) {
@@ -47,7 +47,7 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
     expectations.expectCreations(key, 1);
     try {
       const claim = await client.create(ResourceClaims, claimFrom(template, pod, name));
-      return claim.metadata.name!;
+      return claim.metadata.name;
     } catch (error) {
       expectations.creationObserved(key);
       // Upstream's message has the claim's name here, which is still empty.

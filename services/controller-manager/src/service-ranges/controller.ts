@@ -53,10 +53,10 @@ export function startServiceRangeController(context: Needs<"client" | "informers
 
   // A deleted range may be waiting for a change of any other range or address.
   const enqueueDeleted = () => {
-    for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name!);
+    for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name);
   };
   const enqueue = ({ metadata }: Stored<ServiceCIDR>) => {
-    controller.queue.add(metadata.name!);
+    controller.queue.add(metadata.name);
     enqueueDeleted();
   };
   ranges.subscribe({ add: enqueue, update: enqueue });
@@ -74,7 +74,7 @@ function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: re
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {
     if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io") return false;
-    const address = parseIp(metadata.name!);
+    const address = parseIp(metadata.name);
     if (!address) return false;
     return own.some((one) => rangeIncludes(one, address)) && !others.some((one) => rangeIncludes(one, address));
   });

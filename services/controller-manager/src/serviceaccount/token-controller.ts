@@ -1,4 +1,4 @@
-import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, undefinedIfGone, type Stored } from "@flotilla/api";
+import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored, undefinedIfGone } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { keysAround, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -81,13 +81,13 @@ function isFilled({ data, metadata }: Secret, rootCaPem: string | undefined): bo
 
 function fill(secret: Stored<Secret>, account: Stored<ServiceAccount>, keyPem: string, rootCaPem: string | undefined): Secret {
   const { name, namespace } = secret.metadata;
-  const subject = { namespace: namespace!, account: account.metadata.name!, accountUid: account.metadata.uid!, secret: name! };
+  const subject = { namespace, account: account.metadata.name, accountUid: account.metadata.uid, secret: name };
   const data = {
     ...secret.data,
     ...(rootCaPem === undefined ? {} : { "ca.crt": base64(rootCaPem) }),
-    namespace: base64(namespace!),
+    namespace: base64(namespace),
     token: secret.data?.["token"] || base64(signLegacyToken(keyPem, subject)),
   };
-  const annotations = { ...secret.metadata.annotations, [UID]: account.metadata.uid! };
+  const annotations = { ...secret.metadata.annotations, [UID]: account.metadata.uid };
   return { ...secret, metadata: { ...secret.metadata, annotations }, data };
 }

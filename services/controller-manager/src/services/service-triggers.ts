@@ -5,7 +5,7 @@ import { isSelecting } from "./pod-endpoints.ts";
 
 /** Queues each service that a change of a service or pod may affect. */
 export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
-  const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesLabels(service.spec!.selector!, pod.metadata.labels);
+  const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesLabels(service.spec.selector!, pod.metadata.labels);
   controller.watch(services, ownKey);
   controller.watch(pods, keysAround(services.lister, selects), { changed: isVisible });
 }
@@ -27,5 +27,5 @@ function isVisible(pod: Pod, old: Pod): boolean {
 /** Returns the pods that a service selects. */
 export function selectedPods(service: Service, pods: Informer<Pod>): Pod[] {
   const all = pods.lister.list({ namespace: service.metadata.namespace });
-  return all.filter((pod) => matchesLabels(service.spec!.selector!, pod.metadata.labels));
+  return all.filter((pod) => matchesLabels(service.spec.selector!, pod.metadata.labels));
 }

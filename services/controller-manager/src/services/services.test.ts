@@ -1,4 +1,3 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -13,6 +12,7 @@ import {
   type Service,
   Services,
 } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
 import { planEndpoints } from "./endpoints-plan.ts";
@@ -157,7 +157,7 @@ test("slices are filled up to a hundred endpoints, with as few writes as possibl
   const sizes = (writes: { kind: string; slice: EndpointSlice }[]) => writes.map((w) => `${w.kind} ${w.slice.endpoints?.length}`);
   const first = planSlices([group(250)], [], base);
   assert.deepEqual(sizes(first), ["create 100", "create 100", "create 50"]);
-  const present = first.map((w, i) => (asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } })));
+  const present = first.map((w, i) => asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } }));
   assert.deepEqual(sizes(planSlices([group(250)], present, base)), []);
   assert.deepEqual(sizes(planSlices([group(260)], present, base)), ["update 60"]);
   assert.deepEqual(sizes(planSlices([group(100)], present, base)), ["delete 100", "delete 50"]);

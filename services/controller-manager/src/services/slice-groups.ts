@@ -72,7 +72,7 @@ function hintsFor(service: Service, nodeName: string | undefined, zone: string |
 export function sliceMetadata(service: Stored<Service>): EndpointSlice["metadata"] {
   const labels: Record<string, string> = {
     ...service.metadata.labels,
-    [SERVICE_NAME]: service.metadata.name!,
+    [SERVICE_NAME]: service.metadata.name,
     [MANAGED_BY]: SLICE_MANAGER,
   };
   if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";

@@ -1,4 +1,4 @@
-import { findCondition, type Pod, type Service, type Stored } from "@flotilla/api";
+import { findCondition, type Pod, type Service } from "@flotilla/api";
 
 /**
  * Annotation on Endpoints and slices with the time of the change that led to them. Proxies use it to measure how long a change
@@ -20,7 +20,7 @@ export class TriggerTimes {
    * Returns the time of the earliest change, or undefined if the only changes have no time, such as a deleted pod or a changed
    * label.
    */
-  since(key: string, service: Service, pods: readonly Stored<Pod>[]): string | undefined {
+  since(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const before = this.seen.get(key);
     const now = timesOf(service, pods);
     if (!before) return now.created || undefined;
@@ -30,7 +30,7 @@ export class TriggerTimes {
   }
 
   /** Must be called after the endpoints have been written. If the write fails, the next attempt still reports the same change. */
-  written(key: string, service: Service, pods: readonly Stored<Pod>[]): void {
+  written(key: string, service: Service, pods: readonly Pod[]): void {
     this.seen.set(key, timesOf(service, pods));
   }
 
@@ -39,7 +39,7 @@ export class TriggerTimes {
   }
 }
 
-function timesOf(service: Service, pods: readonly Stored<Pod>[]): Seen {
+function timesOf(service: Service, pods: readonly Pod[]): Seen {
   const readyAt = (pod: Pod) => findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "";
   return { created: service.metadata.creationTimestamp ?? "", pods: new Map(pods.map((pod) => [pod.metadata.name!, readyAt(pod)])) };
 }

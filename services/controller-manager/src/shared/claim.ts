@@ -27,18 +27,18 @@ export async function claim<O extends Meta, T extends Meta>(
   const claims = planClaims(owner, (labels) => matchesLabelSelector(selector, labels), candidates);
   const { namespace, uid } = owner.metadata;
   for (const object of claims.release) {
-    const patch = releasePatch(object, uid!);
+    const patch = releasePatch(object, uid);
     const body = finalizer ? withFinalizer(patch, { "$deleteFromPrimitiveList/finalizers": [finalizer] }) : patch;
-    await client.patch(type, object.metadata.name!, { type: "strategic", body }, { namespace });
+    await client.patch(type, object.metadata.name, { type: "strategic", body }, { namespace });
   }
   if (claims.adopt.length === 0) return claims.owned;
-  const fresh = await client.get(ownerType, owner.metadata.name!, { namespace });
+  const fresh = await client.get(ownerType, owner.metadata.name, { namespace });
   if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined) return claims.owned;
   const adopted: Stored<T>[] = [];
   for (const object of claims.adopt) {
     const patch = adoptPatch(object, controllerRef(ownerType, owner));
     const body = finalizer ? withFinalizer(patch, { finalizers: [finalizer] }) : patch;
-    adopted.push(await client.patch(type, object.metadata.name!, { type: "strategic", body }, { namespace }));
+    adopted.push(await client.patch(type, object.metadata.name, { type: "strategic", body }, { namespace }));
   }
   return [...claims.owned, ...adopted];
 }

@@ -14,7 +14,7 @@ export class CustomTypes extends PassingTypes {
     this.informer.subscribe({
       add: (crd) => this.changed(crd),
       update: (crd) => this.changed(crd),
-      delete: (crd) => this.set(crd.metadata.name!, undefined),
+      delete: (crd) => this.set(crd.metadata.name, undefined),
     });
   }
 
@@ -22,8 +22,8 @@ export class CustomTypes extends PassingTypes {
     const established = isConditionTrue(crd.status?.conditions, "Established");
     const { group, names, scope, versions } = crd.spec;
     const version = versions.find(({ storage, served }) => storage && served) ?? versions.find(({ served }) => served);
-    if (!established || !version) return this.set(crd.metadata.name!, undefined);
+    if (!established || !version) return this.set(crd.metadata.name, undefined);
     const namespaced = scope === "Namespaced";
-    this.set(crd.metadata.name!, { group, version: version.name, resource: names.plural, kind: names.kind, namespaced });
+    this.set(crd.metadata.name, { group, version: version.name, resource: names.plural, kind: names.kind, namespaced });
   }
 }

@@ -20,7 +20,7 @@ export async function markDisrupted(
   const started = pod.status?.startTime ? {} : { startTime: rfc3339(now) };
   const { name, namespace, uid } = pod.metadata;
   const patch = { type: "strategic" as const, body: { metadata: { uid }, status: { ...started, ...failed, conditions } } };
-  await ports.client.patch(Pods, name!, patch, { namespace, subresource: "status" }).catch((error) => {
+  await ports.client.patch(Pods, name, patch, { namespace, subresource: "status" }).catch((error) => {
     if (!isNotFound(error)) throw error;
   });
 }

@@ -20,7 +20,7 @@ export async function discoverExtensionTypes(
 ): Promise<ExtensionTypes> {
   const remote = services
     .filter(({ spec }) => spec?.service)
-    .sort((a, b) => b.spec!.versionPriority - a.spec!.versionPriority || (a.metadata.name! < b.metadata.name! ? -1 : 1));
+    .sort((a, b) => b.spec!.versionPriority - a.spec!.versionPriority || (a.metadata.name < b.metadata.name ? -1 : 1));
   const answers = await Promise.all(remote.map((service) => typesOf(readPath, service, verbs)));
   const types = new Map<string, ResourceType<KubeObject>>();
   for (const type of answers.flatMap((answer) => answer ?? [])) {

@@ -7,9 +7,12 @@ export const controllerIndex = {
 };
 
 /** Returns the objects that this owner controls, and those that it could adopt. The lister must have the `controllerIndex`. */
-export function ownedOrOrphaned<T extends Pick<KubeObject, "metadata">>(lister: Lister<T>, owner: { namespace?: string; uid: string }): Stored<T>[] {
+export function ownedOrOrphaned<T extends Pick<KubeObject, "metadata">>(
+  lister: Lister<T>,
+  owner: { namespace?: string; uid: string },
+): Stored<T>[] {
   const orphans = lister.byIndex("controller", "").filter(({ metadata }) => metadata.namespace === owner.namespace);
-  return [...lister.byIndex("controller", owner.uid!), ...orphans];
+  return [...lister.byIndex("controller", owner.uid), ...orphans];
 }
 
 /** Indexes pods by the name of their node, which is "" for unscheduled ones. */

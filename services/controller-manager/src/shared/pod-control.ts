@@ -1,4 +1,13 @@
-import { isNotFound, type KubeObject, type OwnerReference, type Pod, Pods, type PodTemplateSpec, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  isNotFound,
+  type KubeObject,
+  type OwnerReference,
+  type Pod,
+  Pods,
+  type PodTemplateSpec,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { Expectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
@@ -86,15 +95,15 @@ export class PodControl {
     victims: Stored<Pod>[],
     prepare: (pod: Stored<Pod>) => Promise<void> = async () => {},
   ): Promise<{ deleted: Pod[]; error?: unknown }> {
-    const ids = victims.map((pod) => pod.metadata.uid!);
+    const ids = victims.map((pod) => pod.metadata.uid);
     this.expectations.expectDeletions(key, ids);
     const { done, error } = await forEachPod(victims, async (pod) => {
       try {
         await prepare(pod);
         await this.removeOne(owner, pod);
-        if (showsDeletion(this.pods, pod)) this.expectations.deletionObserved(key, pod.metadata.uid!);
+        if (showsDeletion(this.pods, pod)) this.expectations.deletionObserved(key, pod.metadata.uid);
       } catch (error) {
-        this.expectations.deletionObserved(key, pod.metadata.uid!);
+        this.expectations.deletionObserved(key, pod.metadata.uid);
         throw error;
       }
     });
@@ -114,7 +123,7 @@ export class PodControl {
   private async removeOne(owner: Owner, pod: Stored<Pod>): Promise<void> {
     const { name, namespace, uid } = pod.metadata;
     try {
-      await this.client.delete(Pods, name!, { namespace, preconditions: { uid } });
+      await this.client.delete(Pods, name, { namespace, preconditions: { uid } });
       this.recorder.event(owner, "Normal", "SuccessfulDelete", `Deleted pod: ${name}`);
     } catch (error) {
       if (!isNotFound(error)) this.recorder.event(owner, "Warning", "FailedDelete", `Error deleting: ${(error as Error).message}`);
@@ -124,7 +133,10 @@ export class PodControl {
 }
 
 /** Calls `act` for all pods in parallel. A pod that no longer exists counts as done. */
-export async function forEachPod(pods: Stored<Pod>[], act: (pod: Stored<Pod>) => Promise<void>): Promise<{ done: Stored<Pod>[]; error?: unknown }> {
+export async function forEachPod(
+  pods: Stored<Pod>[],
+  act: (pod: Stored<Pod>) => Promise<void>,
+): Promise<{ done: Stored<Pod>[]; error?: unknown }> {
   const results = await Promise.allSettled(
     pods.map((pod) =>
       act(pod).catch((error) => {

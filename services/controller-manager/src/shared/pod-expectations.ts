@@ -10,7 +10,7 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
   };
   const gone = (pod: Stored<Pod>) => {
     const owner = ownerOf(pod);
-    if (owner) expectations.deletionObserved(owner, pod.metadata.uid!);
+    if (owner) expectations.deletionObserved(owner, pod.metadata.uid);
   };
   pods.subscribe({
     add: (pod) => {
@@ -26,7 +26,7 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
 }
 
 /** Whether the cache shows that a pod was deleted. If so, the event of its deletion has passed, and nobody must wait for it. */
-export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Stored<Pod>): boolean {
+export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Pod): boolean {
   const cached = pods.lister.get(name!, namespace);
   return !cached || cached.metadata.uid !== uid || isPodTerminating(cached);
 }

@@ -1,4 +1,15 @@
-import { type ControllerRevision, ControllerRevisions, type Int64, isAlreadyExists, jsonText, type KubeObject, type LabelSelector, type PodTemplateSpec, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  type ControllerRevision,
+  ControllerRevisions,
+  type Int64,
+  isAlreadyExists,
+  jsonText,
+  type KubeObject,
+  type LabelSelector,
+  type PodTemplateSpec,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import { incremented } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import { controllerRef, safeEncode, sameTemplate } from "@flotilla/controller";
@@ -72,7 +83,7 @@ export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 => i
 export const byRevision = (a: Stored<ControllerRevision>, b: Stored<ControllerRevision>): number =>
   (a.revision < b.revision ? -1 : a.revision > b.revision ? 1 : 0) ||
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
-  a.metadata.name!.localeCompare(b.metadata.name!);
+  a.metadata.name.localeCompare(b.metadata.name);
 
 /** Returns the revisions of an owner, oldest first. Matching ones without an owner are adopted. */
 export async function ownRevisions<O extends Owner>(
@@ -102,7 +113,7 @@ export async function createRevision(client: ApiClient, revision: ControllerRevi
 export async function deleteRevisions(client: ApiClient, revisions: Stored<ControllerRevision>[]): Promise<void> {
   for (const { metadata } of revisions) {
     const { name, namespace, uid } = metadata;
-    await unlessChanged(client.delete(ControllerRevisions, name!, { namespace, preconditions: { uid } }));
+    await unlessChanged(client.delete(ControllerRevisions, name, { namespace, preconditions: { uid } }));
   }
 }
 

@@ -1,4 +1,4 @@
-import { isNotFound, type Pod, Pods, type Taint, type Toleration, toleratesTaint, type Stored } from "@flotilla/api";
+import { isNotFound, type Pod, Pods, type Stored, type Taint, type Toleration, toleratesTaint } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import { splitKey } from "@flotilla/client";
 import type { Reconciler } from "@flotilla/controller";
@@ -55,7 +55,7 @@ export function startEvictions(
     recorder.event(pod, "Normal", texts.event, texts.leaving(key));
     await markDisrupted(context, pod, { reason: texts.reason, message: texts.message });
     const preconditions = { uid: metadata.uid };
-    await client.delete(Pods, metadata.name!, { namespace: metadata.namespace, preconditions }).catch((error) => {
+    await client.delete(Pods, metadata.name, { namespace: metadata.namespace, preconditions }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
   }

@@ -15,7 +15,7 @@ import { claimName, isWanted, ordinalOf } from "./identity.ts";
 export function claimsOf(set: StatefulSet, pod: Pod): PersistentVolumeClaim[] {
   const ordinal = ordinalOf(pod);
   return (set.spec?.volumeClaimTemplates ?? []).map((template) => {
-    const labels = { ...template.metadata?.labels, ...set.spec!.selector.matchLabels };
+    const labels = { ...template.metadata?.labels, ...set.spec.selector.matchLabels };
     const { creationTimestamp: _, ...metadata } = template.metadata ?? {};
     const claim = {
       ...template,

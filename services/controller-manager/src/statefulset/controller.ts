@@ -1,4 +1,14 @@
-import { type ControllerRevision, ControllerRevisions, matchesLabelSelector, PersistentVolumeClaims, type Pod, Pods, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
+import {
+  type ControllerRevision,
+  ControllerRevisions,
+  matchesLabelSelector,
+  PersistentVolumeClaims,
+  type Pod,
+  Pods,
+  type StatefulSet,
+  StatefulSets,
+  type Stored,
+} from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { claimantKeys, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -55,6 +65,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
   });
 
   controller.watch(sets, ownKey);
-  const adopts = (set: StatefulSet, pod: Stored<Pod>) => isMember(set, pod) && matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
+  const adopts = (set: StatefulSet, pod: Stored<Pod>) =>
+    isMember(set, pod) && matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(StatefulSets, sets.lister, adopts));
 }

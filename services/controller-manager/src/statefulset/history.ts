@@ -22,7 +22,7 @@ export interface SetRevisions {
   collisionCount: number;
 }
 
-const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metadata.name!, template: templateOf(r)! });
+const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metadata.name, template: templateOf(r)! });
 
 /**
  * Finds the revision of the current template, or creates it.
@@ -30,7 +30,7 @@ const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metad
  */
 export async function findRevisions(client: ApiClient, set: StatefulSet, revisions: Stored<ControllerRevision>[]): Promise<SetRevisions> {
   let collisionCount = set.status?.collisionCount ?? 0;
-  const { template } = set.spec!;
+  const { template } = set.spec;
   const next = nextRevision(revisions);
   const same = revisions.findLast((r) => holdsTemplate(r, template));
   let update: Stored<ControllerRevision> | undefined = same;
@@ -49,8 +49,13 @@ export async function findRevisions(client: ApiClient, set: StatefulSet, revisio
 }
 
 /** Deletes the oldest revisions beyond revisionHistoryLimit, except those in `live`. A negative limit keeps all. */
-export async function cutHistory(client: ApiClient, set: StatefulSet, revisions: Stored<ControllerRevision>[], live: Set<string>): Promise<void> {
+export async function cutHistory(
+  client: ApiClient,
+  set: StatefulSet,
+  revisions: Stored<ControllerRevision>[],
+  live: Set<string>,
+): Promise<void> {
   const limit = set.spec?.revisionHistoryLimit ?? LIMIT;
-  const past = revisions.filter((r) => !live.has(r.metadata.name!));
+  const past = revisions.filter((r) => !live.has(r.metadata.name));
   if (limit >= 0 && past.length > limit) await deleteRevisions(client, past.slice(0, past.length - limit));
 }

@@ -13,7 +13,7 @@ export function ordinalOf(pod: Pod): number {
 }
 
 export const isMember = (set: StatefulSet, pod: Stored<Pod>): boolean =>
-  ordinalOf(pod) >= 0 && pod.metadata.name!.replace(/-\d+$/, "") === set.metadata.name;
+  ordinalOf(pod) >= 0 && pod.metadata.name.replace(/-\d+$/, "") === set.metadata.name;
 
 export const startOrdinal = (set: StatefulSet): number => set.spec?.ordinals?.start ?? 0;
 
@@ -33,8 +33,8 @@ export function statefulPod(set: StatefulSet, ordinal: number, revision: { name:
   const pod = podFromTemplate(revision.template, set.metadata, controllerRef(StatefulSets, set));
   pod.metadata.name = `${set.metadata.name}-${ordinal}`;
   pod.metadata.labels = { ...pod.metadata.labels, [REVISION_LABEL]: revision.name };
-  const { serviceName } = set.spec!;
-  pod.spec = { ...pod.spec!, hostname: pod.metadata.name, ...(serviceName ? { subdomain: serviceName } : {}) };
+  const { serviceName } = set.spec;
+  pod.spec = { ...pod.spec, hostname: pod.metadata.name, ...(serviceName ? { subdomain: serviceName } : {}) };
   return withIdentity(set, pod);
 }
 
@@ -54,5 +54,5 @@ export function withIdentity(set: StatefulSet, pod: Pod): Pod {
   const others = volumes.filter((v) => !claims.some((c) => c.name === v.name));
   const labels = { ...pod.metadata.labels, [NAME_LABEL]: name, [INDEX_LABEL]: String(ordinal) };
   const all = [...claims, ...others];
-  return { ...pod, metadata: { ...pod.metadata, labels }, spec: { ...pod.spec!, ...(all.length > 0 ? { volumes: all } : {}) } };
+  return { ...pod, metadata: { ...pod.metadata, labels }, spec: { ...pod.spec, ...(all.length > 0 ? { volumes: all } : {}) } };
 }

@@ -1,4 +1,15 @@
-import { isPodAvailable, isPodReady, isPodTerminal, isPodTerminating, type PersistentVolumeClaim, type Pod, Pods, type PodTemplateSpec, type StatefulSet, type Stored } from "@flotilla/api";
+import {
+  isPodAvailable,
+  isPodReady,
+  isPodTerminal,
+  isPodTerminating,
+  type PersistentVolumeClaim,
+  type Pod,
+  Pods,
+  type PodTemplateSpec,
+  type StatefulSet,
+  type Stored,
+} from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
 import { claimsOf, isStale, planClaimOwners } from "./claims.ts";
 import { isWanted, ordinalOf, revisionOf, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
@@ -112,7 +123,7 @@ function lookAt(
     const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name!) ?? []);
     const stale = present.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
-    const leaving = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name!);
+    const leaving = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
     return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, leaving }], blocked: true };
   }
   const steps: Step[] = [];

@@ -1,4 +1,13 @@
-import { CLAIM_FINALIZER, type PersistentVolume, type PersistentVolumeClaim, PersistentVolumeClaims, PersistentVolumes, Pods, VolumeAttributesClasses, type KubeObject } from "@flotilla/api";
+import {
+  CLAIM_FINALIZER,
+  type KubeObject,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PersistentVolumeClaims,
+  PersistentVolumes,
+  Pods,
+  VolumeAttributesClasses,
+} from "@flotilla/api";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
@@ -71,5 +80,6 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
 }
 
 function deletedOrWithout(finalizer: string) {
-return (object: Pick<KubeObject, "metadata">) => (object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined);
+  return (object: Pick<KubeObject, "metadata">) =>
+    object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined;
 }

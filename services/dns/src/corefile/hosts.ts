@@ -37,10 +37,10 @@ export function readHosts({ args, block, line }: Directive, serverZones: string[
   }
   if (!(hosts.ttl_seconds > 0)) throw new CorefileError(line, "hosts: ttl must be a positive number");
   for (const [ip, ...names] of entries) {
-if (ip === undefined) continue;
+    if (ip === undefined) continue;
     for (const name of names.map(normalize)) {
-      hosts.addresses.set(name, [...(hosts.addresses.get(name) ?? []), ip!]);
-      if (reverse) hosts.names.set(ip!, [...(hosts.names.get(ip!) ?? []), name]);
+      hosts.addresses.set(name, [...(hosts.addresses.get(name) ?? []), ip]);
+      if (reverse) hosts.names.set(ip, [...(hosts.names.get(ip) ?? []), name]);
     }
   }
   return hosts;

@@ -31,7 +31,8 @@ export function parseCorefile(text: string): ServerBlock[] {
   let at = 0;
   while (at < tokens.length) {
     const addresses: string[] = [];
-    for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at]) addresses.push(...token.text.split(",").filter(Boolean));
+    for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at])
+      addresses.push(...token.text.split(",").filter(Boolean));
     if (!tokens[at]) throw new CorefileError(tokens.at(-1)!.line, `server block "${addresses.join(" ")}" has no braces`);
     if (addresses.length === 0) throw new CorefileError(tokens[at]!.line, "a server block needs a zone in front of its brace");
     const body = parseBlock(tokens, at + 1);
@@ -46,11 +47,12 @@ function parseBlock(tokens: readonly Token[], start: number): { directives: Dire
   const directives: Directive[] = [];
   let at = start;
   for (let first = tokens[at]; first && first.text !== "}"; first = tokens[at]) {
-const { text: name, line } = first;
+    const { text: name, line } = first;
     const directive: Directive = { name, args: [], block: [], line };
     directives.push(directive);
     at++;
-    for (let arg = tokens[at]; arg?.line === line && arg.text !== "}" && arg.text !== "{"; arg = tokens[++at]) directive.args.push(arg.text);
+    for (let arg = tokens[at]; arg?.line === line && arg.text !== "}" && arg.text !== "{"; arg = tokens[++at])
+      directive.args.push(arg.text);
     if (tokens[at]?.line !== line || tokens[at]?.text !== "{") continue;
     const body = parseBlock(tokens, at + 1);
     directive.block = body.directives;

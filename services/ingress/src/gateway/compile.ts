@@ -1,5 +1,5 @@
-import { isNonEmpty } from "@flotilla/base";
 import { type Condition, OWN_GATEWAY_CONTROLLER, type Stored } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
 import { HostTable } from "../routing/hosts.ts";
 import type { Route } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
@@ -122,8 +122,8 @@ function judge(listener: GatewayListener, gateway: Stored<Gateway>, input: Gatew
   }
   if (protocol !== "HTTPS") return state;
   if (tls?.mode === "Passthrough") state.refused = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
-  for (const { group = "", kind = "Secret", name, namespace = gateway.metadata.namespace! } of tls?.certificateRefs ?? []) {
-    const from = { kind: "Gateway", namespace: gateway.metadata.namespace! };
+  for (const { group = "", kind = "Secret", name, namespace = gateway.metadata.namespace } of tls?.certificateRefs ?? []) {
+    const from = { kind: "Gateway", namespace: gateway.metadata.namespace };
     const key = `${namespace}/${name}`;
     const wrong = (reason: string, message: string) => {
       state.unresolved = { reason, message };

@@ -1,4 +1,15 @@
-import { CustomResourceDefinitions, isNotFound, jsonEqual, type KubeObject, Namespaces, OWN_GATEWAY_CONTROLLER, type ResourceType, type Service, Services, type Stored } from "@flotilla/api";
+import {
+  CustomResourceDefinitions,
+  isNotFound,
+  jsonEqual,
+  type KubeObject,
+  Namespaces,
+  OWN_GATEWAY_CONTROLLER,
+  type ResourceType,
+  type Service,
+  Services,
+  type Stored,
+} from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient, Informer, InformerFactory } from "@flotilla/client";
 import { Reconciler } from "@flotilla/controller";
@@ -134,7 +145,7 @@ export class GatewayController {
     const [gateway, verdict] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
     if (!gateway || !verdict) {
       for (const { metadata } of this.gatewayServices().filter((one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id)) {
-        await client.delete(Services, metadata.name!, { namespace: metadata.namespace }).catch((error) => {
+        await client.delete(Services, metadata.name, { namespace: metadata.namespace }).catch((error) => {
           if (!isNotFound(error)) throw error;
         });
       }

@@ -1,16 +1,17 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Service, Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { planService } from "./service.ts";
 import type { Gateway } from "./types.ts";
 
 test("GatewayInfrastructure: the service gets the Gateway's labels and annotations, also those that are added later", () => {
   const proxy: Service = { metadata: { name: "ingress", namespace: "kube-system" }, spec: { selector: { app: "ingress" } } };
-  const gateway = (infrastructure: Gateway["spec"]["infrastructure"]): Stored<Gateway> => (asStored<Gateway>({
-    metadata: { name: "web", namespace: "shop" },
-    spec: { gatewayClassName: "flotilla", listeners: [{ name: "http", port: 80, protocol: "HTTP" }], infrastructure },
-  }));
+  const gateway = (infrastructure: Gateway["spec"]["infrastructure"]): Stored<Gateway> =>
+    asStored<Gateway>({
+      metadata: { name: "web", namespace: "shop" },
+      spec: { gatewayClassName: "flotilla", listeners: [{ name: "http", port: 80, protocol: "HTTP" }], infrastructure },
+    });
   const plan = (infrastructure: Gateway["spec"]["infrastructure"], existing?: Service) =>
     planService(gateway(infrastructure), proxy, existing, existing ? [existing] : []);
   const first = plan({ labels: { team: "a" } })!;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { jsonEqual, type Service, type Stored } from "@flotilla/api";
+import { jsonEqual, type Service } from "@flotilla/api";
 import type { Gateway } from "./types.ts";
 
 /** Annotation of a Gateway's service: "namespace/name" of the Gateway. */
@@ -9,7 +9,7 @@ const FIRST_POD_PORT = 20_000;
 const NAME_MAX = 63;
 
 /** The name of the service through which clients reach a Gateway. It is in the proxy's namespace. */
-export function serviceName({ metadata }: Stored<Gateway>): string {
+export function serviceName({ metadata }: Gateway): string {
   const name = `gateway-${metadata.namespace}-${metadata.name}`.replaceAll(".", "-");
   if (name.length <= NAME_MAX && !metadata.name!.includes(".")) return name;
   const hash = createHash("sha256").update(`${metadata.namespace}/${metadata.name}`).digest("hex").slice(0, 10);
@@ -28,7 +28,7 @@ export function podPortOf(service: Service | undefined, port: number): number | 
  * @param others the services of all Gateways, whose ports are taken
  */
 export function planService(
-  gateway: Stored<Gateway>,
+  gateway: Gateway,
   proxy: Service,
   existing: Service | undefined,
   others: readonly Service[],

@@ -1,4 +1,4 @@
-import { type Condition, type KubeObject, resourceType, type Namespaced } from "@flotilla/api";
+import { type Condition, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
 
 /** The kinds of the Gateway API, with those fields that the proxy reads or writes. Defaults are set by the API server. */
 export const GROUP = "gateway.networking.k8s.io";

@@ -32,5 +32,5 @@ export function matchesOrigin(pattern: string, origin: string): boolean {
   const [start, end] = split(pattern.toLowerCase(), "*");
   const found = origin.toLowerCase();
   if (end === undefined) return found === start;
-  return found.length > start!.length + end.length && found.startsWith(start!) && found.endsWith(end);
+  return found.length > start.length + end.length && found.startsWith(start) && found.endsWith(end);
 }

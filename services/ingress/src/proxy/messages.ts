@@ -1,6 +1,6 @@
-import { hasLength } from "@flotilla/base";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest, Http2ServerResponse } from "node:http2";
+import { hasLength } from "@flotilla/base";
 import type { HeaderList } from "../routing/change.ts";
 
 /** A client's request and our answer, in HTTP/1.1 or HTTP/2. Node gives both nearly the same methods. */
@@ -35,8 +35,8 @@ export function sendHead(response: Response, code: number, headers: HeaderList, 
     const name = headers[i]!.toLowerCase();
     const known = values.get(name);
     const value = headers[i + 1]!;
-if (known) known.push(value);
-else values.set(name, [value]);
+    if (known) known.push(value);
+    else values.set(name, [value]);
   }
   for (const [name, all] of values) if (!isHopByHop(name)) response.setHeader(name, hasLength(all, 1) ? all[0] : all);
   // For gRPC it matters that the headers end the stream if there is no body: only then they count as trailers.

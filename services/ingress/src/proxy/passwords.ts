@@ -1,5 +1,5 @@
-import { deleteOldest } from "@flotilla/base";
 import { createHash, timingSafeEqual } from "node:crypto";
+import { deleteOldest } from "@flotilla/base";
 import { compare } from "bcryptjs";
 
 /** Number of correct passwords that are remembered, because a slow hash would otherwise be computed for each request. */
@@ -35,7 +35,7 @@ export const isSupportedHash = (hash: string): boolean => SUPPORTED.test(hash);
 async function matchesHash(password: string, hash: string): Promise<boolean> {
   if (/^\$2[aby]\$/.test(hash)) return compare(password, hash);
   const [, scheme, salt] = /^\$(apr1|1)\$([^$]*)\$/.exec(hash) ?? [];
-if (salt !== undefined) return equal(md5Crypt(password, salt!, `$${scheme}$`), hash);
+  if (salt !== undefined) return equal(md5Crypt(password, salt, `$${scheme}$`), hash);
   if (hash.startsWith("{SHA}")) return equal(`{SHA}${createHash("sha1").update(password).digest("base64")}`, hash);
   return hash.startsWith("{PLAIN}") && equal(`{PLAIN}${password}`, hash);
 }

@@ -27,7 +27,12 @@ export function sortRoutes(routes: readonly Route[]): Route[] {
   ];
   return routes
     .map((route) => ({ route, ranks: rank(route.match) }))
-    .sort((a, b) => zip(a.ranks, b.ranks).map(([left, right]) => right - left).find((difference) => difference !== 0) ?? 0)
+    .sort(
+      (a, b) =>
+        zip(a.ranks, b.ranks)
+          .map(([left, right]) => right - left)
+          .find((difference) => difference !== 0) ?? 0,
+    )
     .map(({ route }) => route);
 }
 

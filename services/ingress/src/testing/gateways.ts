@@ -1,22 +1,23 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import type { Service, Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { compileGateways, type GatewayInput } from "../gateway/compile.ts";
 import type { Gateway, GatewayListener, HttpMatch, HttpRoute, RouteRule } from "../gateway/types.ts";
 
 export const NAMESPACE = "infra";
 
-export const gateway = (name: string, listeners: (Partial<GatewayListener> | string)[] = [{}]): Stored<Gateway> => (asStored<Gateway>({
-  metadata: { name, namespace: NAMESPACE, generation: 1 },
-  spec: {
-    gatewayClassName: "flotilla",
-    listeners: listeners.map((one, i) => ({
-      name: `listener-${i + 1}`,
-      port: 80,
-      protocol: "HTTP",
-      ...(typeof one === "string" ? { hostname: one } : one),
-    })),
-  },
-}));
+export const gateway = (name: string, listeners: (Partial<GatewayListener> | string)[] = [{}]): Stored<Gateway> =>
+  asStored<Gateway>({
+    metadata: { name, namespace: NAMESPACE, generation: 1 },
+    spec: {
+      gatewayClassName: "flotilla",
+      listeners: listeners.map((one, i) => ({
+        name: `listener-${i + 1}`,
+        port: 80,
+        protocol: "HTTP",
+        ...(typeof one === "string" ? { hostname: one } : one),
+      })),
+    },
+  });
 
 export type Rule = RouteRule<HttpMatch>;
 export const to = (name: string, ...matches: HttpMatch[]): Rule => ({ matches, backendRefs: [{ name, port: 8080 }] });

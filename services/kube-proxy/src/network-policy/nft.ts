@@ -1,4 +1,4 @@
-import { familyOf, formatCidr, type IpFamily, type IpRange, beforeFirst } from "@flotilla/base";
+import { beforeFirst, familyOf, formatCidr, type IpFamily, type IpRange } from "@flotilla/base";
 import { chain, IPV6, type Layer, layersOf, type NftSet, type Ruleset, type TableFamily } from "../nft/ruleset.ts";
 import { type Bridge, detour } from "../pod-bridges.ts";
 import { SERVICE_LINK } from "../service-network/namespace.ts";

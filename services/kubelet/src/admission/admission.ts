@@ -72,7 +72,7 @@ function pressure(pod: Pod, _others: readonly Pod[], { pressures }: Host): PodFa
   if (pressures.length === 0 || isCritical(pod)) return undefined;
   if (pressures.every((p) => p === "MemoryPressure")) {
     const taint = { key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" };
-    if (podQosClass(pod.spec!) !== "BestEffort" || !findUntoleratedTaint([taint], pod.spec?.tolerations, ["NoSchedule"])) return undefined;
+    if (podQosClass(pod.spec) !== "BestEffort" || !findUntoleratedTaint([taint], pod.spec?.tolerations, ["NoSchedule"])) return undefined;
   }
   return { reason: "Evicted", message: `The node had condition: [${pressures.join(" ")}]. ` };
 }
@@ -138,7 +138,7 @@ export function resources(pod: Pod, others: readonly Pod[], host: Pick<Host, "al
 /** Returns what a pod takes from the node's resources. */
 function requestsOf(pod: Pod): ResourceList {
   const claimed = claimedResources(pod);
-  return Object.fromEntries(Object.entries(podRequests(pod.spec!)).filter(([name]) => !claimed.has(name)));
+  return Object.fromEntries(Object.entries(podRequests(pod.spec)).filter(([name]) => !claimed.has(name)));
 }
 
 export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: Pick<Host, "allocatable">): Shortage[] {
@@ -160,7 +160,7 @@ export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: P
 }
 
 function nodeAffinity(pod: Pod, _others: readonly Pod[], { node }: Host): PodFailure | undefined {
-  if (matchesNodeAffinity(pod.spec!, node)) return undefined;
+  if (matchesNodeAffinity(pod.spec, node)) return undefined;
   return predicateFailed("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
 }
 

@@ -21,7 +21,7 @@ export function choosePreempted(by: Pod, others: readonly Pod[], shortages: read
   const missing: Missing = new Map(shortages.map(({ name, requested, used, capacity }) => [name, used + requested - capacity]));
   const candidates = others.filter((pod) => isPreemptable(by, pod));
   if (without(missing, candidates).size > 0) return undefined;
-  const of = (qos: string) => candidates.filter((pod) => podQosClass(pod.spec!) === qos);
+  const of = (qos: string) => candidates.filter((pod) => podQosClass(pod.spec) === qos);
   const [bestEffort, burstable] = [of("BestEffort"), of("Burstable")];
   // Pods of a better class only have to free what all pods of the lower classes together can't.
   const guaranteed = nearest(of("Guaranteed"), without(missing, [...bestEffort, ...burstable]));
@@ -43,7 +43,7 @@ function nearest(pods: readonly Pod[], missing: Missing): Pod[] {
   return chosen;
 }
 
-const give = (pod: Pod, name: string): number => (name === "pods" ? 1 : amountOf(name, podRequests(pod.spec!)));
+const give = (pod: Pod, name: string): number => (name === "pods" ? 1 : amountOf(name, podRequests(pod.spec)));
 
 /** Returns how much would still be missing without a pod. Each resource counts the same, whatever its unit is. */
 function distance(missing: Missing, pod: Pod): number {

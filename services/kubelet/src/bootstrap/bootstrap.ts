@@ -96,7 +96,7 @@ export async function requestCertificate(
     const refused = current.status?.conditions?.find((c) => c.type === "Denied" || c.type === "Failed");
     if (refused) throw new Error(`certificate signing request ${current.metadata.name} was refused: ${refused.message ?? refused.reason}`);
     await sleep(ports.clock, POLL_MS, signal);
-    current = await client.get(CertificateSigningRequests, current.metadata.name!);
+    current = await client.get(CertificateSigningRequests, current.metadata.name);
   }
   return undefined;
 }

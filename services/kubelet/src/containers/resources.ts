@@ -41,8 +41,8 @@ export function linuxResources(
  * get one if they name such resources (KEP-2837), since nobody can resize them. The result is undefined otherwise.
  */
 export function podResources(pod: Pod): cri.LinuxContainerResources | undefined {
-  if (isStaticPod(pod) && !hasPodLevelResources(pod.spec!)) return undefined;
-  const { requests, limits } = podAmounts(pod.spec!);
+  if (isStaticPod(pod) && !hasPodLevelResources(pod.spec)) return undefined;
+  const { requests, limits } = podAmounts(pod.spec);
   return cgroupSettings(requests, limits);
 }
 
@@ -78,7 +78,7 @@ export function cgroupSettings(requests: Amounts, limits: Amounts): cri.LinuxCon
 export function oomScoreAdj(pod: Pod, container: Container, memory_bytes: number): number {
   const priority = pod.spec?.priorityClassName;
   if (priority === "system-node-critical") return -997;
-  switch (podQosClass(pod.spec!)) {
+  switch (podQosClass(pod.spec)) {
     case "Guaranteed":
       return -997;
     case "BestEffort":
@@ -86,7 +86,7 @@ export function oomScoreAdj(pod: Pod, container: Container, memory_bytes: number
     case "Burstable": {
       const requestOf = (one: Container) => bytes(one.resources?.requests?.["memory"]);
       // A sidecar lives at least as long as the containers that need it, so it is protected like the least protected of them.
-      const smallest = isSidecar(container) ? Math.min(...pod.spec!.containers.map(requestOf)) : 0;
+      const smallest = isSidecar(container) ? Math.min(...pod.spec.containers.map(requestOf)) : 0;
       const request = Math.max(requestOf(container), smallest) + sharedRequest_bytes(pod);
       return Math.min(999, Math.max(3, 1000 - Math.floor((1000 * request) / memory_bytes)));
     }
@@ -95,7 +95,7 @@ export function oomScoreAdj(pod: Pod, container: Container, memory_bytes: number
 
 /** Returns a container's share of the memory that the pod requests in addition to its containers' requests, in bytes. */
 function sharedRequest_bytes({ spec }: Pod): number {
-  const whole = bytes(spec!.resources?.requests?.["memory"]);
-  const rest = whole - bytes(containerResources(spec!, "requests")["memory"]);
-  return rest > 0 ? Math.floor(rest / spec!.containers.length) : 0;
+  const whole = bytes(spec.resources?.requests?.["memory"]);
+  const rest = whole - bytes(containerResources(spec, "requests")["memory"]);
+  return rest > 0 ? Math.floor(rest / spec.containers.length) : 0;
 }

@@ -44,7 +44,7 @@ export class CsiNodeWriter {
       return;
     }
     const { uid } = (await this.client.get(Nodes, this.nodeName)).metadata;
-    const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: this.nodeName, uid: uid! }];
+    const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: this.nodeName, uid }];
     const created: CSINode = { metadata: { name: this.nodeName, ownerReferences }, spec: { drivers: change([]) } };
     await this.client.create(CSINodes, created).catch((error) => {
       if (isAlreadyExists(error)) return this.write(change);

@@ -20,7 +20,7 @@ export function overLimit({ pod, disk, volumes }: EvictionCandidate): string | u
       return `Usage of EmptyDir volume ${JSON.stringify(name)} exceeds the limit ${JSON.stringify(limit)}. `;
     }
   }
-  const whole = podLimits(pod.spec!)["ephemeral-storage"];
+  const whole = podLimits(pod.spec)["ephemeral-storage"];
   if (whole !== undefined && sum(disk) + sum(volumes) > quantityValue(whole)) {
     return `Pod ephemeral local storage usage exceeds the total limit of containers ${whole}. `;
   }
@@ -36,7 +36,7 @@ export function overLimit({ pod, disk, volumes }: EvictionCandidate): string | u
 /** Returns how much more than its request a pod uses of a resource. Inodes and process ids can't be requested. */
 function excessOf(resource: string, { pod, memory, disk, volumes, processes = 0 }: EvictionCandidate): number {
   const used = resource === "pids" ? processes : resource === "memory" ? sum(memory) : sum(disk) + sum(volumes);
-  return used - quantityValue(podRequests(pod.spec!)[resource]);
+  return used - quantityValue(podRequests(pod.spec)[resource]);
 }
 
 /**

@@ -27,7 +27,7 @@ export const sum = (amounts: ReadonlyMap<string, number>): number => [...amounts
 /** Whether the pod has limits that the kubelet can only enforce by measuring files. */
 export function hasDiskLimits(pod: Pod): boolean {
   const limited = pod.spec?.volumes?.some((v) => v.emptyDir?.sizeLimit && v.emptyDir.medium !== "Memory") ?? false;
-  return limited || podLimits(pod.spec!)["ephemeral-storage"] !== undefined;
+  return limited || podLimits(pod.spec)["ephemeral-storage"] !== undefined;
 }
 
 export async function memoryUsage(kit: Pick<Kit, "podCache" | "runtime">, pods: readonly Pod[]): Promise<EvictionCandidate[]> {

@@ -179,7 +179,7 @@ export class ClaimManager {
     const old = [...this.claims.values()].find((one) => one.namespace === namespace && one.name === name && one.uid !== claim.metadata.uid);
     if (old)
       throw new Error(`old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`);
-    const prepared = this.claims.get(claim.metadata.uid!) ?? newClaim(claim);
+    const prepared = this.claims.get(claim.metadata.uid) ?? newClaim(claim);
     // A claim is only recorded once all drivers are there. Otherwise the pod couldn't be deleted without them.
     for (const [driver, devices] of Object.entries(prepared.devices)) if (!devices) this.driver(driver);
     prepared.pods.push(uid);
@@ -208,7 +208,7 @@ export class ClaimManager {
 /** Returns the pod's claims by the names that its containers use. Claims that don't exist yet are left out. */
 function claimNames({ spec, status }: Pod): Map<string, string> {
   const made = new Map(status?.resourceClaimStatuses?.map(({ name, resourceClaimName }) => [name, resourceClaimName]));
-  const entries = (spec!.resourceClaims ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName ?? made.get(name)]);
+  const entries = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName ?? made.get(name)]);
   const extended = [EXTENDED, status?.extendedResourceClaimStatus?.resourceClaimName];
   return new Map([...entries, extended].filter((entry): entry is [string, string] => entry[1] !== undefined));
 }

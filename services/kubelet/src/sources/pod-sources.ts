@@ -55,9 +55,9 @@ export class PodSources {
     this.ports.known.api?.subscribe({
       add: (pod) => this.seen(pod),
       update: (pod, old) => {
-        this.ports.shown((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid!, pod);
+        this.ports.shown((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
         if (pod.metadata.uid !== old.metadata.uid) {
-          this.ports.workers.remove(old.metadata.uid!);
+          this.ports.workers.remove(old.metadata.uid);
           this.seen(pod);
         } else if (podChanged(pod, old)) this.seen(pod);
       },

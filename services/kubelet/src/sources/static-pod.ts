@@ -32,7 +32,7 @@ export function parseManifest(text: string, file: string, nodeName: string, now_
 
 function complete(pod: Pod, file: string, nodeName: string, now_ms: number): Pod {
   const hash = createHash("md5").update(JSON.stringify(pod)).update(`host:${nodeName}`).update(`file:${file}`).digest("hex");
-  applyAppArmorAnnotations(pod.spec!, pod.metadata.annotations ?? {});
+  applyAppArmorAnnotations(pod.spec, pod.metadata.annotations ?? {});
   return {
     ...pod,
     apiVersion: "v1",
@@ -51,7 +51,7 @@ function complete(pod: Pod, file: string, nodeName: string, now_ms: number): Pod
         [SOURCE_ANNOTATION]: "file",
       },
     },
-    spec: completeSpec(pod.spec!, nodeName),
+    spec: completeSpec(pod.spec, nodeName),
   };
 }
 

@@ -89,7 +89,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
           ),
         }
       : {}),
-    qosClass: podQosClass(pod.spec!),
+    qosClass: podQosClass(pod.spec),
   };
   return input.terminal && !running ? asEnded(pod, status, input.beforeEnd ?? input.previous) : status;
 }
@@ -99,13 +99,13 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
  * these are the sums of its containers.
  */
 function wholePod({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
-  if (spec!.resources) return { allocatedResources: spec!.resources.requests, resources: resize?.appliedTo?.() ?? spec!.resources };
-  const requests = podRequests(spec!);
+  if (spec.resources) return { allocatedResources: spec.resources.requests, resources: resize?.appliedTo?.() ?? spec.resources };
+  const requests = podRequests(spec);
   // If one container has no limit, the pod's cgroup has none. Upstream then goes on showing the sum from the pod's start, even after a resize.
-  const containers = [...(spec!.initContainers ?? []), ...spec!.containers];
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
   const isUnenforced = (name: string) => containers.some(({ resources }) => resources?.limits?.[name] === undefined);
   const before = previous.phase === "Running" ? Object.entries(previous.resources?.limits ?? {}) : [];
-  const limits = { ...podLimits(spec!), ...Object.fromEntries(before.filter(([name]) => isUnenforced(name))) };
+  const limits = { ...podLimits(spec), ...Object.fromEntries(before.filter(([name]) => isUnenforced(name))) };
   const given = Object.keys(requests).length > 0 ? requests : undefined;
   return {
     ...(given ? { allocatedResources: given } : {}),
@@ -142,7 +142,7 @@ function refusedStatus(pod: Pod, { previous, failure, now_ms }: StatusInput): Po
     message: failure?.message ?? previous.message,
     conditions: previous.conditions ?? [],
     startTime: previous.startTime ?? rfc3339(now_ms),
-    qosClass: podQosClass(pod.spec!),
+    qosClass: podQosClass(pod.spec),
   };
 }
 

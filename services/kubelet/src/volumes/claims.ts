@@ -53,7 +53,7 @@ export function groupOf(volume: PersistentVolume | undefined): number | undefine
 
 function checkMode(pod: Pod, volume: string, { spec }: PersistentVolume): void {
   const mode = spec?.volumeMode ?? "Filesystem";
-  const containers = [...(pod.spec?.initContainers ?? []), ...pod.spec!.containers];
+  const containers = [...(pod.spec?.initContainers ?? []), ...pod.spec.containers];
   const used = (as: "volumeMounts" | "volumeDevices") => containers.some((c) => c[as]?.some(({ name }) => name === volume));
   if (mode === "Block") {
     if (used("volumeMounts")) throw new Error(`volume ${volume} has volumeMode Block, but is specified in volumeMounts`);
@@ -75,7 +75,7 @@ function sourceOf({ spec }: PersistentVolume): object {
     volumeAttributesClassName: _8,
     volumeMode: _9,
     ...source
-  } = spec!;
+  } = spec;
   return source;
 }
 

@@ -8,7 +8,7 @@ import { bytes } from "../pods/quantity.ts";
 export function memoryDir_bytes(pod: Pod, sizeLimit: string | undefined, allocatable: Record<string, string>): number {
   // If one container has no limit, the pod may use the whole memory of the node.
   const isLimited = ({ resources }: Pick<Container, "resources">) => resources?.limits?.["memory"] !== undefined;
-  const limited = isLimited(pod.spec!) || pod.spec!.containers.every(isLimited);
-  const bounds = [bytes(allocatable["memory"]), limited ? bytes(podLimits(pod.spec!)["memory"]) : 0, bytes(sizeLimit)].filter((n) => n > 0);
+  const limited = isLimited(pod.spec) || pod.spec.containers.every(isLimited);
+  const bounds = [bytes(allocatable["memory"]), limited ? bytes(podLimits(pod.spec)["memory"]) : 0, bytes(sizeLimit)].filter((n) => n > 0);
   return bounds.length > 0 ? Math.min(...bounds) : 0;
 }

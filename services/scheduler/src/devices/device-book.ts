@@ -109,7 +109,7 @@ export class DeviceBook {
   world(pod: Pod): DeviceWorld {
     const pools = poolsOf(this.listers.slices.list());
     const claims = this.listers.claims.list();
-    const unseen = this.unseen(new Set(claims.map(({ metadata }) => metadata.uid!)));
+    const unseen = this.unseen(new Set(claims.map(({ metadata }) => metadata.uid)));
     const others = claims.filter((claim) => !isExtendedClaimOf(claim, pod));
     const usage = new DeviceUsage(pools, [...others.flatMap((claim) => this.allocationOf(claim) ?? []), ...unseen]);
     return { pools, usage, deviceClass: this.deviceClass, newShareId: () => uuid(this.ports.random) };
@@ -174,10 +174,10 @@ export class DeviceBook {
           for (const claim of this.extendedClaimsOf(pod)) await this.remove(claim);
           const claim = await client.create(ResourceClaims, extendedClaim(pod, requests));
           release();
-          key = claim.metadata.uid!;
+          key = claim.metadata.uid;
           this.promised.set(key, promise);
           const written = await this.write(pod, claim, allocation);
-          await this.tellKubelet(pod, { requestMappings, resourceClaimName: claim.metadata.name! });
+          await this.tellKubelet(pod, { requestMappings, resourceClaimName: claim.metadata.name });
           await prepareDevices(this.ports, pod, nodeName, [written], signal);
           if (promise.unseenUntil_ms !== undefined) promise.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
         } catch (error) {

@@ -103,7 +103,7 @@ export const dynamicResources: Plugin = {
     const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
       const present = claims.map((claim) => book.allocationOf(claim));
       const missing = new Map([...offered].filter(([name]) => !allocatable.get(name)));
-      const needs = missing.size > 0 ? deviceNeeds(pod.spec!, missing) : undefined;
+      const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
       const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
         const fresh = world ? book.allocate(wanted, node, world) : [];

@@ -12,8 +12,8 @@ export const imageLocality: Plugin = {
   name: "ImageLocality",
   retryOn: [],
   begin({ pod, nodes }) {
-    const containers = [...pod.spec!.containers, ...(pod.spec!.initContainers ?? [])];
-    const mounted = (pod.spec!.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
+    const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
+    const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
     const uses = [...containers.map((c) => c.image ?? ""), ...mounted].map(normalized);
     const wanted = new Set(uses);
     const holders = new Map<string, number>();

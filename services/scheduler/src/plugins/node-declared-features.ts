@@ -6,7 +6,7 @@ export const nodeDeclaredFeatures: Plugin = {
   name: "NodeDeclaredFeatures",
   retryOn: ["node-added", "node-changed"],
   begin({ pod }) {
-    const needed = featuresToRun(pod.spec!);
+    const needed = featuresToRun(pod.spec);
     if (needed.length === 0) return {};
     return {
       filter({ node }) {

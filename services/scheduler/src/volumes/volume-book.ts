@@ -116,7 +116,7 @@ export class VolumeBook extends VolumeCatalog {
       checkUnbound(claim);
       return false;
     }
-    const volume = this.volume(claim.spec!.volumeName!);
+    const volume = this.volume(claim.spec.volumeName!);
     if (!volume) return false;
     if (isReachableFrom(volume, node)) return true;
     throw bindingError(

@@ -1,18 +1,18 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod, Stored } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { networkChaos } from "../network-chaos.ts";
 
 const pod = (name: string, nodeName: string, podIP: string, more: object = {}): Stored<Pod> =>
-  asStored(({
+  asStored({
     metadata: { name, namespace: more && "system" in more ? "kube-system" : "default", uid: `uid-${name}`, labels: { app: name } },
     spec: { nodeName, containers: [], ...more },
     status: { phase: "Running", podIPs: [{ ip: podIP }] },
-  }) as unknown as Pod);
+  } as unknown as Pod);
 const component = (name: string, machine: string) => ({
   name: `${name}-${machine}`,
   component: name,

@@ -53,7 +53,7 @@ export class ScheduleController {
       },
     });
     reconciler.watch(schedules, ownKey);
-    schedules.subscribe({ delete: ({ metadata }) => this.told.delete(metadata.uid!) });
+    schedules.subscribe({ delete: ({ metadata }) => this.told.delete(metadata.uid) });
     for (const child of children) reconciler.watch(child, controllerKey(Schedules));
     reconciler.start(signal);
     return reconciler;
@@ -74,7 +74,7 @@ export class ScheduleController {
     await this.pause(schedule, active, paused);
     for (const child of expired) await this.remove(spec.type, child);
     if (paused) return this.write(schedule, active, status?.time);
-    const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp!), now_ms);
+    const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp), now_ms);
     const started = await this.startDue(schedule, plan, active);
     await this.write(schedule, started ? [...active, started] : active, started ? rfc3339(now_ms) : status?.time);
     const waits = [plan.next_ms === undefined ? [] : [plan.next_ms - now_ms], active.length > 0 || started ? [LOOK_MS] : []].flat();
@@ -110,8 +110,8 @@ export class ScheduleController {
     const object = {
       metadata: {
         name,
-        namespace: metadata.namespace!,
-        labels: { [MANAGED_BY]: metadata.name! },
+        namespace: metadata.namespace,
+        labels: { [MANAGED_BY]: metadata.name },
         ownerReferences: [controllerRef(Schedules, schedule)],
       },
       spec: spec[fieldOf(spec.type)],
@@ -121,7 +121,7 @@ export class ScheduleController {
       events.event(schedule, "Normal", "Spawned", `Create new object: ${name}`);
       return made;
     } catch (error) {
-      if (isAlreadyExists(error)) return api.get(typeOf(spec.type), name, { namespace: metadata.namespace! });
+      if (isAlreadyExists(error)) return api.get(typeOf(spec.type), name, { namespace: metadata.namespace });
       events.event(schedule, "Warning", "Failed", `Failed to create new object: ${(error as Error).message}`);
       throw error;
     }
@@ -133,10 +133,12 @@ export class ScheduleController {
    */
   private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Child[]; expired: Child[] } {
     const { lister } = this.ports.informers.informer(typeOf(spec.type));
-    const all = lister.list({ namespace: metadata.namespace! }).filter((child) => controllerOf(child)?.uid === metadata.uid);
-    all.sort((a, b) => Date.parse(b.metadata.creationTimestamp!) - Date.parse(a.metadata.creationTimestamp!));
+    const all = lister.list({ namespace: metadata.namespace }).filter((child) => controllerOf(child)?.uid === metadata.uid);
+    all.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
     const isFinished = (child: Child) =>
-      spec.type === Workflows.kind ? isWorkflowFinished(child as WorkflowObject) : isFaultFinished(spec.type, child as Stored<ChaosObject>, now_ms);
+      spec.type === Workflows.kind
+        ? isWorkflowFinished(child as WorkflowObject)
+        : isFaultFinished(spec.type, child as Stored<ChaosObject>, now_ms);
     return { active: all.filter((child) => !isFinished(child)), expired: all.slice(spec.historyLimit ?? 0).filter(isFinished) };
   }
 
@@ -171,15 +173,15 @@ export class ScheduleController {
     const status = { active, ...(time ? { time } : {}) };
     if (semanticEqual(status, schedule.status ?? { active: [] })) return undefined;
     const { name, namespace } = schedule.metadata;
-    this.own.wrote(await this.ports.api.patch(Schedules, name!, { type: "merge", body: { status } }, { namespace: namespace! }));
+    this.own.wrote(await this.ports.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
     return undefined;
   }
 
   /** Writes an event, but only once for each start. */
   private tell(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
-    const told = this.told.get(schedule.metadata.uid!) ?? new Map<string, number>();
+    const told = this.told.get(schedule.metadata.uid) ?? new Map<string, number>();
     if (told.get(reason) === start_ms) return;
-    this.told.set(schedule.metadata.uid!, told.set(reason, start_ms));
+    this.told.set(schedule.metadata.uid, told.set(reason, start_ms));
     this.ports.events.event(schedule, "Warning", reason, message);
   }
 }

@@ -14,8 +14,8 @@ export function startStatusChecks(ports: ObjectPorts, signal: AbortSignal): Reco
 
   const write = async (check: Stored<StatusCheckObject>, status: StatusCheckStatus): Promise<void> => {
     const { name, namespace } = check.metadata;
-    const options = { namespace: namespace!, subresource: "status" };
-    const written = await api.patch(StatusChecks, name!, { type: "merge", body: { status } }, options).catch((error) => {
+    const options = { namespace, subresource: "status" };
+    const written = await api.patch(StatusChecks, name, { type: "merge", body: { status } }, options).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
     if (written) own.wrote(written);

@@ -1,4 +1,14 @@
-import { apiVersionOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type Pod, Pods, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  apiVersionOf,
+  FieldErrors,
+  isAlreadyExists,
+  isNotFound,
+  type KubeObject,
+  type Pod,
+  Pods,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import { errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
@@ -63,7 +73,7 @@ export class WorkflowController {
     const byLabel = ({ metadata: { labels, namespace } }: Pick<KubeObject, "metadata">) =>
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
     reconciler.watch(workflows, ownKey);
-    informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name!) });
+    informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
     for (const part of parts) reconciler.watch(part, byLabel);
     reconciler.watch(pods, byLabel);
     reconciler.start(signal);
@@ -83,23 +93,21 @@ export class WorkflowController {
       return undefined;
     }
     const { name, namespace } = workflow.metadata;
-    const selector = { matchLabels: { [WORKFLOW_LABEL]: name! } };
-    const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace: namespace!, selector });
-    const pods = this.pods().lister.list({ namespace: namespace!, selector });
-    const made = new Map(
-      [...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as Stored]),
-    );
+    const selector = { matchLabels: { [WORKFLOW_LABEL]: name } };
+    const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace, selector });
+    const pods = this.pods().lister.list({ namespace, selector });
+    const made = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as Stored]));
     const hasAllResults = await this.readResults(pods);
     const parts = new Map(
       list(WorkflowNodes).map((listed): [string, Part] => {
         const node = this.ownNodes.latest(listed);
-        const nodeName = node.metadata.name!;
+        const nodeName = node.metadata.name;
         return [nodeName, { node, made: made.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
       }),
     );
     const plan = planWorkflow({
       workflow: workflow.spec,
-      uid: workflow.metadata.uid!,
+      uid: workflow.metadata.uid,
       steps: [...parts.values()].map(({ node }) => stepOf(node)),
       work: new Map([...parts].map(([nodeName, part]) => [nodeName, workOf(part)])),
       isAborted: workflow.metadata.annotations?.[ABORT] === "true",
@@ -109,9 +117,7 @@ export class WorkflowController {
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
     const status = statusOf(workflow, plan, parts.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
-      await api
-        .patch(Workflows, name!, { type: "merge", body: { status } }, { namespace: namespace!, subresource: "status" })
-        .catch(ignoreMissing);
+      await api.patch(Workflows, name, { type: "merge", body: { status } }, { namespace, subresource: "status" }).catch(ignoreMissing);
     }
     const waits_ms = [plan.next_ms === undefined ? [] : plan.next_ms - clock.now(), hasAllResults ? [] : LOG_RETRY_MS].flat();
     return waits_ms.length > 0 ? { requeueAfter_ms: Math.min(...waits_ms) } : undefined;
@@ -121,7 +127,7 @@ export class WorkflowController {
   private async markAborted({ metadata: { name, namespace, annotations } }: Stored<WorkflowObject>): Promise<void> {
     if (annotations?.[ABORT] === "true") return;
     const body = { metadata: { annotations: { [ABORT]: "true" } } };
-    await this.ports.api.patch(Workflows, name!, { type: "merge", body }, { namespace: namespace! }).catch(ignoreMissing);
+    await this.ports.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
   }
 
   private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
@@ -136,8 +142,8 @@ export class WorkflowController {
     for (const place of plan.begin) {
       const parent = place.parent && partOf(place.parent).node;
       const owner = parent ? controllerRef(WorkflowNodes, parent) : controllerRef(Workflows, workflow);
-      const metadata = this.metadataOf(workflow, place.name, owner, parent?.metadata.name ?? workflow.metadata.name!);
-      const spec = nodeSpec(workflow.spec, workflow.metadata.name!, place, clock.now());
+      const metadata = this.metadataOf(workflow, place.name, owner, parent?.metadata.name ?? workflow.metadata.name);
+      const spec = nodeSpec(workflow.spec, workflow.metadata.name, place, clock.now());
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
     for (const step of plan.start) await this.make(workflow, partOf(step).node);
@@ -145,7 +151,7 @@ export class WorkflowController {
       const { node, made } = partOf(step);
       const { kind, metadata } = made!;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
-      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name!, { namespace: metadata.namespace! }).catch(ignoreMissing);
+      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace! }).catch(ignoreMissing);
     }
   }
 
@@ -154,7 +160,7 @@ export class WorkflowController {
     const { api, events } = this.ports;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
-    const metadata = this.metadataOf(workflow, name!, controllerRef(WorkflowNodes, node), name!);
+    const metadata = this.metadataOf(workflow, name, controllerRef(WorkflowNodes, node), name);
     if (type === "Task") {
       const pod = { metadata: { ...metadata, labels: { ...task!.labels, ...metadata.labels } }, spec: taskPodSpec(task!) } as Pod;
       await api.create(Pods, pod).catch(ignoreExisting);
@@ -164,18 +170,18 @@ export class WorkflowController {
     const spec = statusCheck ?? schedule ?? node.spec[FAULT_KINDS.find((kind) => kind.name === type)!.field];
     await api.create(resource, { metadata, spec } as KubeObject).catch(ignoreExisting);
     events.event(node, "Normal", "ChaosCustomResourceCreated", `Create CustomResource ${resource.kind} ${name}`);
-    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name: name! } });
+    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name } });
   }
 
   private metadataOf({ metadata }: Stored<WorkflowObject>, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {
-    const labels = { [WORKFLOW_LABEL]: metadata.name!, [CONTROLLED_BY]: controlledBy };
-    return { name, namespace: metadata.namespace!, labels, ownerReferences: [owner] };
+    const labels = { [WORKFLOW_LABEL]: metadata.name, [CONTROLLED_BY]: controlledBy };
+    return { name, namespace: metadata.namespace, labels, ownerReferences: [owner] };
   }
 
   private async writeNode(node: Stored<WorkflowNodeObject>, status: WorkflowNodeStatus): Promise<void> {
     const { name, namespace } = node.metadata;
-    const options = { namespace: namespace!, subresource: "status" };
-    const written = await this.ports.api.patch(WorkflowNodes, name!, { type: "merge", body: { status } }, options).catch(ignoreMissing);
+    const options = { namespace, subresource: "status" };
+    const written = await this.ports.api.patch(WorkflowNodes, name, { type: "merge", body: { status } }, options).catch(ignoreMissing);
     if (written) this.ownNodes.wrote(written);
   }
 
@@ -195,7 +201,7 @@ export class WorkflowController {
         continue;
       }
       try {
-        const log = await this.ports.requests.readLog(metadata.namespace!, metadata.name!, spec!.containers[0]!.name);
+        const log = await this.ports.requests.readLog(metadata.namespace, metadata.name, spec.containers[0]!.name);
         this.results.set(node, { exitCode, stdout: log.trim() });
       } catch (error) {
         this.ports.log.warn("can't read the log of a task", { pod: objectKey(metadata), error: errorMessage(error) });

@@ -12,8 +12,8 @@ const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies En
 /** Reads a step of the plan from its object. */
 export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): Step {
   return {
-    name: metadata.name!,
-    uid: metadata.uid!,
+    name: metadata.name,
+    uid: metadata.uid,
     template: spec.templateName,
     type: spec.type,
     children: spec.children ?? [],
@@ -48,7 +48,7 @@ export function workOf({ node: { spec, status }, made, branches }: Part): Work |
 
 function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; failed: boolean } {
   const completed = check?.status?.conditions !== undefined && isTrue(check.status, "Completed");
-  return { completed, failed: completed && !isTrue(check!.status!, "SuccessThresholdExceed") };
+  return { completed, failed: completed && !isTrue(check.status!, "SuccessThresholdExceed") };
 }
 
 /** Returns which steps follow a task; undefined if it hasn't ended. */

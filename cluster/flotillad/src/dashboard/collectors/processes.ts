@@ -107,7 +107,7 @@ class ProcessTable {
     if (!id && before?.entry.state === "exited") return;
     const startedAt = id ? startTime_ms(id, clock.now()) : before?.entry.startedAt;
     const isSame = id !== undefined && before?.id?.pid === id.pid && before.id.start_ticks === id.start_ticks;
-    const entry = isSame ? { ...before!.entry, state, restarts } : { state: id ? state : "exited", pid, startedAt, restarts };
+    const entry = isSame ? { ...before.entry, state, restarts } : { state: id ? state : "exited", pid, startedAt, restarts };
     this.known.set(key, { id, entry });
     live.set(key, entry);
     if (!isSame && id && !(isFirst && startedAt! < since_ms)) live.report({ type: "process-started", at: startedAt!, process: key, pid });

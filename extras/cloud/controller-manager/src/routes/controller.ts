@@ -1,4 +1,4 @@
-import { type Node, Nodes, transitionTime, type Stored } from "@flotilla/api";
+import { type Node, Nodes, type Stored, transitionTime } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
@@ -28,7 +28,7 @@ export function startRouteController(context: CloudContext): Reconciler {
           recorder.event(nodes.lister.get(node)!, "Warning", "FailedToCreateRoute", message);
         });
       }
-      for (const node of withoutCondition(present)) await report(node, failed.get(node.metadata.name!));
+      for (const node of withoutCondition(present)) await report(node, failed.get(node.metadata.name));
       return { requeueAfter_ms: config.routeReconciliationPeriod_ms };
     },
   });
@@ -46,7 +46,7 @@ export function startRouteController(context: CloudContext): Reconciler {
       lastTransitionTime: transitionTime(old, status, clock.now()),
     };
     const body = { status: { conditions: [condition] } };
-    await tolerateGone(client.patch(Nodes, node.metadata.name!, { type: "strategic", body }, { subresource: "status" }));
+    await tolerateGone(client.patch(Nodes, node.metadata.name, { type: "strategic", body }, { subresource: "status" }));
   }
 
   controller.watch(nodes, () => ALL, {

@@ -14,7 +14,7 @@ const podRangesOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCI
 export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Route[]): RoutePlan {
   const wanted = nodes.flatMap((node) => {
     const instance = instanceIdOf(node.spec?.providerID);
-    return instance ? podRangesOf(node).map((destination) => ({ node: node.metadata.name!, instance, destination })) : [];
+    return instance ? podRangesOf(node).map((destination) => ({ node: node.metadata.name, instance, destination })) : [];
   });
   const isSame = (a: Pick<Route, "instance" | "destination">, b: Pick<Route, "instance" | "destination">) =>
     a.instance === b.instance && a.destination === b.destination;

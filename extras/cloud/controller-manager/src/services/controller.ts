@@ -1,4 +1,4 @@
-import { jsonEqual, type Node, Nodes, type Service, Services, takesExternalTraffic, type Stored } from "@flotilla/api";
+import { jsonEqual, type Node, Nodes, type Service, Services, type Stored, takesExternalTraffic } from "@flotilla/api";
 import { type EventRecorder, objectKey, splitKey } from "@flotilla/client";
 import type { LoadBalancerSpec } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";

@@ -1,10 +1,10 @@
-import { KUBE_PROXY_HEALTH_PORT, type Node, type Service, sourceRangesOf, takesExternalTraffic, type Stored } from "@flotilla/api";
+import { KUBE_PROXY_HEALTH_PORT, type Node, type Service, type Stored, sourceRangesOf, takesExternalTraffic } from "@flotilla/api";
 import { instanceIdOf, type LoadBalancerSpec } from "@flotilla/cloud-api";
 
 export const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 
 /** Returns the id of a Service's load balancer, which follows from its UID as upstream's default does. */
-export const balancerIdOf = ({ metadata }: Stored<Service>): string => `a${metadata.uid!.replaceAll("-", "")}`.slice(0, 32);
+export const balancerIdOf = ({ metadata }: Stored<Service>): string => `a${metadata.uid.replaceAll("-", "")}`.slice(0, 32);
 
 /** Whether a Service should have a load balancer of this cloud. One with a class belongs to whoever implements the class. */
 export const wantsBalancer = ({ metadata, spec }: Service): boolean =>

@@ -1,4 +1,4 @@
-import { Nodes, PersistentVolumes, type VolumeAttachment, VolumeAttachments, type Stored } from "@flotilla/api";
+import { Nodes, PersistentVolumes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { DISK_DRIVER, instanceIdOf } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
@@ -49,7 +49,7 @@ class DiskAttacher {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) await this.setFinalizers(attachment, [...finalizers, FINALIZER]);
     try {
-      if (!instance) throw new Error(`the node ${attachment.spec!.nodeName} is no instance of this cloud`);
+      if (!instance) throw new Error(`the node ${attachment.spec.nodeName} is no instance of this cloud`);
       await this.ports.cloud.act("volumes", disk, "attach", { instance });
     } catch (error) {
       await this.setStatus(attachment, { attached: false, attachError: this.problem(error) });
@@ -87,11 +87,11 @@ class DiskAttacher {
 
   private setFinalizers({ metadata }: Stored<VolumeAttachment>, finalizers: string[]): Promise<VolumeAttachment> {
     const body = { metadata: { finalizers, resourceVersion: metadata.resourceVersion } };
-    return this.ports.client.patch(VolumeAttachments, metadata.name!, { type: "merge", body });
+    return this.ports.client.patch(VolumeAttachments, metadata.name, { type: "merge", body });
   }
 
   private setStatus({ metadata }: Stored<VolumeAttachment>, status: object): Promise<void> {
     const patch = { type: "merge", body: { status } } as const;
-    return tolerateGone(this.ports.client.patch(VolumeAttachments, metadata.name!, patch, { subresource: "status" }));
+    return tolerateGone(this.ports.client.patch(VolumeAttachments, metadata.name, patch, { subresource: "status" }));
   }
 }

@@ -82,7 +82,7 @@ export function startDiskRemover(context: CloudContext): Reconciler {
       if (removal === "none") return;
       if (removal === "let-go") return letGo(volume!);
       try {
-        await cloud.delete("volumes", volume!.spec!.csi!.volumeHandle);
+        await cloud.delete("volumes", volume!.spec.csi!.volumeHandle);
       } catch (error) {
         recorder.event(volume!, "Warning", "VolumeFailedDelete", (error as Error).message);
         throw error;

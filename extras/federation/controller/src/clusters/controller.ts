@@ -1,4 +1,15 @@
-import { findCondition, isAlreadyExists, isApiError, jsonEqual, Namespaces, Nodes, Pods, replaceCondition, undefinedIfGone, type Stored } from "@flotilla/api";
+import {
+  findCondition,
+  isAlreadyExists,
+  isApiError,
+  jsonEqual,
+  Namespaces,
+  Nodes,
+  Pods,
+  replaceCondition,
+  type Stored,
+  undefinedIfGone,
+} from "@flotilla/api";
 import { ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { type Cluster, type ClusterStatus, Clusters, ClusterTaintPolicies, Works } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
@@ -25,7 +36,7 @@ export function startClusterController(context: FederationContext): Reconciler {
   };
 
   const observe = async (cluster: Stored<Cluster>): Promise<Result> => {
-    const name = cluster.metadata.name!;
+    const name = cluster.metadata.name;
     const { member, health } = await check(members, cluster);
     const now_ms = clock.monotonic();
     const streak = withAnswer(streaks.get(name), health, now_ms);
@@ -71,7 +82,7 @@ export function startClusterController(context: FederationContext): Reconciler {
     },
   });
   controller.watch(clusters, ownKey, { changed: (cluster, old) => !jsonEqual(cluster.metadata.generation, old.metadata.generation) });
-  controller.watch(policies, () => clusters.lister.list().map(({ metadata }) => metadata.name!));
+  controller.watch(policies, () => clusters.lister.list().map(({ metadata }) => metadata.name));
   controller.watch(works, ({ metadata }) => clusterOfWorks(metadata.namespace), { on: ["delete"] });
   return controller;
 }

@@ -1,4 +1,17 @@
-import { addResourceLists, apiVersionOf, type Condition, findCondition, isConditionTrue, type KubeObject, type Node, type Pod, podRequests, type ResourceList, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  addResourceLists,
+  apiVersionOf,
+  type Condition,
+  findCondition,
+  isConditionTrue,
+  type KubeObject,
+  type Node,
+  type Pod,
+  podRequests,
+  type ResourceList,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import { groupBy, rfc3339 } from "@flotilla/base";
 import type { Cluster, ClusterStatus, ClusterTaintPolicy } from "@flotilla/federation-api";
 import type { FederationConfig } from "../context.ts";
@@ -51,7 +64,7 @@ export function inventory(
   );
   const usable = new Set(takesPods.map(({ metadata }) => metadata.name));
   const running = pods.filter(({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed");
-  const requestsOf = (list: readonly Pod[]) => sum(list.map(({ spec }) => ({ ...podRequests(spec!), pods: "1" })));
+  const requestsOf = (list: readonly Pod[]) => sum(list.map(({ spec }) => ({ ...podRequests(spec), pods: "1" })));
   return {
     kubernetesVersion: version,
     apiEnablements: [...groupBy(kinds, apiVersionOf)]

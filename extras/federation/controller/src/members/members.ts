@@ -90,7 +90,7 @@ export class Members {
 
   /** Returns the connection to a cluster. It is made anew if the address or the credentials have changed. @throws ApiError, Error if no credentials are there */
   async connect({ metadata, spec }: Stored<Cluster>): Promise<Member> {
-    const name = metadata.name!;
+    const name = metadata.name;
     if (!spec.apiEndpoint || !spec.secretRef) throw new Error("spec.apiEndpoint and spec.secretRef are needed");
     const secret = await this.ports.client.get(Secrets, spec.secretRef.name, { namespace: spec.secretRef.namespace });
     const read = (key: string) => Buffer.from(secret.data?.[key] ?? "", "base64").toString("utf8");

@@ -20,12 +20,12 @@ export function startNamespaceController(context: FederationContext): Reconciler
       const work = workName(resource);
       const found = namespaces.lister.get(name);
       for (const { metadata } of clusters.lister.list()) {
-        const at = { name: work, namespace: worksNamespace(metadata.name!) };
+        const at = { name: work, namespace: worksNamespace(metadata.name) };
         const present = works.lister.get(at.name, at.namespace);
         const isWanted = found && !metadata.deletionTimestamp;
         if (isWanted && !present) {
           const object: KubeObject = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: labelsOf(found) } };
-          const manifest = manifestFor(object, { resource }, metadata.name!, at);
+          const manifest = manifestFor(object, { resource }, metadata.name, at);
           await client.create(Works, {
             metadata: { ...at, finalizers: [WORK_FINALIZER] },
             spec: { workload: { manifests: [manifest] } },
@@ -36,10 +36,10 @@ export function startNamespaceController(context: FederationContext): Reconciler
       }
     },
   });
-  controller.watch(namespaces, ({ metadata }) => metadata.name!, { on: ["add", "delete"] });
+  controller.watch(namespaces, ({ metadata }) => metadata.name, { on: ["add", "delete"] });
   // A namespace that was made again gets its new Work when the old one is gone.
   controller.watch(works, namespaceIn, { on: ["add", "delete"] });
-  controller.watch(clusters, () => namespaces.lister.list().map(({ metadata }) => metadata.name!), {
+  controller.watch(clusters, () => namespaces.lister.list().map(({ metadata }) => metadata.name), {
     changed: (cluster, old) => cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
   });
   return controller;

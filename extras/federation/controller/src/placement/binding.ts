@@ -1,4 +1,4 @@
-import { findCondition, isConditionTrue, jsonEqual, type KubeObject, podRequests, transitionTime, type Stored } from "@flotilla/api";
+import { findCondition, isConditionTrue, jsonEqual, type KubeObject, podRequests, type Stored, transitionTime } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { Cluster, PropagationPolicy, ResourceBinding } from "@flotilla/federation-api";
 import { rulesFor } from "../interpreter/index.ts";
@@ -18,9 +18,7 @@ export function policyOf(binding: ResourceBinding | undefined): PolicyRef | unde
 }
 
 const policyNotes = ({ metadata }: Stored<PropagationPolicy>): Record<string, string> =>
-  metadata.namespace
-    ? { [POLICY_NAME]: metadata.name!, [POLICY_NAMESPACE]: metadata.namespace }
-    : { [CLUSTER_POLICY_NAME]: metadata.name! };
+  metadata.namespace ? { [POLICY_NAME]: metadata.name, [POLICY_NAMESPACE]: metadata.namespace } : { [CLUSTER_POLICY_NAME]: metadata.name };
 
 /** What a binding says about its object and the policy. Without a policy, the binding keeps what the last one has said. */
 function wantedSpec(object: KubeObject, policy: PropagationPolicy | undefined, before: Spec | undefined): Spec {

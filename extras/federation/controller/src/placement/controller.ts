@@ -37,7 +37,7 @@ export function startPlacementController(context: FederationContext): Reconciler
       const object = await templates.findByKey(key);
       const binding = bindings.get(bindingName({ ...ref, ...meta }), meta.namespace);
       if (!object || object.metadata.deletionTimestamp) {
-        if (binding) await client.delete(bindingType(meta.namespace), binding.metadata.name!, meta).catch(undefinedIfGone);
+        if (binding) await client.delete(bindingType(meta.namespace), binding.metadata.name, meta).catch(undefinedIfGone);
         return undefined;
       }
       const policy = choosePolicy(

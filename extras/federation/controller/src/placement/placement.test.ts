@@ -1,7 +1,7 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { KubeObject, Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import type { Cluster, PropagationPolicy, ReplicaScheduling, ResourceBinding, TargetCluster } from "@flotilla/federation-api";
 import { roomFor } from "./capacity.ts";
 import { divideByWeight } from "./divide.ts";
@@ -29,14 +29,15 @@ test("replicas are divided by weight", () => {
 
 const APIS = [{ groupVersion: "apps/v1", resources: [{ name: "deployments", kind: "Deployment" }] }];
 
-const cluster = (name: string, cpu: number, spec: Partial<Cluster["spec"]> = {}, labels = {}): Stored<Cluster> => (asStored<Cluster>({
-  metadata: { name, labels },
-  spec: { syncMode: "Push", ...spec },
-  status: {
-    apiEnablements: APIS,
-    resourceSummary: { allocatable: { cpu: `${cpu}`, pods: "100" }, allocating: {}, allocated: { pods: "10" } },
-  },
-}));
+const cluster = (name: string, cpu: number, spec: Partial<Cluster["spec"]> = {}, labels = {}): Stored<Cluster> =>
+  asStored<Cluster>({
+    metadata: { name, labels },
+    spec: { syncMode: "Push", ...spec },
+    status: {
+      apiEnablements: APIS,
+      resourceSummary: { allocatable: { cpu: `${cpu}`, pods: "100" }, allocating: {}, allocated: { pods: "10" } },
+    },
+  });
 
 const NOT_READY = [{ key: "not-ready", effect: "NoSchedule" }];
 
@@ -125,10 +126,11 @@ test("tolerations say how long an object stays in a cluster that fails", () => {
 test("the policy for an object is the most important and most precise one, and stays the same", () => {
   const object: KubeObject = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a", namespace: "d", labels: { app: "x" } } };
   const selector = { apiVersion: "v1", kind: "ConfigMap" };
-  const policy = (name: string, more: object, priority = 0, namespace: string | undefined = "d"): Stored<PropagationPolicy> => (asStored<PropagationPolicy>({
-    metadata: { name, ...(namespace ? { namespace } : {}) },
-    spec: { resourceSelectors: [{ ...selector, ...more }], priority },
-  }));
+  const policy = (name: string, more: object, priority = 0, namespace: string | undefined = "d"): Stored<PropagationPolicy> =>
+    asStored<PropagationPolicy>({
+      metadata: { name, ...(namespace ? { namespace } : {}) },
+      spec: { resourceSelectors: [{ ...selector, ...more }], priority },
+    });
   const [all, labelled, named] = [
     policy("all", {}),
     policy("labelled", { labelSelector: { matchLabels: { app: "x" } } }),

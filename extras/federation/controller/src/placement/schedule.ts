@@ -18,7 +18,7 @@ const has = (spec: Spec, name: string): boolean => (spec.clusters ?? []).some((t
 /** Says why a cluster can't have an object, or returns undefined if it can. The words are Karmada's. */
 function obstacle(cluster: Stored<Cluster>, spec: Spec): string | undefined {
   const { placement = {}, resource } = spec;
-  const name = cluster.metadata.name!;
+  const name = cluster.metadata.name;
   if (!matchesCluster(cluster, placement.clusterAffinity)) return "cluster(s) did not match the placement cluster affinity constraint";
   if (spec.gracefulEvictionTasks?.some(({ fromCluster }) => fromCluster === name)) return "cluster(s) is in the process of eviction";
   // A cluster that has the object already keeps it. Only an eviction takes it away.
@@ -33,7 +33,7 @@ function obstacle(cluster: Stored<Cluster>, spec: Spec): string | undefined {
 
 /** Whether every cluster that has an object may keep it. */
 export const staysInPlace = (spec: Spec, clusters: readonly Stored<Cluster>[]): boolean =>
-  clusters.every((cluster) => !has(spec, cluster.metadata.name!) || obstacle(cluster, spec) === undefined);
+  clusters.every((cluster) => !has(spec, cluster.metadata.name) || obstacle(cluster, spec) === undefined);
 
 /** "0/3 clusters are available: 1 cluster(s) …, 2 cluster(s) …." */
 function fitError(obstacles: readonly string[]): string {
@@ -56,13 +56,13 @@ export function schedule(spec: Spec, clusters: readonly Stored<Cluster>[], afres
   if (fitting.length === 0) return { kind: "no-fit", message: fitError(judged.map(({ why }) => why!)) };
   const { replicas = 0, placement } = spec;
   const strategy = placement?.replicaScheduling;
-  const named = (extra: { replicas?: number }) => fitting.map(({ metadata }) => ({ name: metadata.name!, ...extra }));
+  const named = (extra: { replicas?: number }) => fitting.map(({ metadata }) => ({ name: metadata.name, ...extra }));
   if (replicas === 0) return { kind: "scheduled", clusters: named({}) };
   if (!isDivided(spec)) return { kind: "scheduled", clusters: named({ replicas }) };
   if (strategy?.replicaDivisionPreference !== "Aggregated" && !strategy?.weightPreference?.dynamicWeight) {
     const list = strategy?.weightPreference?.staticWeightList ?? [];
     const weights = fitting.map((cluster) => ({
-      name: cluster.metadata.name!,
+      name: cluster.metadata.name,
       weight: Math.max(0, ...list.filter(({ targetCluster }) => matchesCluster(cluster, targetCluster)).map(({ weight }) => weight)),
     }));
     const equal = weights.every(({ weight }) => weight === 0);
@@ -83,7 +83,7 @@ export const isDivided = ({ placement, replicas = 0 }: Spec): boolean =>
 /** Divides replicas by the room that clusters have. Only the difference to the present number of replicas is placed. */
 function byRoom(spec: Spec, fitting: readonly Stored<Cluster>[], afresh: boolean): Decision {
   const { replicas = 0, placement, replicaRequirements } = spec;
-  const names = new Set(fitting.map(({ metadata }) => metadata.name!));
+  const names = new Set(fitting.map(({ metadata }) => metadata.name));
   const before = (spec.clusters ?? []).filter(({ name }) => names.has(name));
   const present = afresh ? [] : before;
   const placed = present.reduce((sum, target) => sum + (target.replicas ?? 0), 0);
@@ -99,7 +99,7 @@ function byRoom(spec: Spec, fitting: readonly Stored<Cluster>[], afresh: boolean
   const countIn = (list: readonly TargetCluster[], name: string) => list.find((target) => target.name === name)?.replicas ?? 0;
   let rooms = fitting
     .map((cluster) => {
-      const name = cluster.metadata.name!;
+      const name = cluster.metadata.name;
       // Replicas that may move leave room where they are now.
       return { name, weight: roomFor(cluster, replicaRequirements?.resourceRequest) + (afresh ? countIn(before, name) : 0) };
     })

@@ -1,4 +1,11 @@
-import { type KubeObject, type LabelSelector, matchesLabelSelector, matchesRequirement, type SelectorOperator, type Stored } from "@flotilla/api";
+import {
+  type KubeObject,
+  type LabelSelector,
+  matchesLabelSelector,
+  matchesRequirement,
+  type SelectorOperator,
+  type Stored,
+} from "@flotilla/api";
 import type { Cluster, ClusterAffinity, PropagationPolicy, ResourceSelector } from "@flotilla/federation-api";
 
 const OPERATORS: Record<string, SelectorOperator> = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!" };
@@ -6,7 +13,7 @@ const OPERATORS: Record<string, SelectorOperator> = { In: "in", NotIn: "notin", 
 /** Whether a cluster is selected. Without an affinity, every cluster is. */
 export function matchesCluster({ metadata, spec }: Stored<Cluster>, affinity: ClusterAffinity | undefined): boolean {
   if (!affinity) return true;
-  const name = metadata.name!;
+  const name = metadata.name;
   if (affinity.exclude?.includes(name)) return false;
   if (affinity.clusterNames?.length && !affinity.clusterNames.includes(name)) return false;
   if (affinity.labelSelector && !matchesLabelSelector(affinity.labelSelector, metadata.labels)) return false;
@@ -72,7 +79,7 @@ export function choosePolicy(
       Number(b.policy.metadata.namespace !== undefined) - Number(a.policy.metadata.namespace !== undefined) ||
       (b.policy.spec.priority ?? 0) - (a.policy.spec.priority ?? 0) ||
       b.precision - a.precision ||
-      (a.policy.metadata.name! < b.policy.metadata.name! ? -1 : 1),
+      (a.policy.metadata.name < b.policy.metadata.name ? -1 : 1),
   );
   return best?.policy;
 }

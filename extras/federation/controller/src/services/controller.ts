@@ -1,4 +1,17 @@
-import { CustomResourceDefinitions, type EndpointSlice, EndpointSlices, isAlreadyExists, isApiError, isConditionTrue, jsonEqual, type KubeObject, type ResourceType, Services, undefinedIfGone, type Stored } from "@flotilla/api";
+import {
+  CustomResourceDefinitions,
+  type EndpointSlice,
+  EndpointSlices,
+  isAlreadyExists,
+  isApiError,
+  isConditionTrue,
+  jsonEqual,
+  type KubeObject,
+  type ResourceType,
+  Services,
+  type Stored,
+  undefinedIfGone,
+} from "@flotilla/api";
 import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type KeysOf, ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { Clusters, type ServiceExport, ServiceExports, type ServiceImport, ServiceImports } from "@flotilla/federation-api";
@@ -89,7 +102,7 @@ const keysIn = (informer: Informer<ServiceExport> | Informer<ServiceImport>): st
 async function prepare({ client }: FederationContext, member: Member): Promise<void> {
   for (const { group, resource } of [ServiceExports, ServiceImports]) {
     const { metadata, spec } = await client.get(CustomResourceDefinitions, `${resource}.${group}`);
-    const definition = { metadata: { name: metadata.name!, annotations: metadata.annotations ?? {} }, spec };
+    const definition = { metadata: { name: metadata.name, annotations: metadata.annotations ?? {} }, spec };
     await member.access.client.create(CustomResourceDefinitions, definition as typeof definition & KubeObject).catch((error) => {
       if (!isAlreadyExists(error)) throw error;
     });
@@ -127,7 +140,7 @@ export async function removeImports({ access }: Member): Promise<void> {
 async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: Stored | undefined): Promise<void> {
   if (!object || !isImported(object) || object.metadata.deletionTimestamp) return;
   const { name, namespace, uid } = object.metadata;
-  await client.delete(type, name!, { namespace: namespace!, preconditions: { uid: uid! } }).catch(undefinedIfGone);
+  await client.delete(type, name, { namespace: namespace!, preconditions: { uid } }).catch(undefinedIfGone);
 }
 
 function sourcesOf(members: readonly Member[], name: string, namespace: string, isReady: (cluster: string) => boolean): ServiceSource[] {

@@ -36,7 +36,7 @@ function invalid(service: Service | undefined): { reason: string; message: strin
 const portsOf = ({ spec }: Service): Port[] =>
   (spec?.ports ?? []).map(({ name, protocol = "TCP", appProtocol, port }) => ({
     ...{ ...(name ? { name } : {}), protocol, ...(appProtocol ? { appProtocol } : {}) },
-    port: port!,
+    port,
   }));
 
 const samePort = (a: Port, b: Port): boolean => a.port === b.port && a.protocol === b.protocol && a.appProtocol === b.appProtocol;

@@ -58,7 +58,7 @@ export function startExecutionController(context: FederationContext): Reconciler
   controller.watch(works, ownKey);
   const worksOf = (cluster: string) =>
     works.lister.list().flatMap(({ metadata }) => (clusterOfWorks(metadata.namespace) === cluster ? [objectKey(metadata)] : []));
-  controller.watch(clusters, ({ metadata }) => worksOf(metadata.name!), {
+  controller.watch(clusters, ({ metadata }) => worksOf(metadata.name), {
     changed: (cluster, old) =>
       !jsonEqual(cluster.status?.conditions, old.status?.conditions) ||
       cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
@@ -196,7 +196,7 @@ async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work:
   const live = await access.client.get(type, name, at).catch(undefinedIfGone);
   if (!live || !belongsTo(live, work)) return;
   if (isDeletedWithWork(manifest, live, isLeaving)) {
-    const preconditions = { uid: live.metadata.uid! };
+    const preconditions = { uid: live.metadata.uid };
     await access.client.delete(type, name, { ...at, preconditions, propagationPolicy: "Background" }).catch(undefinedIfGone);
   } else {
     await access.client.patch(type, name, { type: "merge", body: releasePatch(live) }, at).catch(undefinedIfGone);

@@ -124,7 +124,7 @@ export function withOverrides(object: KubeObject, policies: readonly Stored<Over
       (a, b) =>
         Number(a.policy.metadata.namespace !== undefined) - Number(b.policy.metadata.namespace !== undefined) ||
         a.precision - b.precision ||
-        (a.policy.metadata.name! < b.policy.metadata.name! ? -1 : 1),
+        (a.policy.metadata.name < b.policy.metadata.name ? -1 : 1),
     );
   const rules = ranked
     .flatMap(({ policy }) => policy.spec.overrideRules)

@@ -24,15 +24,15 @@ export function planWorks({ binding, object, clusters, overrides, works }: WorkF
   const { spec, metadata } = binding;
   const targets = (spec.clusters ?? []).flatMap(({ name }) => clusters.find((cluster) => cluster.metadata.name === name) ?? []);
   const wanted = targets.map((cluster): WorkAction[] => {
-    const at = { namespace: worksNamespace(cluster.metadata.name!), name: workName(spec.resource) };
-    const manifest = manifestFor(object, spec, cluster.metadata.name!, at, (plain) => withOverrides(plain, overrides, cluster));
+    const at = { namespace: worksNamespace(cluster.metadata.name), name: workName(spec.resource) };
+    const manifest = manifestFor(object, spec, cluster.metadata.name, at, (plain) => withOverrides(plain, overrides, cluster));
     const annotations = { [BINDING_NAME]: metadata.name!, ...(metadata.namespace ? { [BINDING_NAMESPACE]: metadata.namespace } : {}) };
     const before = works.find((work) => work.metadata.namespace === at.namespace);
     const next = { workload: { manifests: [manifest] } };
     if (!before) return [{ kind: "create", work: { metadata: { ...at, annotations, finalizers: [WORK_FINALIZER] }, spec: next } }];
     return before.metadata.deletionTimestamp || jsonEqual(before.spec, next) ? [] : [{ kind: "update", work: { ...before, spec: next } }];
   });
-  const kept = new Set([
+  const kept = new Set<string | undefined>([
     ...targets.map(({ metadata: { name } }) => name),
     ...(spec.gracefulEvictionTasks ?? []).filter(({ purgeMode }) => purgeMode !== "Directly").map(({ fromCluster }) => fromCluster),
   ]);

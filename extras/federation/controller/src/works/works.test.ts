@@ -1,7 +1,7 @@
-import { asStored } from "@flotilla/client/fake/index.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { KubeObject, Stored } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import type { Cluster, OverridePolicy, Overriders } from "@flotilla/federation-api";
 import { overrideImage } from "./image.ts";
 import { withoutServerFields } from "./manifest.ts";
@@ -35,10 +35,11 @@ const override = (
   overriders: Overriders,
   clusterNames = ["madrid"],
   namespace: string | undefined = "d",
-): Stored<OverridePolicy> => (asStored<OverridePolicy>({
-  metadata: { name, ...(namespace ? { namespace } : {}) },
-  spec: { overrideRules: [{ targetCluster: { clusterNames }, overriders }] },
-}));
+): Stored<OverridePolicy> =>
+  asStored<OverridePolicy>({
+    metadata: { name, ...(namespace ? { namespace } : {}) },
+    spec: { overrideRules: [{ targetCluster: { clusterNames }, overriders }] },
+  });
 
 test("an object differs between clusters as the policies say", () => {
   const changed: any = withOverrides(

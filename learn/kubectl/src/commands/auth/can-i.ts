@@ -1,4 +1,4 @@
-import { hasLength, split } from "@flotilla/base";
+import { hasLength } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
 import { compactRules, type PolicyRule } from "../../describe/index.ts";
 import { CommandError, PlainError } from "../../errors.ts";
@@ -40,12 +40,12 @@ async function ask(call: CanICall): Promise<void> {
       "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
     );
   const [verb, subject] = args;
-const isPath = subject.startsWith("/");
+  const isPath = subject.startsWith("/");
   if (isPath && flags.subresource !== "") throw new CommandError("--subresource can not be used with NonResourceURL");
   const about = isPath
     ? { nonResourceAttributes: { verb, path: subject } }
-    : { resourceAttributes: { ...(flags["all-namespaces"] ? {} : { namespace }), verb, ...(await resourceOf(call, subject!)) } };
-  if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb!) && !flags["all-namespaces"])
+    : { resourceAttributes: { ...(flags["all-namespaces"] ? {} : { namespace }), verb, ...(await resourceOf(call, subject)) } };
+  if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"])
     complain(`Warning: verb '${verb}' is not a known verb\n\n`);
   if (flags["no-headers"]) throw new CommandError("--no-headers cannot be set without --list specified");
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: about };

@@ -1,4 +1,4 @@
-import { randomName, beforeFirst, afterLast } from "@flotilla/base";
+import { afterLast, beforeFirst, randomName } from "@flotilla/base";
 import { CommandError } from "../../errors.ts";
 import { int, list } from "../../flags/flag.ts";
 import { generator } from "./generator.ts";

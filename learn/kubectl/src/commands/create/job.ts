@@ -30,7 +30,7 @@ export const job = generator({
     if (!source) throw new CommandError("from must be an existing cronjob");
     if (source.kind.kind !== "CronJob") throw new CommandError(`unknown object type *v1.${source.kind.kind}`);
     const cronJob = source.object as CronJob;
-    const { metadata: template, spec } = cronJob.spec!.jobTemplate!;
+    const { metadata: template, spec } = cronJob.spec.jobTemplate;
     const owner = { apiVersion: "batch/v1", kind: "CronJob", name: cronJob.metadata.name!, uid: cronJob.metadata.uid!, controller: true };
     const metadata = {
       ...{ name, ...(template?.labels ? { labels: template.labels } : {}) },

@@ -1,4 +1,3 @@
-import { split } from "@flotilla/base";
 import type { Call } from "../../command.ts";
 import { CommandError, PlainError } from "../../errors.ts";
 import { list, repeated } from "../../flags/flag.ts";

@@ -1,6 +1,7 @@
 /** Prints the values of an object with a Go template. Every mistake has the words of Go's text/template. */
-import { zip } from "@flotilla/base";
+
 import { isObject } from "@flotilla/api";
+import { zip } from "@flotilla/base";
 import { printed } from "../go-printf.ts";
 import { quoted } from "../go-text.ts";
 import { GoNumber, isTrue, numberOf, typeOf } from "../go-values.ts";

@@ -12,7 +12,7 @@ const FREE_TO = 61_000;
 export function forwardFrom({ cluster, simulator }: Site): NonNullable<Environment["forward"]> {
   return ({ spec, status }, { local, remote, used, lost }) => {
     // The kubelet connects from inside of the pod.
-    const inside = { address: status!.podIP!, node: spec!.nodeName!, enter: atOnce };
+    const inside = { address: status!.podIP!, node: spec.nodeName!, enter: atOnce };
     const connect = async <T>(client: string, use: (server: Server) => T | Promise<T> | undefined): Promise<T> => {
       if (client !== OUTSIDE.address) throw new NetworkError("Connection refused");
       used();

@@ -11,7 +11,7 @@ const WORK_MS = [500, 8000] as const;
  */
 export const hollowContents = (simulator: Simulator, failing = 0.15): Contents => ({
   run({ pod }, ended) {
-    if (pod.spec!.restartPolicy !== "Always") {
+    if (pod.spec.restartPolicy !== "Always") {
       const exitCode = simulator.chance(failing) ? 1 : 0;
       simulator.after(simulator.between(...WORK_MS), () => ended({ exitCode, reason: exitCode === 0 ? "Completed" : "Error" }));
     }

@@ -124,13 +124,13 @@ class HollowKubelet {
     void runLease({ client, clock, log, node: () => undefined }, node, LEASE_S, signal);
     runtime.changed = (uid) => void clock.setTimeout(() => this.sync(uid), process.random.next() * RELIST_MS);
     this.pods.subscribe({
-      add: (pod) => this.sync(pod.metadata.uid!),
+      add: (pod) => this.sync(pod.metadata.uid),
       update: (pod, old) => {
-        this.status.reconcile(pod.metadata.uid!, pod);
-        if (pod.metadata.uid !== old.metadata.uid) this.sync(old.metadata.uid!);
-        this.sync(pod.metadata.uid!);
+        this.status.reconcile(pod.metadata.uid, pod);
+        if (pod.metadata.uid !== old.metadata.uid) this.sync(old.metadata.uid);
+        this.sync(pod.metadata.uid);
       },
-      delete: (pod) => this.sync(pod.metadata.uid!),
+      delete: (pod) => this.sync(pod.metadata.uid),
     });
     // Pods that were deleted while the kubelet was down are only in the runtime.
     void this.pods.synced().then(() => {

@@ -31,7 +31,7 @@ export async function prepare(ports: PreparePorts, pod: Pod, container: Containe
   const addresses = { podIPs: [podIP], hostIPs: [address] };
   const sources: FileSources = { objects: facts, token: facts.token, addresses, allocatable };
   const volumes = new Map<string, Volumed>();
-  for (const volume of pod.spec!.volumes ?? []) volumes.set(volume.name, await folderOf(ports, pod, volume, sources));
+  for (const volume of pod.spec.volumes ?? []) volumes.set(volume.name, await folderOf(ports, pod, volume, sources));
   const variables = await resolveEnv(pod, container, {
     ...{ objects: facts, services: await facts.services(pod), addresses, allocatable },
     volumes: new Map([...volumes.keys()].map((name) => [name, { path: name }])),

@@ -286,7 +286,7 @@ const seq: Program = {
   run({ args, output }) {
     const numbers = args.map(Number);
     const [first, step, last] = numbers.length === 3 ? numbers : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : [1, 1, numbers[0]];
-    for (let at = first!; step! > 0 ? at <= last! : at >= last!; at += step!) output.write(`${at}\n`);
+    for (let at = first!; step > 0 ? at <= last! : at >= last!; at += step) output.write(`${at}\n`);
     return 0;
   },
 };

@@ -1,5 +1,5 @@
 /** Checks what validating and mutating policies have in common, and their bindings. The API server checks the CEL expressions. */
-import { hasLength, split, afterLast } from "@flotilla/base";
+import { afterLast, hasLength } from "@flotilla/base";
 import type { FieldErrors } from "../../field-error.ts";
 import { dns1035LabelErrors, dns1123SubdomainErrors, pathSegmentErrors } from "../../names.ts";
 import { validateLabelSelector } from "../../validation/common.ts";

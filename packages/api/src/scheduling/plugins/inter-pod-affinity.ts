@@ -40,14 +40,14 @@ export const interPodAffinity: Plugin = {
 function affinity(args: Args): Plugin["begin"] {
   return (cycle) => {
     const { pod, nodes, listers } = cycle;
-    const { podAffinity, podAntiAffinity } = pod.spec!.affinity ?? {};
+    const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
     const near = terms(podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
     const far = terms(podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
     const refused = refusedDomains(cycle);
     const instance: Instance = {};
     if (near.length + far.length + refused.size > 0) {
       // A pod that is only nominated may never arrive, so it can keep others away, but nobody can rely on it.
-      const isPartner = (other: Pod) => Boolean(other.spec!.nodeName) && near.every((t) => t.matches(other));
+      const isPartner = (other: Pod) => Boolean(other.spec.nodeName) && near.every((t) => t.matches(other));
       const nearDomains = near.map((term) => domainsWith(nodes, term.key, isPartner));
       const farDomains = far.map((term) => domainsWith(nodes, term.key, (other) => term.matches(other)));
       // The first pod of a group with affinity to itself would never find a match, so it may run anywhere.
@@ -108,7 +108,7 @@ function refusedDomains({ pod, nodes, listers }: Cycle): Set<string> {
   const domains = new Set<string>();
   for (const node of nodes) {
     for (const { pod: other } of node.pods.values()) {
-      const list = other.spec!.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+      const list = other.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
       if (!list) continue;
       for (const term of terms(list, other, listers)) {
         const domain = domainOf(node, term.key);
@@ -135,9 +135,9 @@ function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
   for (const node of nodes) {
     for (const { pod: other } of node.pods.values()) {
       for (const { term, weight } of own) if (term.matches(other)) add(node, term.key, weight);
-      if (!other.spec!.affinity) continue;
+      if (!other.spec.affinity) continue;
       for (const { term, weight } of wishes(other, listers)) if (term.matches(pod)) add(node, term.key, weight);
-      const hard = terms(other.spec!.affinity.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
+      const hard = terms(other.spec.affinity.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
       for (const term of hard) if (term.matches(pod)) add(node, term.key, args.hardPodAffinityWeight);
     }
   }
@@ -145,7 +145,7 @@ function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
 }
 
 function wishes(pod: Pod, listers: Listers): { term: Term; weight: number }[] {
-  const { podAffinity, podAntiAffinity } = pod.spec!.affinity ?? {};
+  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
   const near = podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   const far = podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   return [

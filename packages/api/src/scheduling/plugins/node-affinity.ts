@@ -25,7 +25,7 @@ export const nodeAffinity: Plugin = {
 function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
   const added = addedAffinity && { containers: [], affinity: { nodeAffinity: addedAffinity } };
   return ({ pod }) => {
-    const spec = pod.spec!;
+    const spec = pod.spec;
     const own = spec.affinity?.nodeAffinity;
     const preferred = [own, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
     const nodeNames = namedNodes(own);
@@ -54,7 +54,7 @@ function namedNodes(own: Affinity | undefined): Set<string> | undefined {
   for (const { matchFields = [] } of terms) {
     const lists = matchFields.filter(({ key, operator }) => key === "metadata.name" && operator === "In").map(({ values = [] }) => values);
     if (!isNonEmpty(lists)) return undefined;
-    for (const name of lists[0]!) if (lists.every((list) => list.includes(name))) names.add(name);
+    for (const name of lists[0]) if (lists.every((list) => list.includes(name))) names.add(name);
   }
   return names;
 }

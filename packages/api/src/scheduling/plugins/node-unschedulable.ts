@@ -8,7 +8,7 @@ export const nodeUnschedulable: Plugin = {
   name: "NodeUnschedulable",
   retryOn: ["node-added", "node-changed"],
   begin({ pod }) {
-    const tolerated = (pod.spec!.tolerations ?? []).some((t) => toleratesTaint(t, TAINT));
+    const tolerated = (pod.spec.tolerations ?? []).some((t) => toleratesTaint(t, TAINT));
     if (tolerated) return {};
     return { filter: ({ node }) => (node.spec?.unschedulable ? reject("node(s) were unschedulable", true) : undefined) };
   },

@@ -77,7 +77,7 @@ function spread(args: Args): Plugin["begin"] {
 }
 
 function constraintsOf({ pod, listers }: Cycle, { defaultingType, defaultConstraints = [] }: Args): Constraint[] {
-  const own = pod.spec!.topologySpreadConstraints ?? [];
+  const own = pod.spec.topologySpreadConstraints ?? [];
   if (own.length > 0) return own.map((c) => toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)));
   const matcher = defaultMatcher(pod, listers);
   if (!matcher) return [];
@@ -150,8 +150,8 @@ function countOn(node: NodeInfo, pod: Pod, matcher: LabelMatcher): number {
 }
 
 function takesPart(node: NodeInfo, constraint: Constraint, pod: Pod): boolean {
-  if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec!, node.node)) return false;
-  return !constraint.honorTaints || !findUntoleratedTaint(node.node.spec?.taints, pod.spec!.tolerations, ["NoSchedule", "NoExecute"]);
+  if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec, node.node)) return false;
+  return !constraint.honorTaints || !findUntoleratedTaint(node.node.spec?.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"]);
 }
 
 function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullable<Instance["filter"]> {

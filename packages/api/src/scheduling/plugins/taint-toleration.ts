@@ -5,7 +5,7 @@ export const taintToleration: Plugin = {
   name: "TaintToleration",
   retryOn: ["node-added", "node-changed"],
   begin({ pod }) {
-    const tolerations = pod.spec!.tolerations ?? [];
+    const tolerations = pod.spec.tolerations ?? [];
     const soft = tolerations.filter((t) => !t.effect || t.effect === "PreferNoSchedule");
     return {
       filter({ node }) {

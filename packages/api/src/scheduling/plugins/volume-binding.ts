@@ -48,7 +48,7 @@ export const volumeBinding: Plugin = {
 /** Tells why the node cannot use the volumes of bound claims. As upstream, only the first such claim gives a reason. */
 function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeCatalog): string[] {
   for (const claim of claims) {
-    const volume = book.volume(claim.spec!.volumeName!);
+    const volume = book.volume(claim.spec.volumeName!);
     if (!volume) return [MISSING];
     if (!isReachableFrom(volume, node.node)) return [OUT_OF_REACH];
   }

@@ -54,7 +54,7 @@ export const nodeDeclaredFeatureValidator = ({ store }: { store: CacheReader }):
     store,
     (subresource) => subresource === "" || subresource === "resize",
     ({ pod, old, node, refuse }) => {
-      const needed = featuresToUpdate(pod.spec!, old.spec!);
+      const needed = featuresToUpdate(pod.spec, old.spec);
       if (needed.length === 0) return;
       const { metadata, status } = node();
       const missing = needed.filter((feature) => !status?.declaredFeatures?.includes(feature));
@@ -74,7 +74,7 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
       const os = metadata.labels?.["kubernetes.io/os"] ?? "linux";
       const why = `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(os)}`;
       if (os !== "linux") refuse(why, "UnsupportedPlatform");
-      const requests = podRequests(pod.spec!);
+      const requests = podRequests(pod.spec);
       const short = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
         const [requested, allocatable] = [amount(requests[name]), amount(status?.allocatable?.[name])];
         return requested > allocatable ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`] : [];

@@ -38,7 +38,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
     },
     validate(attributes, object) {
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
-      const spec = (object as Pod).spec!;
+      const spec = (object as Pod).spec;
       const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead : undefined;
       if (overhead && !sameAmounts(spec.overhead, overhead.podFixed)) throw refusalOf(attributes, object, OTHER_OVERHEAD);
       if (!overhead && isSent(spec, "overhead")) throw refusalOf(attributes, object, NO_OVERHEAD);
@@ -67,4 +67,6 @@ function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void 
 /** Compares the amounts and not their texts, so that "1Ki" is the same as "1024". */
 const sameAmounts = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
   Object.keys(a).length === Object.keys(b).length &&
-  Object.entries(a).every(([name, amount]) => Object.hasOwn(b, name) && b[name] !== undefined && parseQuantity(amount).nanos === parseQuantity(b[name]!).nanos);
+  Object.entries(a).every(
+    ([name, amount]) => Object.hasOwn(b, name) && b[name] !== undefined && parseQuantity(amount).nanos === parseQuantity(b[name]).nanos,
+  );

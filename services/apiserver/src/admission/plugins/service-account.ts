@@ -63,7 +63,7 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
 }
 
 function checkSecrets(attributes: AdmissionAttributes, pod: Pod, account: ServiceAccount, ephemeral: boolean): void {
-  const problem = unlistedSecret(account, pod.spec!, ephemeral);
+  const problem = unlistedSecret(account, pod.spec, ephemeral);
   if (problem) throw refusalOf(attributes, pod, problem);
 }
 
@@ -76,7 +76,7 @@ function checkMirror(attributes: AdmissionAttributes, pod: Pod): void {
 }
 
 function mountToken(pod: Pod, random: Random): void {
-  const spec = pod.spec!;
+  const spec = pod.spec;
   // The pod hasn't been validated yet, so its list of containers may be missing.
   const containers: Container[] = [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
   const without = containers.filter((container) => !(container.volumeMounts ?? []).some(({ mountPath }) => mountPath === MOUNT_PATH));

@@ -1,4 +1,3 @@
-import { split } from "@flotilla/base";
 import type { Container } from "@flotilla/api";
 import {
   type Check,
@@ -101,7 +100,9 @@ export const BASELINE: Check[] = [
     find({ spec }) {
       const bad = containersOf(spec).filter(({ ports }) => ports?.some(({ hostPort }) => hostPort));
       if (bad.length === 0) return undefined;
-      const ports = sorted(bad.flatMap((container) => (container.ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []))));
+      const ports = sorted(
+        bad.flatMap((container) => (container.ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []))),
+      );
       return {
         reason: "hostPort",
         detail: `${naming(bad)} ${plural(bad.length, "uses", "use")} ${plural(ports.length, "hostPort")} ${ports.join(", ")}`,

@@ -109,7 +109,7 @@ function existingViolations(store: CacheReader, { exemptions }: PodSecuritySetti
     const findings = findViolations(level, pod as Subject);
     if (findings.length === 0) continue;
     const reasons = reasonsOf(findings);
-    byReason.set(reasons, [...(byReason.get(reasons) ?? []), pod.metadata.name!]);
+    byReason.set(reasons, [...(byReason.get(reasons) ?? []), pod.metadata.name]);
   }
   if (byReason.size === 0) return [];
   const lines = [...byReason].map(([reasons, [first, ...others]]) => {

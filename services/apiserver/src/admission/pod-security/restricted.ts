@@ -1,4 +1,3 @@
-import { split } from "@flotilla/base";
 import {
   type Check,
   containersOf,
@@ -113,7 +112,10 @@ export const RESTRICTED: Check[] = [
       const containers = containersWhere(spec, (context) => bad(context?.seccompProfile));
       const who = setters(bad(pod), containers);
       if (who) {
-        const values = sorted([...(pod && bad(pod) ? [pod.type] : []), ...containers.flatMap((c) => c.securityContext?.seccompProfile?.type ?? [])]);
+        const values = sorted([
+          ...(pod && bad(pod) ? [pod.type] : []),
+          ...containers.flatMap((c) => c.securityContext?.seccompProfile?.type ?? []),
+        ]);
         return { reason, detail: `${who} must not set securityContext.seccompProfile.type to ${quoted(values)}` };
       }
       const silent = pod ? [] : containersOf(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);

@@ -47,7 +47,7 @@ export class Hooks {
     const version = `${cache.lastRevision}.${cache.size}`;
     if (version !== this.builtAt) {
       this.known = cachedObjects(this.store, this.resource, "").flatMap((configuration) =>
-        (configuration.webhooks ?? []).map((webhook: Webhook, i: number) => prepare(configuration.metadata.name!, i, webhook)),
+        (configuration.webhooks ?? []).map((webhook: Webhook, i: number) => prepare(configuration.metadata.name, i, webhook)),
       );
       this.builtAt = version;
     }

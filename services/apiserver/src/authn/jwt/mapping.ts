@@ -14,7 +14,7 @@ export function userMapper({ claimMappings, claimValidationRules = [], userValid
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
   const nameOf = username.claim ? claimedName(username.claim) : textOf("username", username.expression!);
   const uidClaim = uid.claim;
-const uidOf = uidClaim ? (claims: Claims) => textClaim(claims, uidClaim) : uid.expression ? textOf("uid", uid.expression) : undefined;
+  const uidOf = uidClaim ? (claims: Claims) => textClaim(claims, uidClaim) : uid.expression ? textOf("uid", uid.expression) : undefined;
   const groupsOf = groupReader(groups);
   const extras = extra.map(({ key, valueExpression }) => ({ key, valuesOf: textsOf("extra", valueExpression) }));
   const checks = claimValidationRules.map(({ claim, requiredValue = "", expression, message }) =>
@@ -24,7 +24,9 @@ const uidOf = uidClaim ? (claims: Claims) => textClaim(claims, uidClaim) : uid.e
   return (claims) => {
     const name = (username.prefix ?? "") + nameOf(claims);
     const id = uidOf?.(claims);
-    const values = Object.fromEntries(extras.map(({ key, valuesOf }) => [key, valuesOf(claims)] as const).filter(([, texts]) => texts!.length > 0));
+    const values = Object.fromEntries(
+      extras.map(({ key, valuesOf }) => [key, valuesOf(claims)] as const).filter(([, texts]) => texts.length > 0),
+    );
     const user: User = {
       name,
       ...(id ? { uid: id } : {}),

@@ -46,7 +46,7 @@ export class ServiceAccountTokens {
     this.ports = ports;
     this.keys = verify.map(verifyingKey);
     this.signer = sign === undefined ? undefined : signingKey(sign);
-    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id)) this.keys.push(verifyingKey(sign!));
+    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id)) this.keys.push(verifyingKey(sign));
     this.issuers = issuers;
     this.issuer = issuers[0]!;
     this.audiences = audiences;

@@ -1,4 +1,3 @@
-import { beforeFirst } from "@flotilla/base";
 import {
   apiError,
   applyAcrossVersions,
@@ -11,6 +10,7 @@ import {
   type ResourceDefinition,
   spansVersions,
 } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
@@ -46,7 +46,10 @@ export async function patch(kernel: Kernel, call: Call, def: ResourceDefinition)
   });
 }
 
-export const mediaType = (contentType: string | undefined): string => beforeFirst(contentType ?? "", ";").trim().toLowerCase();
+export const mediaType = (contentType: string | undefined): string =>
+  beforeFirst(contentType ?? "", ";")
+    .trim()
+    .toLowerCase();
 
 /** @throws ApiError UnsupportedMediaType */
 export function patchTypeOf(contentType: string, def?: ResourceDefinition): PatchType {

@@ -7,7 +7,7 @@ import type { ResizeRefusal } from "./given.ts";
  * "Deferred" means after other pods have ended.
  */
 export function refuseResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRefusal | undefined {
-  const wanted = podRequests(pod.spec!);
+  const wanted = podRequests(pod.spec);
   for (const [name, amount] of [["memory", quantityValue] as const, ["cpu", quantityMilliValue] as const]) {
     const [requested, capacity] = [amount(wanted[name]), amount(allocatable[name])];
     if (requested <= capacity) continue;

@@ -39,7 +39,7 @@ const statusOf = (told: PodStatus, name: string): ContainerStatus | undefined =>
 export function withGiven(pod: Pod, given: Given | undefined): Pod {
   if (!given || jsonEqual([...given], [...asked(pod)])) return pod;
   const apply = (c: Container): Container => (given.has(c.name) ? { ...c, resources: given.get(c.name)! } : c);
-  const spec = { ...pod.spec!, containers: mainContainers(pod).map(apply) };
+  const spec = { ...pod.spec, containers: mainContainers(pod).map(apply) };
   if (pod.spec?.initContainers) spec.initContainers = initContainers(pod).map(apply);
   if (given.has(WHOLE_POD)) spec.resources = given.get(WHOLE_POD)!;
   else delete spec.resources;

@@ -14,7 +14,7 @@ const QOS = ["Guaranteed", "Burstable", "BestEffort"];
 
 /** Whether the resize needs no additional resources. */
 function asksForNoMore({ desired, given }: Waiting): boolean {
-  const [wanted, has] = [podRequests(desired.spec!), podRequests(given.spec!)];
+  const [wanted, has] = [podRequests(desired.spec), podRequests(given.spec)];
   return ["cpu", "memory"].every((name) => amountOf(name, wanted) <= amountOf(name, has));
 }
 
@@ -24,6 +24,6 @@ function asksForNoMore({ desired, given }: Waiting): boolean {
  */
 export function compareWaiting(a: Waiting, b: Waiting): number {
   const priority = ({ desired }: Waiting) => desired.spec?.priority ?? 0;
-  const qos = ({ desired }: Waiting) => QOS.indexOf(podQosClass(desired.spec!));
+  const qos = ({ desired }: Waiting) => QOS.indexOf(podQosClass(desired.spec));
   return Number(asksForNoMore(b)) - Number(asksForNoMore(a)) || priority(b) - priority(a) || qos(a) - qos(b) || a.since_ms - b.since_ms;
 }

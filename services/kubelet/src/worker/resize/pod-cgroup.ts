@@ -32,18 +32,18 @@ export class PodCgroup {
 
   /** Begins a resize. `before` is the pod with the resources that it has had so far. */
   begin(before: Pod): void {
-    this.has ??= podAmounts(before.spec!);
+    this.has ??= podAmounts(before.spec);
   }
 
   async widen(target: Target, pod: Pod): Promise<void> {
     if (!this.has) return;
-    const larger = largerOf(this.has, podAmounts(pod.spec!));
+    const larger = largerOf(this.has, podAmounts(pod.spec));
     if (!jsonEqual(larger, this.has)) await update(target, larger);
     this.has = larger;
   }
 
   async settle(target: Target, pod: Pod): Promise<void> {
-    if (this.has || !this.isKnown) await update(target, podAmounts(pod.spec!));
+    if (this.has || !this.isKnown) await update(target, podAmounts(pod.spec));
     this.has = undefined;
     this.isKnown = true;
   }

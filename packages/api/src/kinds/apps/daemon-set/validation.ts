@@ -34,8 +34,8 @@ function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors)
   const [maxUnavailable, maxSurge] = [rolling.maxUnavailable, rolling.maxSurge] as [IntOrString, IntOrString];
   const unavailable = countOrPercent(`${at}.maxUnavailable`, maxUnavailable, errors);
   const surge = countOrPercent(`${at}.maxSurge`, maxSurge, errors);
-  atMostHundredPercent(`${at}.maxUnavailable`, maxUnavailable!, unavailable, errors);
-  atMostHundredPercent(`${at}.maxSurge`, maxSurge!, surge, errors);
+  atMostHundredPercent(`${at}.maxUnavailable`, maxUnavailable, unavailable, errors);
+  atMostHundredPercent(`${at}.maxSurge`, maxSurge, surge, errors);
   if (surge !== 0 && unavailable !== 0) errors.invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero");
   else if (surge === 0 && unavailable === 0) errors.required(`${at}.maxUnavailable`, "cannot be 0 when maxSurge is 0");
 }

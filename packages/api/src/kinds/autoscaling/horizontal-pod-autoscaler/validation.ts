@@ -100,7 +100,8 @@ function validateSource(metric: MetricSpec, source: (typeof SOURCES)[string], fi
     else if (source === "containerResource") validateContainerResourceName(name, `${field}.name`, errors);
     const container = metric.containerResource?.container;
     if (source === "containerResource" && !container) errors.required(`${field}.container`, "must specify a container");
-    else if (source === "containerResource" && container) errors.invalidEach(`${field}.container`, container, dns1123LabelErrors(container!));
+    else if (source === "containerResource" && container)
+      errors.invalidEach(`${field}.container`, container, dns1123LabelErrors(container));
     validateTarget(target, `${field}.target`, errors);
     return validateUtilization(target, `${field}.target`, errors);
   }

@@ -3,7 +3,7 @@
  * those of ParseStandard in github.com/robfig/cron v3. Times are in the time zone of the schedule.
  */
 
-import { parseDurationNanos, hasLength, zip, split, assert } from "@flotilla/base";
+import { assert, hasLength, parseDurationNanos, zip } from "@flotilla/base";
 import { FACTORY_ZONE } from "./zone.ts";
 
 export class CronError extends Error {
@@ -76,17 +76,17 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
     throw new CronError(`expected exactly ${FIELDS.length} fields, found ${parts.length}: [${parts.join(" ")}]`);
   }
   const fields = zip(parts, FIELDS).map(([part, field]) => parseField(part, field));
-assert(hasLength(fields, 5), "a schedule has five fields");
-const [minutes, hours, daysOfMonth, months, daysOfWeek] = fields;
+  assert(hasLength(fields, 5), "a schedule has five fields");
+  const [minutes, hours, daysOfMonth, months, daysOfWeek] = fields;
   return {
     seconds: parseField(seconds, SECONDS).values,
-    minutes: minutes!.values,
-    hours: hours!.values,
-    daysOfMonth: daysOfMonth!.values,
-    months: months!.values,
-    daysOfWeek: daysOfWeek!.values,
-    anyDayOfMonth: daysOfMonth!.any,
-    anyDayOfWeek: daysOfWeek!.any,
+    minutes: minutes.values,
+    hours: hours.values,
+    daysOfMonth: daysOfMonth.values,
+    months: months.values,
+    daysOfWeek: daysOfWeek.values,
+    anyDayOfMonth: daysOfMonth.any,
+    anyDayOfWeek: daysOfWeek.any,
   };
 }
 

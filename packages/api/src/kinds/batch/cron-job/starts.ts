@@ -50,13 +50,13 @@ export class Schedule {
     const tooMany = count > MISSED_MAX;
     if (!tooMany || last === undefined) return { ...(last === undefined ? {} : { due_ms: last }), tooMany };
     const rule = this.rule;
-    if ("every_ms" in rule) return { due_ms: last! + Math.floor((now_ms - last!) / rule.every_ms) * rule.every_ms, tooMany };
+    if ("every_ms" in rule) return { due_ms: last + Math.floor((now_ms - last) / rule.every_ms) * rule.every_ms, tooMany };
     // Only the last start counts, so search backwards from now with a window that doubles each time.
-    for (let back_ms = MINUTE_MS; now_ms - back_ms > last!; back_ms *= 2) {
+    for (let back_ms = MINUTE_MS; now_ms - back_ms > last; back_ms *= 2) {
       const near = this.follow(now_ms - back_ms, now_ms, Number.POSITIVE_INFINITY);
-      if (near.count > 0 && near.last !== undefined) return { due_ms: near.last!, tooMany };
+      if (near.count > 0 && near.last !== undefined) return { due_ms: near.last, tooMany };
     }
-    return { due_ms: this.follow(last!, now_ms, Number.POSITIVE_INFINITY).last ?? last!, tooMany };
+    return { due_ms: this.follow(last, now_ms, Number.POSITIVE_INFINITY).last ?? last, tooMany };
   }
 
   private follow(after_ms: number, until_ms: number, countMax: number): { last: number | undefined; count: number } {

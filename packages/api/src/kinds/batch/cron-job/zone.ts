@@ -27,8 +27,8 @@ export class Zone {
   /** Returns the local time as if it were UTC. */
   private shifted_ms(at_ms: number): number {
     const parts = this.format.formatToParts(at_ms);
-const part = (name: Intl.DateTimeFormatPartTypes) => Number(parts.find(({ type }) => type === name)?.value);
-return Date.UTC(part("year"), part("month") - 1, part("day"), part("hour"), part("minute"), part("second"));
+    const part = (name: Intl.DateTimeFormatPartTypes) => Number(parts.find(({ type }) => type === name)?.value);
+    return Date.UTC(part("year"), part("month") - 1, part("day"), part("hour"), part("minute"), part("second"));
   }
 
   local(at_ms: number): LocalTime {

@@ -1,7 +1,5 @@
 /** Reads texts such as "0-2,5", in which Jobs name the indexes of their pods. */
 
-import { split } from "@flotilla/base";
-
 /** Returns how many indexes a text such as "0-2,5" names (here 4), or what is wrong with it. They must be ascending and below `completions`. */
 export function countIndexes(text: string, completions: number): number | string {
   if (text === "") return 0;

@@ -36,7 +36,7 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
       if (name in now) return now[name as keyof Conditions] !== before[name as keyof Conditions];
       return !jsonEqual(status[name as keyof Status] ?? 0, old.status?.[name as keyof Status] ?? 0);
     });
-  const transition = { spec: spec!, status, now, changed };
+  const transition = { spec, status, now, changed };
   validateEnd(transition, errors);
   validatePods(transition, errors);
   validateIndexes(transition, errors);

@@ -155,7 +155,7 @@ function validateRestartPolicy(spec: Partial<JobSpec>, field: string, errors: Fi
 }
 
 export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void {
-  const [spec, before] = [job.spec!, old.spec!];
+  const [spec, before] = [job.spec, old.spec];
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
   if (!isAtRest(old)) immutableStruct("core/v1.PodTemplateSpec", "spec.template", spec.template, before.template, errors);

@@ -33,7 +33,7 @@ function warnings({ metadata, subsets = [] }: Endpoints): string[] {
 /** Shows the first addresses with their ports, such as "10.0.0.1:80,10.0.0.2:80,10.0.0.3:80 + 2 more...". */
 function addresses(object: Endpoints): string {
   const all = (object.subsets ?? []).flatMap(({ addresses: ready = [], ports = [] }) =>
-    ports.length === 0 ? ready.map(({ ip }) => ip) : ports.flatMap(({ port }) => ready.map(({ ip }) => joinHostPort(ip, port!))),
+    ports.length === 0 ? ready.map(({ ip }) => ip) : ports.flatMap(({ port }) => ready.map(({ ip }) => joinHostPort(ip, port))),
   );
   return object.subsets?.length ? firstFew(all) : NONE;
 }

@@ -57,22 +57,20 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
   const text = (quantity: Quantity) => formatQuantity(quantity);
   const above = (a: Quantity | undefined, b: Quantity | undefined): boolean => !!a && !!b && compareQuantity(a, b) > 0;
   const complain = (list: string, shown: Quantity, problem: string) => errors.invalid(`${field}.${list}[${name}]`, text(shown), problem);
-  if (min && max && above(min, max)) complain("min", min!, `min value ${text(min!)} is greater than max value ${text(max!)}`);
+  if (min && max && above(min, max)) complain("min", min, `min value ${text(min)} is greater than max value ${text(max)}`);
   if (min && requested && above(min, requested)) {
-    complain("defaultRequest", requested!, `min value ${text(min!)} is greater than default request value ${text(requested!)}`);
+    complain("defaultRequest", requested, `min value ${text(min)} is greater than default request value ${text(requested)}`);
   }
   if (requested && max && above(requested, max)) {
-    complain("defaultRequest", requested!, `default request value ${text(requested!)} is greater than max value ${text(max!)}`);
+    complain("defaultRequest", requested, `default request value ${text(requested)} is greater than max value ${text(max)}`);
   }
   if (requested && limited && above(requested, limited)) {
-    complain(
-      "defaultRequest",
-      requested!,
-      `default request value ${text(requested!)} is greater than default limit value ${text(limited!)}`,
-    );
+    complain("defaultRequest", requested, `default request value ${text(requested)} is greater than default limit value ${text(limited)}`);
   }
-  if (min && limited && above(min, limited)) complain("default", min!, `min value ${text(min!)} is greater than default value ${text(limited!)}`);
-  if (limited && max && above(limited, max)) complain("default", max!, `default value ${text(limited!)} is greater than max value ${text(max!)}`);
+  if (min && limited && above(min, limited))
+    complain("default", min, `min value ${text(min)} is greater than default value ${text(limited)}`);
+  if (limited && max && above(limited, max))
+    complain("default", max, `default value ${text(limited)} is greater than max value ${text(max)}`);
   if (ratio && ratio.nanos < ONE) complain("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is less than 1`);
   if (ratio && min && max && min.nanos !== 0n) {
     const widest = Number(max.nanos) / Number(min.nanos);

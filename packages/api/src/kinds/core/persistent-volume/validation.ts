@@ -94,7 +94,7 @@ function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volum
   const [first, ...others] = sourcesOf(spec);
   if (first === undefined) return errors.required(at, "must specify a volume type");
   const source = spec[first as keyof VolumeSpec];
-  if (first === "iscsi" && spec.iscsi) portalName(volume, spec.iscsi!, `${at}.iscsi.targetportal`, spec.iscsi!.targetPortal, errors);
+  if (first === "iscsi" && spec.iscsi) portalName(volume, spec.iscsi, `${at}.iscsi.targetportal`, spec.iscsi.targetPortal, errors);
   (OWN_SOURCES[first] ?? COMMON_SOURCES[first])?.(source, `${at}.${first}`, errors);
   if (first === "local" && !spec.nodeAffinity) errors.required(`${at}.nodeAffinity`, "Local volume requires node affinity");
   for (const extra of others) {

@@ -14,7 +14,7 @@ export function bindingProblem({ metadata: { name, deletionTimestamp }, spec }: 
 /** Returns the pod with its node set, and with the annotations and labels of the binding. */
 export function boundPod(current: Pod, binding: Pick<KubeObject, "metadata">, node: string, now_ms: number): Pod {
   const pod = cloneJson(current);
-  pod.spec!.nodeName = node;
+  pod.spec.nodeName = node;
   const { annotations, labels } = binding.metadata ?? {};
   if (annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...annotations };
   if (labels) pod.metadata.labels = { ...pod.metadata.labels, ...labels };

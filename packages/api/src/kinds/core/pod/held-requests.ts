@@ -17,7 +17,7 @@ type Rule = (resources: Resources, told: Told | undefined, isInfeasible: boolean
  * node can never fulfil doesn't count.
  */
 export function withHeldRequests(pod: Pod): PodSpec {
-  const { resources } = pod.spec!;
+  const { resources } = pod.spec;
   return {
     ...withContainers(pod, heldRequests),
     ...(resources ? { resources: heldRequests(resources, pod.status, isResizeInfeasible(pod)) } : {}),
@@ -54,11 +54,11 @@ function withContainers(pod: Pod, held: Rule): PodSpec {
     return resources === container.resources ? container : { ...container, resources };
   };
   return {
-    ...spec!,
-    containers: spec!.containers.map((c) => of(c, status?.containerStatuses)),
+    ...spec,
+    containers: spec.containers.map((c) => of(c, status?.containerStatuses)),
     // Other init containers end before most resizes, so the resources in their spec count.
-    ...(spec!.initContainers
-      ? { initContainers: spec!.initContainers.map((c) => (isSidecar(c) ? of(c, status?.initContainerStatuses) : c)) }
+    ...(spec.initContainers
+      ? { initContainers: spec.initContainers.map((c) => (isSidecar(c) ? of(c, status?.initContainerStatuses) : c)) }
       : {}),
   };
 }

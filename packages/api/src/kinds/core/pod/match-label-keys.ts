@@ -12,7 +12,7 @@ interface Term {
 }
 
 export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
-  for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of termsOf(spec!)) {
+  for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of termsOf(spec)) {
     if (!labelSelector) continue;
     const requirements = (keys: readonly string[], operator: string) =>
       keys.flatMap((key) => (labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }]));

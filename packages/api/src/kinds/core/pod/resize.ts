@@ -18,13 +18,14 @@ const ONLY_RESIZABLE = "only cpu and memory resources are mutable";
  * with the same ones in another order, stay as they are. `validatePodResize` then refuses them.
  */
 export function keepAllButResources(pod: Pod, old: Pod): void {
-  const spec: PodSpec = { ...old.spec! };
+  const spec: PodSpec = { ...old.spec };
   for (const list of LISTS) {
     const [asked, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
     if (!haveSameNames(asked, before)) spec[list] = asked;
-    else if (before.length > 0) spec[list] = zip(asked, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
+    else if (before.length > 0)
+      spec[list] = zip(asked, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
   }
-  pod.spec = withMembersOf(pod.spec!, spec, ["resources"]);
+  pod.spec = withMembersOf(pod.spec, spec, ["resources"]);
   keepMetadata(pod, old);
   pod.status = old.status;
 }
@@ -61,7 +62,7 @@ function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
 }
 
 export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void {
-  const [spec, before] = [pod.spec!, old.spec!];
+  const [spec, before] = [pod.spec, old.spec];
   if (isMirrorPod(old)) return errors.forbidden("[]", "static pods cannot be resized");
   if (before.os?.name === "windows") return errors.forbidden("[]", "windows pods cannot be resized");
   validatePod(pod, errors);
@@ -72,12 +73,12 @@ export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void
   if (!checkOrder(pod, old, errors)) return;
   for (const list of LISTS.toReversed())
     for (const [index, [container, had]] of zip(spec[list] ?? [], before[list] ?? []).entries())
-checkNoneRemoved(container, had, `spec.${list}[${index}].resources`, "resource", errors);
+      checkNoneRemoved(container, had, `spec.${list}[${index}].resources`, "resource", errors);
   zip(spec.containers, before.containers).forEach(([container, had]) => {
-if (!isOnlyResized(container, had)) errors.forbidden("spec", ONLY_RESIZABLE);
+    if (!isOnlyResized(container, had)) errors.forbidden("spec", ONLY_RESIZABLE);
   });
   zip(spec.initContainers ?? [], before.initContainers ?? []).forEach(([container, had], index) => {
-checkInitContainer(container, had, `spec.initContainers[${index}]`, errors);
+    checkInitContainer(container, had, `spec.initContainers[${index}]`, errors);
   });
 }
 

@@ -1,6 +1,6 @@
 /** Checks the status that kubelets, schedulers and other programs write for a pod. */
 
-import { parseIp, isNonEmpty } from "@flotilla/base";
+import { isNonEmpty, parseIp } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
 import { immutable } from "../../../validation/common.ts";
@@ -34,7 +34,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
   validateExtendedClaim(pod, errors);
   validateAddresses("podIPs", podIPs, errors);
   if (isNonEmpty(hostIPs) && (hostIPs[0].ip ?? "") !== hostIP)
-    errors.invalid("status.hostIPs[0].ip", hostIPs[0]!.ip ?? "", "must be equal to `hostIP`");
+    errors.invalid("status.hostIPs[0].ip", hostIPs[0].ip ?? "", "must be equal to `hostIP`");
   validateAddresses("hostIPs", hostIPs, errors);
   validateContainerStatuses(pod, errors);
 }

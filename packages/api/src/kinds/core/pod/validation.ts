@@ -55,7 +55,7 @@ function validateImages(spec: PodSpec | undefined, list: "containers" | "initCon
 }
 
 export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
-  const [spec, before] = [pod.spec!, old.spec!];
+  const [spec, before] = [pod.spec, old.spec];
   validateFixedAnnotations(pod, old, errors);
   for (const list of ["containers", "initContainers"] as const) {
     if ((spec[list] ?? []).length !== (before[list] ?? []).length)
@@ -90,7 +90,7 @@ function validateFixedAnnotations(pod: Pod, old: Pod, errors: FieldErrors): void
 export function validateAnnotationsUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
   if (jsonEqual(pod.metadata.annotations, old.metadata.annotations)) return;
   validateFixedAnnotations(pod, old, errors);
-  validatePodAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", pod.spec!, errors);
+  validatePodAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", pod.spec, errors);
 }
 
 /** Returns false if the deadline is wrong, so that upstream looks no further. */

@@ -18,7 +18,7 @@ const ADDRESSES_MAX = 2;
  */
 export function refuseWrongAddresses({ metadata, spec }: Service, old: Service | undefined): void {
   const errors = new FieldErrors();
-  if (takesAddress(spec!)) validateAddresses(spec!, errors);
+  if (takesAddress(spec)) validateAddresses(spec, errors);
   const remaining = old ? errors.withoutStored(old) : errors;
   if (!remaining.empty) throw invalidError("", "Service", metadata.name ?? "", remaining);
 }

@@ -53,11 +53,11 @@ export const services = defineResource(Services, {
     nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
     prepareForCreate(service) {
       service.status = { loadBalancer: {} };
-      syncAddresses(service.spec!, undefined);
+      syncAddresses(service.spec, undefined);
       refuseWrongAddresses(service, undefined);
     },
     prepareForUpdate(service, old) {
-      const [spec, before] = [service.spec!, old.spec ?? {}];
+      const [spec, before] = [service.spec, old.spec ?? {}];
       keepAllocated(spec, before);
       syncAddresses(spec, before);
       dropWhatTypeLost(spec, before);

@@ -50,7 +50,7 @@ function itemViolations(item: Item, requests: ResourceList, limits: ResourceList
 
 function each(list: ResourceList | undefined, check: (name: string, bound: string) => string | undefined): string[] {
   const bounds = Object.entries(list ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
-return bounds.map(([name, bound]) => check(name, bound)).filter((found) => found !== undefined);
+  return bounds.map(([name, bound]) => check(name, bound)).filter((found) => found !== undefined);
 }
 
 const nanos = (text: string): bigint => parseQuantity(text).nanos;

@@ -61,10 +61,10 @@ function validateHandler(handler: Handler, field: string, errors: FieldErrors): 
 function validateAction(kind: (typeof KINDS)[number], handler: Handler, field: string, errors: FieldErrors): void {
   const { exec, httpGet, tcpSocket, grpc } = handler;
   if (kind === "exec" && (exec?.command ?? []).length === 0) errors.required(`${field}.command`);
-  if (kind === "tcpSocket" && tcpSocket) validatePort(tcpSocket!.port, `${field}.port`, errors);
-  if (kind === "grpc" && grpc) validatePort(grpc!.port, `${field}.port`, errors);
+  if (kind === "tcpSocket" && tcpSocket) validatePort(tcpSocket.port, `${field}.port`, errors);
+  if (kind === "grpc" && grpc) validatePort(grpc.port, `${field}.port`, errors);
   if (kind !== "httpGet" || !httpGet) return;
-  const { path, port, scheme, httpHeaders = [] } = httpGet!;
+  const { path, port, scheme, httpHeaders = [] } = httpGet;
   if (!path) errors.required(`${field}.path`);
   validatePort(port, `${field}.port`, errors);
   if (scheme !== "HTTP" && scheme !== "HTTPS") errors.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);

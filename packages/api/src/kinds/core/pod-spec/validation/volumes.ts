@@ -147,7 +147,7 @@ function validateSource(volume: Volume, field: string, errors: FieldErrors): str
     if (source === undefined) continue;
     if (found) errors.forbidden(`${field}.${SPELLINGS[name] ?? name}`, "may not specify more than 1 volume type");
     else CHECKS[name]!(source, `${field}.${name}`, errors);
-    if (name === "iscsi" && volume.iscsi) portalName(volume.name ?? "", volume.iscsi!, `${field}.name`, volume.name ?? "", errors);
+    if (name === "iscsi" && volume.iscsi) portalName(volume.name ?? "", volume.iscsi, `${field}.name`, volume.name ?? "", errors);
     found ??= name;
   }
   if (!found) errors.required(field, "must specify a volume type");
