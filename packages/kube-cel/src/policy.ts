@@ -3,7 +3,9 @@
  * the types that they must return. When a policy is created, its objects may be of any kind. A type checker later uses the real
  * kinds.
  */
+
 import type { FieldErrors } from "@flotilla/api";
+import { getOrInsert } from "@flotilla/base";
 import {
   type CelType,
   type CompileOptions,
@@ -108,8 +110,7 @@ export class PolicyCompiler {
     const compiled = this.compile(expression, []);
     // An invalid variable is reported itself, so expressions that use it need no error of their own.
     const field = { json: name, type: "program" in compiled ? variableType(compiled.program.type) : DYN };
-    if (!this.variables.has(name)) this.variables.set(name, []);
-    this.variables.get(name)!.push({ index: this.declared++, field });
+    getOrInsert(this.variables, name, () => []).push({ index: this.declared++, field });
     return compiled;
   }
 

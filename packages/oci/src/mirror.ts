@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { deleteOldest } from "@flotilla/base";
 import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { ImageError } from "./errors.ts";
@@ -126,5 +127,5 @@ function basicCredentials(header = ""): Credentials | undefined {
 function remember<T>(map: Map<string, T>, key: string, value: T): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size > REMEMBERED_MAX) map.delete(map.keys().next().value!);
+  if (map.size > REMEMBERED_MAX) deleteOldest(map);
 }

@@ -1,6 +1,6 @@
 import http, { type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { ConnectionLimiter, errorMessage } from "@flotilla/base";
+import { beforeFirst, ConnectionLimiter, errorMessage } from "@flotilla/base";
 import { type HealthCheck, healthPage } from "./health.ts";
 
 /** The answer to a request for a small page, such as a health check or metrics. */
@@ -32,7 +32,7 @@ export function servePages(
 ): Promise<Listening> {
   const server = http.createServer(
     failingWith500(async (request, response) => {
-      const path = (request.url ?? "/").split("?")[0]!;
+      const path = beforeFirst(request.url ?? "/", "?");
       const { code, body, type = "text/plain; charset=utf-8", headers } = (await answer(path, request.headers.accept)) ?? NOT_FOUND;
       response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers }).end(body);
     }),

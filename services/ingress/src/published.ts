@@ -1,4 +1,5 @@
 import type { Service } from "@flotilla/api";
+import { zip } from "@flotilla/base";
 
 export interface Address {
   ip?: string;
@@ -17,4 +18,4 @@ export function publishedAddresses(service: Service | undefined): Address[] {
 }
 
 export const sameAddresses = (a: readonly Address[], b: readonly Address[]): boolean =>
-  a.length === b.length && a.every(({ ip, hostname }, i) => ip === b[i]!.ip && hostname === b[i]!.hostname);
+  a.length === b.length && zip(a, b).every(([one, other]) => one.ip === other.ip && one.hostname === other.hostname);

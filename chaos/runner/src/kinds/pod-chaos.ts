@@ -1,4 +1,4 @@
-import { isMirrorPod, isNotFound, type Pod, Pods } from "@flotilla/api";
+import { isMirrorPod, isNotFound, type Pod, Pods, type Stored } from "@flotilla/api";
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import {
   describe,
@@ -80,7 +80,7 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
     case "pod-kill": {
       // Deleting a mirror pod would leave its containers running.
       if (isStaticPod(pod)) return { ...strike, kind: "once", run: killContainers };
-      const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid!] };
+      const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid] };
       return { ...strike, hits, kind: "once", run: () => deletePod(pod, gracePeriod, context) };
     }
     case "container-kill":
@@ -96,20 +96,20 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
 }
 
 /** @param containers their names; none means all */
-function containerFault(pod: Pod, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
+function containerFault(pod: Stored<Pod>, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
   const { machine, uid: podUid } = placeOf(pod);
   const state = effect === "pause" ? ProcessFault_State.PAUSED : ProcessFault_State.DOWN;
   return { kind: { $case: "container", value: { machine, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
 }
 
 async function deletePod(
-  { metadata: { name, namespace, uid } }: Pod,
+  { metadata: { name, namespace, uid } }: Stored<Pod>,
   gracePeriodSeconds: number,
   { api, now }: FaultContext,
 ): Promise<Done> {
   const atMs = now();
-  await api.delete(Pods, name!, { namespace: namespace!, gracePeriodSeconds, preconditions: { uid: uid! } });
-  const left = await api.get(Pods, name!, { namespace: namespace! }).catch((error) => {
+  await api.delete(Pods, name, { namespace, gracePeriodSeconds, preconditions: { uid } });
+  const left = await api.get(Pods, name, { namespace }).catch((error) => {
     if (isNotFound(error)) return undefined;
     throw error;
   });

@@ -1,4 +1,4 @@
-import type { Pod, ResourceType } from "@flotilla/api";
+import type { Pod, ResourceType, Stored } from "@flotilla/api";
 import { FieldErrors, isMirrorPod, Pods, undefinedIfGone } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
@@ -97,7 +97,7 @@ export class FaultController {
     }
   }
 
-  private async reconcile(object: ChaosObject): Promise<Result> {
+  private async reconcile(object: Stored<ChaosObject>): Promise<Result> {
     const { clock, events } = this.ports;
     const injections = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
@@ -151,15 +151,15 @@ export class FaultController {
   }
 
   /** Chooses the targets at the first time, and finds the same ones again afterwards. */
-  private async find(object: ChaosObject, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
+  private async find(object: Stored<ChaosObject>, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
     if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
-    const context = await readContext(this.ports, object.metadata.namespace!, listedObjects(this.ports.api));
+    const context = await readContext(this.ports, object.metadata.namespace, listedObjects(this.ports.api));
     try {
       const all = this.kind.strikes(object.spec, chosen ? { ...context, chosen } : context);
       // A static pod goes on when its mirror pod is deleted.
-      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid!]));
+      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid]));
       // A kill that is retried must not hit the replacement of its pod, which may have the same name.
       const isReplaced = ({ id, kind }: Strike) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
       const strikes = all.filter((strike) => !isReplaced(strike) && (!chosen || chosen.some(({ id }) => id === strike.id)));
@@ -231,9 +231,9 @@ export class FaultController {
     return `${this.kind.name} ${key}`;
   }
 
-  private async injectionsOf(object: ChaosObject): Promise<Injections> {
+  private async injectionsOf(object: Stored<ChaosObject>): Promise<Injections> {
     const key = ownKey(object) as string;
-    const uid = object.metadata.uid!;
+    const uid = object.metadata.uid;
     const known = this.injections.get(key);
     if (known?.uid === uid) return known;
     await this.forget(key);
@@ -263,9 +263,9 @@ export class FaultController {
     return undefined;
   }
 
-  private async patch({ metadata }: ChaosObject, body: object): Promise<void> {
-    const options = { namespace: metadata.namespace! };
-    const written = await this.ports.api.patch(this.type, metadata.name!, { type: "merge", body }, options).catch(undefinedIfGone);
+  private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
+    const options = { namespace: metadata.namespace };
+    const written = await this.ports.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(undefinedIfGone);
     if (written) this.ownWrites.wrote(written);
   }
 }

@@ -10,6 +10,7 @@ import {
   resourceType,
   StatefulSets,
 } from "@flotilla/api";
+import { split } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Probe } from "../experiment/types.ts";
 import type { Attempt, RequestPorts } from "./attempt.ts";
@@ -88,11 +89,11 @@ type WithConditions = KubeObject & { status?: { conditions?: { type: string; sta
 
 function conditionAttempt(condition: NonNullable<Probe["condition"]>, api: ApiClient): Attempt {
   const { resource, namespace, name, labelSelector, type, status } = condition;
-  const [plural, version, ...group] = resource.split(".");
-  const kind = resourceType<WithConditions>(group.join("."), version!, plural!, plural!, namespace !== undefined);
+  const [plural, version, ...group] = split(resource, ".");
+  const kind = resourceType<WithConditions>(group.join("."), version!, plural, plural, namespace !== undefined);
   return async (signal) => {
     const { items } = await api.list(kind, { ...fromCache(labelSelector, signal), ...(namespace ? { namespace } : {}) });
-    const wrong = select(items, name, plural!).flatMap((object) => {
+    const wrong = select(items, name, plural).flatMap((object) => {
       const found = findCondition(object.status?.conditions, type)?.status ?? "missing";
       return found === status ? [] : [`${object.metadata.name}: ${type} is ${found}`];
     });

@@ -1,4 +1,4 @@
-import { ConfigMaps, type StatefulSet, StatefulSets } from "@flotilla/api";
+import { ConfigMaps, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, InformerFactory } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
@@ -43,7 +43,7 @@ export class ResultsCollector {
     const sets = informers.informer(StatefulSets, { namespace: this.namespace });
     while (!signal.aborted) {
       const running = sets.lister.list({ namespace: this.namespace }).flatMap((set) => {
-        const server = set.metadata.labels?.[STUDENT] && places.serverOf(set.metadata.name!);
+        const server = set.metadata.labels?.[STUDENT] && places.serverOf(set.metadata.name);
         return server ? [{ set, server }] : [];
       });
       for (const server of this.answered.keys()) if (!running.some((one) => one.server === server)) this.answered.delete(server);
@@ -54,7 +54,7 @@ export class ResultsCollector {
   }
 
   /** Asks one cluster. If it doesn't answer, it is asked again in the next round. */
-  private async collect(set: StatefulSet, server: string): Promise<void> {
+  private async collect(set: Stored<StatefulSet>, server: string): Promise<void> {
     const { client, clock, informers, log } = this.ports;
     const { name, labels, ownerReferences } = set.metadata;
     try {

@@ -2,6 +2,7 @@ import {
   type Condition,
   type KubeObject,
   type LabelSelector,
+  type Namespaced,
   type ResourceList,
   resourceType,
   type Taint,
@@ -201,7 +202,7 @@ export interface AggregatedStatusItem {
 }
 
 /** An object as one cluster should have it (work.karmada.io/v1alpha1). It is in the namespace karmada-es-CLUSTER. */
-export interface Work extends KubeObject {
+export interface Work extends Namespaced<KubeObject> {
   spec: { workload: { manifests: KubeObject[] } };
   status?: {
     conditions?: Condition[];

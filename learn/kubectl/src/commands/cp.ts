@@ -1,4 +1,5 @@
 import type { Pod } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { packFiles } from "../copy/pack.ts";
 import { type Place, placeOf } from "../copy/place.ts";
@@ -25,8 +26,8 @@ export const cp = command({
   ],
   flags: FLAGS,
   async run(call) {
-    if (call.args.length !== 2) throw new CommandError("source and destination are required");
-    const [from, to] = [placeOf(call.args[0]!), placeOf(call.args[1]!)];
+    if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
+    const [from, to] = [placeOf(call.args[0]), placeOf(call.args[1])];
     if (from.pod && to.pod) throw new CommandError("one of src or dest must be a local file specification");
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");
     if (from.pod) return copyFrom(call, from as Remote, to.path);

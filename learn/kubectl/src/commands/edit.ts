@@ -1,4 +1,5 @@
 import { type ApiError, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { differences, patchTypeOf } from "../apply/client-side.ts";
 import { type Call, command } from "../command.ts";
 import { CommandError, messageOf, PlainError, throwAll } from "../errors.ts";
@@ -39,8 +40,8 @@ export const edit = command({
   async run(call) {
     const { found, errors } = await findTargets(call, call.args, { subresource: call.flags.subresource });
     throwAll(errors);
-    if (found.length !== 1) throw new CommandError("this kubectl edits one object at a time");
-    await editUntilValid(call, found[0]!);
+    if (!hasLength(found, 1)) throw new CommandError("this kubectl edits one object at a time");
+    await editUntilValid(call, found[0]);
   },
 });
 

@@ -1,4 +1,5 @@
 import { isNotFound } from "@flotilla/api";
+import { split } from "@flotilla/base";
 import { command } from "../command.ts";
 import { CommandError, PlainError } from "../errors.ts";
 import { explainedAsBefore } from "../explain/old-format.ts";
@@ -58,10 +59,10 @@ export const explain = command({
 
 /** The name of a kind may contain dots, as in "widgets.example.com.spec". So the longest name that fits is taken. */
 async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: string[] }> {
-  const parts = text.split(".");
+  const parts = split(text, ".");
   for (let length = parts.length; length > 1; length--) {
     const kind = await kinds.find(parts.slice(0, length).join("."));
     if (kind) return { kind, path: parts.slice(length) };
   }
-  return { kind: await kinds.named(parts[0]!), path: parts.slice(1) };
+  return { kind: await kinds.named(parts[0]), path: parts.slice(1) };
 }

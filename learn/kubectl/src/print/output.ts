@@ -1,7 +1,9 @@
 /** The formats of -o that print whole objects. */
+
 import { groupOf, isObject, type KubeObject, schemaOf } from "@flotilla/api";
 import { deeplySorted, inGoOrder } from "@flotilla/api/patch/go-order.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
+import { afterLast } from "@flotilla/base";
 import type { Files } from "../environment.ts";
 import { CommandError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
@@ -77,7 +79,7 @@ export const noPrinter = (output: string, formats: readonly string[]): CommandEr
 function asDeclared(object: object): object {
   if ("items" in object && Array.isArray(object.items)) return { ...object, items: object.items.map(asDeclared) };
   const { apiVersion = "", kind = "" } = object as KubeObject;
-  const type = findStruct(schemaOf({ group: groupOf(apiVersion), version: apiVersion.split("/").at(-1)!, kind }));
+  const type = findStruct(schemaOf({ group: groupOf(apiVersion), version: afterLast(apiVersion, "/"), kind }));
   return type ? inGoOrder(type, object as Record<string, unknown>) : object;
 }
 

@@ -1,5 +1,5 @@
 /** Reads times of the API as Go's time.Parse does, with its messages. */
-import { rfc3339 } from "@flotilla/base";
+import { rfc3339, type Tuple } from "@flotilla/base";
 
 /** A part of a layout: its text in Go, the characters in front of it, and what it matches. */
 interface Part {
@@ -40,19 +40,19 @@ const ZERO = "0001-01-01T00:00:00Z";
 export function canonicalTime(text: string, micro: boolean): string | undefined {
   const stored = STORED.exec(text);
   if (stored && (stored[1] !== undefined) === micro && !text.startsWith("0001")) return text;
-  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(text, micro ? MICROSECONDS : SECONDS) as string[];
+  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(text, micro ? MICROSECONDS : SECONDS) as Tuple<string, 8>;
   const date = new Date(0);
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
   if (date.getUTCDate() !== Number(day)) throw outOfRange(text, "day");
-  const [hours = 0, minutes = 0] = zone === "Z" ? [] : zone!.slice(1).split(":").map(Number);
+  const [hours = 0, minutes = 0] = zone === "Z" ? [] : zone.slice(1).split(":").map(Number);
   if (hours > 24) throw outOfRange(text, "time zone offset hour");
   if (minutes > 60) throw outOfRange(text, "time zone offset minute");
-  const offset_minutes = (zone!.startsWith("-") ? -1 : 1) * (hours * 60 + minutes);
+  const offset_minutes = (zone.startsWith("-") ? -1 : 1) * (hours * 60 + minutes);
   const time_ms = date.getTime() + ((Number(hour) * 60 + Number(minute) - offset_minutes) * 60 + Number(second)) * 1000;
   if (time_ms < FIRST_MS || time_ms > LAST_MS) throw outOfRange(text, "year");
   const utc = rfc3339(time_ms);
-  if (utc === ZERO && Number(fraction!.slice(1)) === 0) return undefined;
-  return micro ? `${utc.slice(0, -1)}.${fraction!.slice(1)}Z` : utc;
+  if (utc === ZERO && Number(fraction.slice(1)) === 0) return undefined;
+  return micro ? `${utc.slice(0, -1)}.${fraction.slice(1)}Z` : utc;
 }
 
 function partsOf(text: string, layout: readonly Part[]): string[] {

@@ -1,4 +1,3 @@
-/** Arithmetic, comparisons, membership and size (CEL language definition, "List of Standard Definitions"). */
 import { compare, equal, sizeOf } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";

@@ -63,7 +63,7 @@ export class Aggregator {
     services.subscribe({
       add: (api) => this.changed(api),
       update: (api) => this.changed(api),
-      delete: ({ metadata }) => this.forget(metadata.name!),
+      delete: ({ metadata }) => this.forget(metadata.name),
     });
     const availability = new Reconciler(kernel, {
       name: "apiservice-availability",
@@ -162,7 +162,7 @@ export class Aggregator {
 
   /** Returns the names of the APIServices that use this Service. */
   private behind(namespace: string | undefined, name: string | undefined): string[] {
-    const names = [...this.byName].filter(([, { api }]) => api.spec!.service!.namespace === namespace && api.spec!.service!.name === name);
+    const names = [...this.byName].filter(([, { api }]) => api.spec?.service?.namespace === namespace && api.spec?.service?.name === name);
     return names.map(([apiService]) => apiService);
   }
 
@@ -183,7 +183,7 @@ export class Aggregator {
   private async ask(remote: Remote): Promise<Verdict> {
     const { namespace = "", name = "" } = remote.api.spec!.service!;
     const { store } = this.kernel;
-    const service = cachedObject(store, "services", namespace!, name!);
+    const service = cachedObject(store, "services", namespace, name);
     const slices = cachedObjects(store, "endpointslices", namespace).filter(
       ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === name,
     );
@@ -202,7 +202,7 @@ export class Aggregator {
   }
 
   private get definition(): ResourceDefinition {
-    return this.kernel.definitions.find(OWN_GROUP, "v1", "apiservices")!;
+    return this.kernel.definitions.get(OWN_GROUP, "v1", "apiservices");
   }
 
   private async writeCondition(name: string, verdict: Verdict): Promise<void> {

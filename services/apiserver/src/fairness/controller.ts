@@ -23,7 +23,7 @@ const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfigurati
  */
 export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): void {
   const { store, clock } = kernel;
-  const definition = kernel.definitions.find(FLOW_GROUP, "v1", SCHEMAS)!;
+  const definition = kernel.definitions.get(FLOW_GROUP, "v1", SCHEMAS);
   /** Returns the schema with the right condition, or undefined if it has that already. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
     const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;
@@ -41,7 +41,7 @@ export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): voi
   controller.watch(cachedEvents(store, SCHEMAS), ownKey, { settle_ms: SETTLE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
-  controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name!), {
+  controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {
     on: ["add", "delete"],
     settle_ms: SETTLE_MS,
   });

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { apiError } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 
 /** Highest size of a request's body, as upstream. An object must also fit into the store's limit for a request. */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024;
@@ -23,7 +24,7 @@ export function readBody(request: IncomingMessage): Promise<Buffer> {
         reject(tooLarge());
       } else chunks.push(chunk);
     });
-    request.on("end", () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)));
+    request.on("end", () => resolve(hasLength(chunks, 1) ? chunks[0] : Buffer.concat(chunks)));
     request.on("aborted", () => reject(apiError("BadRequest", "the request's body ended early")));
     request.on("error", reject);
   });

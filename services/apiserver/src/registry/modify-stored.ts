@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceDefinition } from "@flotilla/api";
+import type { KubeObject, ResourceDefinition, Stored } from "@flotilla/api";
 import type { Entry } from "../storage/entry.ts";
 import { storedBytes } from "../storage/views.ts";
 import type { Kernel } from "./kernel.ts";
@@ -14,7 +14,7 @@ export function modifyStored(
   def: ResourceDefinition,
   namespace: string,
   name: string,
-  change: (current: KubeObject) => KubeObject | undefined,
+  change: (current: Stored) => KubeObject | undefined,
 ): Promise<Entry> {
   return compareAndSwap<Entry>(kernel, def, namespace, name, async (stored) => {
     const object = change(stored.object);

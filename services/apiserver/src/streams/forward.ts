@@ -4,6 +4,7 @@ import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { apiError } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { HtmlLinks, type RewriteLink } from "./html-links.ts";
 
@@ -53,7 +54,9 @@ export async function forward(
 
 /** Returns the streams that rewrite the links of an HTML page. A page in an unknown encoding is forwarded unchanged. */
 function pageChanges({ headers }: IncomingMessage, { rewriteLink }: Destination): Duplex[] {
-  const type = (headers["content-type"] ?? "").split(";")[0]!.trim().toLowerCase();
+  const type = beforeFirst(headers["content-type"] ?? "", ";")
+    .trim()
+    .toLowerCase();
   if (!rewriteLink || type !== "text/html") return [];
   const links = new HtmlLinks(rewriteLink);
   const encoding = headers["content-encoding"] ?? "";

@@ -1,4 +1,5 @@
 import { apiError, type Pod, type ResourceDefinition } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import type { Kernel } from "../registry/kernel.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import type { Call } from "../request/call.ts";
@@ -24,7 +25,7 @@ export async function podTarget(kernel: Kernel, call: Call, def: ResourceDefinit
  * @throws ApiError BadRequest if the container doesn't exist, or if a name is required
  */
 export function containerOf(pod: Pod, asked: string | null): string {
-  const spec = pod.spec!;
+  const spec = pod.spec;
   const { name } = pod.metadata;
   const init = (spec.initContainers ?? []).map((container) => container.name);
   const main = spec.containers.map((container) => container.name);
@@ -33,7 +34,7 @@ export function containerOf(pod: Pod, asked: string | null): string {
     if ([...main, ...init, ...ephemeral].includes(asked)) return asked;
     throw apiError("BadRequest", `container ${asked} is not valid for pod ${name}`);
   }
-  if (main.length === 1) return main[0]!;
+  if (hasLength(main, 1)) return main[0];
   const annotated = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"];
   if (annotated && main.includes(annotated)) return annotated;
   const inits = init.length === 0 ? "" : ` or one of the init containers: [${init.join(" ")}]`;

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, normalize } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
+import { beforeFirst, unlessErrorCode } from "@flotilla/base";
 import { criErrors, isMachine, treeOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
@@ -199,7 +199,7 @@ function sysMounts({ privileged, inUserNamespace, hostNetwork, cgroups }: RootIn
     return { at, type: "bind", source: realpathSync(folder), flags: MS.RDONLY | HARMLESS, options: "" };
   };
   if (existsSync(`${CGROUPS}/cgroup.controllers`)) return [sysfs, bind(own[0]!, CGROUPS)];
-  const hierarchies = own.map((folder) => bind(folder, `${CGROUPS}/${folder.slice(CGROUPS.length + 1).split("/")[0]!}`));
+  const hierarchies = own.map((folder) => bind(folder, `${CGROUPS}/${beforeFirst(folder.slice(CGROUPS.length + 1), "/")}`));
   return [sysfs, { at: CGROUPS, type: "tmpfs", source: "tmpfs", flags: HARMLESS, options: "mode=755", sealed: true }, ...hierarchies];
 }
 

@@ -63,7 +63,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   sources.attachments.subscribe({
     update(attachment, old) {
       const note = changeOf(attachment, old);
-      const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name!);
+      const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name);
       if (wanted) tell(wanted, note(wanted.volume));
     },
   });
@@ -72,7 +72,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
 /** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be behind. */
 async function detach(client: ApiClient, sources: AttachmentSources, view: ClusterView, attachment: VolumeAttachment): Promise<void> {
   const name = attachment.metadata.name!;
-  const node = await client.get(Nodes, attachment.spec!.nodeName).catch(undefinedIfGone);
+  const node = await client.get(Nodes, attachment.spec.nodeName).catch(undefinedIfGone);
   if (node && isHeld(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
   await tolerateGone(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }

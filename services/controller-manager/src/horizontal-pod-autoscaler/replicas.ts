@@ -7,6 +7,7 @@ import {
   type Pod,
   podRequests,
   quantityMilliValue,
+  type Stored,
 } from "@flotilla/api";
 import type { PodMetric, PodValues } from "./metrics.ts";
 
@@ -73,7 +74,7 @@ export function proposeFromPods(
  * starting count as unready.
  */
 export function groupPods(
-  pods: Pod[],
+  pods: Stored<Pod>[],
   values: PodValues,
   resource: string | undefined,
   readiness: ReadinessDelays,
@@ -81,7 +82,7 @@ export function groupPods(
 ): Groups {
   const groups: Groups = { ready: 0, unready: [], missing: [], counted: new Map() };
   for (const pod of pods) {
-    const name = pod.metadata.name!;
+    const name = pod.metadata.name;
     const value = values.get(name);
     if (isPodTerminating(pod) || pod.status?.phase === "Failed") continue;
     if (pod.status?.phase === "Pending") groups.unready.push(name);
@@ -109,17 +110,17 @@ function isWarmingUp({ status }: Pod, { at_ms, window_ms }: PodMetric, readiness
  * of one container.
  * @throws Error if a request is missing, since a percentage is then undefined
  */
-export function requestsOf(pods: Pod[], resource: string, container: string | undefined): Map<string, number> {
+export function requestsOf(pods: Stored<Pod>[], resource: string, container: string | undefined): Map<string, number> {
   return new Map(
     pods.map((pod) => {
       const isWhole = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);
-      return [pod.metadata.name!, isWhole ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
+      return [pod.metadata.name, isWhole ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
     }),
   );
 }
 
 function podLevelRequest({ metadata, spec }: Pod, resource: string): number {
-  const request = podRequests(spec!)[resource];
+  const request = podRequests(spec)[resource];
   if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${metadata.name}`);
   return quantityMilliValue(request);
 }

@@ -1,4 +1,4 @@
-import type { Job, Pod } from "@flotilla/api";
+import type { Job, Pod, Stored } from "@flotilla/api";
 import { judgeFailure } from "./failure-policy.ts";
 import type { Outcome } from "./outcome.ts";
 import { isFailed, isTracked } from "./pods.ts";
@@ -19,22 +19,22 @@ const UNCOUNTED_MAX = 500;
 export interface Count {
   status: JobStatus;
   /** Pods whose finalizer must be removed after the status has been written. */
-  release: Pod[];
+  release: Stored<Pod>[];
   /** False if more pods are left for the next reconciliation. */
   all: boolean;
 }
 
 export function countPods(view: JobView, status: JobStatus, outcome: Outcome | undefined): Count {
   const tracked = view.pods.filter(isTracked);
-  const settled = settle(status, new Set(tracked.map((pod) => pod.metadata.uid!)));
+  const settled = settle(status, new Set(tracked.map((pod) => pod.metadata.uid)));
   const succeeded = new Set(settled.uncountedTerminatedPods?.succeeded);
   const failed = new Set(settled.uncountedTerminatedPods?.failed);
-  const release: Pod[] = [];
+  const release: Stored<Pod>[] = [];
   const removable = tracked.filter((pod) => isRemovable(view, pod, outcome));
   for (const pod of removable) {
     if (succeeded.size + failed.size >= UNCOUNTED_MAX || release.length >= UNCOUNTED_MAX) break;
     release.push(pod);
-    const uid = pod.metadata.uid!;
+    const uid = pod.metadata.uid;
     if (pod.status?.phase === "Succeeded") {
       if (!view.indexed && !failed.has(uid)) succeeded.add(uid);
     } else if (countsAsFailed(view, pod, outcome)) failed.add(uid);

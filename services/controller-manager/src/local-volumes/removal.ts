@@ -1,4 +1,4 @@
-import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY } from "@flotilla/api";
+import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY, type Stored } from "@flotilla/api";
 import { escapeContainerArg } from "@flotilla/base";
 import { FINALIZER, HELPER_IMAGE, PROVISIONER } from "./provision.ts";
 
@@ -22,7 +22,7 @@ export type Removal =
  * @param helper that pod, if it exists already
  * @param nodes all nodes of the cluster
  */
-export function planRemoval(volume: PersistentVolume, helper: Pod | undefined, nodes: readonly Node[]): Removal {
+export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | undefined, nodes: readonly Stored<Node>[]): Removal {
   const { metadata, spec, status } = volume;
   if (metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER) return { kind: "none" };
   if (spec?.persistentVolumeReclaimPolicy !== "Delete")
@@ -34,7 +34,7 @@ export function planRemoval(volume: PersistentVolume, helper: Pod | undefined, n
     return { kind: "failed", why: `${path ?? "nothing"} is not the folder of ${metadata.name}` };
   }
   // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand would have /etc deleted.
-  if (!metadata.name!.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
+  if (!metadata.name.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
   if (helper?.status?.phase === "Succeeded") return { kind: "forget" };
   if (helper?.status?.phase === "Failed") return { kind: "failed", why: wordsOf(helper) };
   if (helper) return { kind: "wait" };
@@ -42,7 +42,7 @@ export function planRemoval(volume: PersistentVolume, helper: Pod | undefined, n
   const node = nodes.find((one) => (one.metadata.labels?.["kubernetes.io/hostname"] ?? one.metadata.name) === hostname);
   // The node no longer exists, and neither does the folder.
   if (!node) return { kind: "forget" };
-  return { kind: "start-helper", pod: helperPod(volume, node.metadata.name!, path) };
+  return { kind: "start-helper", pod: helperPod(volume, node.metadata.name, path) };
 }
 
 export const helperName = (volume: string): string => `helper-pod-delete-${volume}`;
@@ -50,10 +50,10 @@ export const helperName = (volume: string): string => `helper-pod-delete-${volum
 /** Tells our helper pods from other pods with such a name, which must be neither trusted nor deleted. */
 export const isOwnHelper = (pod: Pod): boolean => pod.metadata.labels?.[MANAGED_BY] === MANAGER;
 
-function helperPod(volume: PersistentVolume, nodeName: string, path: string): Pod {
+function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: string): Pod {
   return {
     metadata: {
-      name: helperName(volume.metadata.name!),
+      name: helperName(volume.metadata.name),
       namespace: HELPER_NAMESPACE,
       labels: { [MANAGED_BY]: MANAGER },
     },

@@ -10,6 +10,7 @@ import {
   type Pod,
   SELECTED_NODE,
   type StorageClass,
+  type Stored,
   storageClassOf,
   volumeMismatch,
 } from "@flotilla/api";
@@ -19,7 +20,7 @@ import { type Note, normal, warning } from "../shared/notes.ts";
 export type ClaimStep =
   /** The claim has no class, but the cluster has a default class now. */
   | { kind: "assign-class"; className: string }
-  | { kind: "bind"; volume: PersistentVolume }
+  | { kind: "bind"; volume: Stored<PersistentVolume> }
   | { kind: "wait"; note?: Note }
   /** Tell the provisioner, which is a separate program, by an annotation. */
   | { kind: "provision"; provisioner: string; note: Note }
@@ -29,7 +30,7 @@ export type ClaimStep =
   | { kind: "retry"; note: Note };
 
 export interface ClaimView {
-  volumes: readonly PersistentVolume[];
+  volumes: readonly Stored<PersistentVolume>[];
   classes: readonly StorageClass[];
   /** Pods that use the claim. */
   pods: readonly Pod[];
@@ -57,7 +58,7 @@ function planBound(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
 
 /** Plans a claim that requests a volume by name. */
 function planNamed(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimStep {
-  const volume = volumes.find(({ metadata }) => metadata.name === claim.spec!.volumeName);
+  const volume = volumes.find(({ metadata }) => metadata.name === claim.spec.volumeName);
   if (!volume) return { kind: "wait" };
   if (isReservedFor(volume, claim)) return { kind: "bind", volume };
   const { name } = volume.metadata;

@@ -8,6 +8,7 @@ import {
   PersistentVolumes,
   reserveFor,
   STORAGE_PROVISIONER,
+  type Stored,
 } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type OwnWrites, semanticEqual } from "@flotilla/controller";
@@ -37,11 +38,11 @@ export class BindingWriter {
    * Writes the volume before the claim. If the process crashes in between, the volume is reserved, and the next reconciliation
    * completes the binding.
    */
-  async bind(claim: PersistentVolumeClaim, volume: PersistentVolume): Promise<void> {
+  async bind(claim: PersistentVolumeClaim, volume: Stored<PersistentVolume>): Promise<void> {
     const reserved = reserveFor(volume, claim);
     const owned = reserved === volume ? volume : await this.updateVolume(reserved);
     await this.setPhase(owned, "Bound");
-    const bound = await this.nameVolume(claim, volume.metadata.name!);
+    const bound = await this.nameVolume(claim, volume.metadata.name);
     await this.setClaimStatus(bound, "Bound", volume);
   }
 

@@ -8,6 +8,7 @@ import {
   type ReplicaSet,
   ReplicaSets,
   type ResourceType,
+  type Stored,
 } from "@flotilla/api";
 import { type Lister, objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, controllerRef, ownKey, semanticEqual } from "@flotilla/controller";
@@ -26,7 +27,7 @@ export interface ReplicaKind<T> {
   component: string;
   workers: number;
   /** Converts the object to a ReplicaSet. */
-  view(object: T): ReplicaSet;
+  view(object: Stored<T>): Stored<ReplicaSet>;
   /** Converts a ReplicaSet's status to the status of this kind. */
   status(counted: ReplicaSetStatus): Partial<ReplicaSetStatus>;
 }
@@ -80,7 +81,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
 
   sets.subscribe({ delete: (set) => podControl.forget(objectKey(set.metadata)) });
   controller.watch(sets, ownKey);
-  const adopts = (set: T, pod: Pod) => matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
+  const adopts = (set: Stored<T>, pod: Pod) => matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(type, sets.lister, adopts));
 }
 
@@ -91,7 +92,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
 function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Pod[] {
   const owner = controllerOf(set)?.uid;
   const siblings = owner ? sets.byIndex("controller", owner) : [];
-  return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid!));
+  return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid));
 }
 
 async function carryOut(
@@ -103,6 +104,6 @@ async function carryOut(
 ): Promise<Error | undefined> {
   if (action.kind === "none") return undefined;
   if (action.kind === "delete") return (await podControl.remove(key, set, action.pods)).error as Error | undefined;
-  const pod = podFromTemplate(set.spec!.template!, set.metadata, ref);
+  const pod = podFromTemplate(set.spec.template!, set.metadata, ref);
   return (await podControl.create(key, set, action.count, () => pod)).error as Error | undefined;
 }

@@ -1,4 +1,4 @@
-import { type IPAddress, IPAddresses, type ServiceCIDR, ServiceCIDRs } from "@flotilla/api";
+import { type IPAddress, IPAddresses, type ServiceCIDR, ServiceCIDRs, type Stored } from "@flotilla/api";
 import { parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -53,10 +53,10 @@ export function startServiceRangeController(context: Needs<"client" | "informers
 
   // A deleted range may be waiting for a change of any other range or address.
   const enqueueDeleted = () => {
-    for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name!);
+    for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name);
   };
-  const enqueue = ({ metadata }: ServiceCIDR) => {
-    controller.queue.add(metadata.name!);
+  const enqueue = ({ metadata }: Stored<ServiceCIDR>) => {
+    controller.queue.add(metadata.name);
     enqueueDeleted();
   };
   ranges.subscribe({ add: enqueue, update: enqueue });
@@ -69,12 +69,12 @@ const withFinalizers = (range: ServiceCIDR, finalizers: string[]): ServiceCIDR =
 });
 
 /** Whether a Service has an address from this range that is in no other range. */
-function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
+function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly Stored<IPAddress>[]): boolean {
   const own = rangesOf([range]);
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {
     if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io") return false;
-    const address = parseIp(metadata.name!);
+    const address = parseIp(metadata.name);
     if (!address) return false;
     return own.some((one) => rangeIncludes(one, address)) && !others.some((one) => rangeIncludes(one, address));
   });

@@ -1,4 +1,4 @@
-import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, undefinedIfGone } from "@flotilla/api";
+import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored, undefinedIfGone } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { keysAround, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -42,7 +42,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
    * Returns the secret's service account. If it is not in the cache, or an earlier one with the same name is there, the server is
    * asked, since the cache may be behind.
    */
-  async function accountOf(secret: Secret): Promise<ServiceAccount | undefined> {
+  async function accountOf(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
     const name = secret.metadata.annotations?.[NAME] ?? "";
     const { namespace } = secret.metadata;
     const known = accounts.lister.get(name, namespace);
@@ -79,15 +79,15 @@ function isFilled({ data, metadata }: Secret, rootCaPem: string | undefined): bo
   return Boolean(complete && metadata.annotations?.[UID]);
 }
 
-function fill(secret: Secret, account: ServiceAccount, keyPem: string, rootCaPem: string | undefined): Secret {
+function fill(secret: Stored<Secret>, account: Stored<ServiceAccount>, keyPem: string, rootCaPem: string | undefined): Secret {
   const { name, namespace } = secret.metadata;
-  const subject = { namespace: namespace!, account: account.metadata.name!, accountUid: account.metadata.uid!, secret: name! };
+  const subject = { namespace, account: account.metadata.name, accountUid: account.metadata.uid, secret: name };
   const data = {
     ...secret.data,
     ...(rootCaPem === undefined ? {} : { "ca.crt": base64(rootCaPem) }),
-    namespace: base64(namespace!),
+    namespace: base64(namespace),
     token: secret.data?.["token"] || base64(signLegacyToken(keyPem, subject)),
   };
-  const annotations = { ...secret.metadata.annotations, [UID]: account.metadata.uid! };
+  const annotations = { ...secret.metadata.annotations, [UID]: account.metadata.uid };
   return { ...secret, metadata: { ...secret.metadata, annotations }, data };
 }

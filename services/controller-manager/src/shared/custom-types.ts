@@ -1,4 +1,4 @@
-import { type CustomResourceDefinition, CustomResourceDefinitions, isConditionTrue } from "@flotilla/api";
+import { type CustomResourceDefinition, CustomResourceDefinitions, isConditionTrue, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { ControllerContext } from "../context.ts";
 import { PassingTypes } from "./passing-types.ts";
@@ -14,16 +14,16 @@ export class CustomTypes extends PassingTypes {
     this.informer.subscribe({
       add: (crd) => this.changed(crd),
       update: (crd) => this.changed(crd),
-      delete: (crd) => this.set(crd.metadata.name!, undefined),
+      delete: (crd) => this.set(crd.metadata.name, undefined),
     });
   }
 
-  private changed(crd: CustomResourceDefinition): void {
+  private changed(crd: Stored<CustomResourceDefinition>): void {
     const established = isConditionTrue(crd.status?.conditions, "Established");
     const { group, names, scope, versions } = crd.spec;
     const version = versions.find(({ storage, served }) => storage && served) ?? versions.find(({ served }) => served);
-    if (!established || !version) return this.set(crd.metadata.name!, undefined);
+    if (!established || !version) return this.set(crd.metadata.name, undefined);
     const namespaced = scope === "Namespaced";
-    this.set(crd.metadata.name!, { group, version: version.name, resource: names.plural, kind: names.kind, namespaced });
+    this.set(crd.metadata.name, { group, version: version.name, resource: names.plural, kind: names.kind, namespaced });
   }
 }

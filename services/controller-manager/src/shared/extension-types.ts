@@ -1,4 +1,4 @@
-import { type APIService, isApiError, isConditionTrue, type KubeObject, type ResourceType } from "@flotilla/api";
+import { type APIService, isApiError, isConditionTrue, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import type { PathReader } from "@flotilla/client";
 
 export interface ExtensionTypes {
@@ -15,12 +15,12 @@ interface ApiResourceList {
 /** Asks all extension servers, which the APIServices name, for the kinds that support all of `verbs`. */
 export async function discoverExtensionTypes(
   readPath: PathReader,
-  services: readonly APIService[],
+  services: readonly Stored<APIService>[],
   verbs: readonly string[],
 ): Promise<ExtensionTypes> {
   const remote = services
     .filter(({ spec }) => spec?.service)
-    .sort((a, b) => b.spec!.versionPriority - a.spec!.versionPriority || (a.metadata.name! < b.metadata.name! ? -1 : 1));
+    .sort((a, b) => b.spec!.versionPriority - a.spec!.versionPriority || (a.metadata.name < b.metadata.name ? -1 : 1));
   const answers = await Promise.all(remote.map((service) => typesOf(readPath, service, verbs)));
   const types = new Map<string, ResourceType<KubeObject>>();
   for (const type of answers.flatMap((answer) => answer ?? [])) {

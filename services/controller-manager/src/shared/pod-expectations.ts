@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType } from "@flotilla/api";
+import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType, type Stored } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
 import type { Expectations } from "@flotilla/controller";
 
@@ -8,9 +8,9 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
     const owner = controllerOf({ metadata });
     return owner && isOfType(owner, type) ? objectKey({ namespace: metadata.namespace, name: owner.name }) : undefined;
   };
-  const gone = (pod: Pod) => {
+  const gone = (pod: Stored<Pod>) => {
     const owner = ownerOf(pod);
-    if (owner) expectations.deletionObserved(owner, pod.metadata.uid!);
+    if (owner) expectations.deletionObserved(owner, pod.metadata.uid);
   };
   pods.subscribe({
     add: (pod) => {

@@ -7,6 +7,7 @@ import {
   Pods,
   type StatefulSet,
   StatefulSets,
+  type Stored,
 } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { claimantKeys, ownKey, semanticEqual } from "@flotilla/controller";
@@ -64,6 +65,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
   });
 
   controller.watch(sets, ownKey);
-  const adopts = (set: StatefulSet, pod: Pod) => isMember(set, pod) && matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
+  const adopts = (set: StatefulSet, pod: Stored<Pod>) =>
+    isMember(set, pod) && matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(StatefulSets, sets.lister, adopts));
 }

@@ -8,6 +8,7 @@ import {
   Pods,
   type PodTemplateSpec,
   type StatefulSet,
+  type Stored,
 } from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
 import { claimsOf, isStale, planClaimOwners } from "./claims.ts";
@@ -21,8 +22,8 @@ export interface Revision {
 export interface StatefulSetView {
   set: StatefulSet;
   /** Pods that the StatefulSet owns. */
-  pods: Pod[];
-  claim(name: string): PersistentVolumeClaim | undefined;
+  pods: Stored<Pod>[];
+  claim(name: string): Stored<PersistentVolumeClaim> | undefined;
   /** The revisions before and after the current update. */
   current: Revision;
   update: Revision;
@@ -122,7 +123,7 @@ function lookAt(
     const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name!) ?? []);
     const stale = present.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
-    const leaving = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name!);
+    const leaving = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
     return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, leaving }], blocked: true };
   }
   const steps: Step[] = [];

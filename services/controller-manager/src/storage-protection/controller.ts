@@ -1,5 +1,6 @@
 import {
   CLAIM_FINALIZER,
+  type KubeObject,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
@@ -78,6 +79,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
   volumes.subscribe({ update: (_, old) => leaves(old), delete: leaves });
 }
 
-function deletedOrWithout(finalizer: string): typeof ownKey {
-  return (object) => (object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined);
+function deletedOrWithout(finalizer: string) {
+  return (object: Pick<KubeObject, "metadata">) =>
+    object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined;
 }

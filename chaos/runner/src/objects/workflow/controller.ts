@@ -1,4 +1,14 @@
-import { apiVersionOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type Pod, Pods, type ResourceType } from "@flotilla/api";
+import {
+  apiVersionOf,
+  FieldErrors,
+  isAlreadyExists,
+  isNotFound,
+  type KubeObject,
+  type Pod,
+  Pods,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import { errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
@@ -63,7 +73,7 @@ export class WorkflowController {
     const byLabel = ({ metadata: { labels, namespace } }: Pick<KubeObject, "metadata">) =>
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
     reconciler.watch(workflows, ownKey);
-    informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name!) });
+    informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
     for (const part of parts) reconciler.watch(part, byLabel);
     reconciler.watch(pods, byLabel);
     reconciler.start(signal);
@@ -74,7 +84,7 @@ export class WorkflowController {
     return this.ports.informers.informer(Pods, { labelSelector: WORKFLOW_LABEL });
   }
 
-  private async reconcile(workflow: WorkflowObject): Promise<Result> {
+  private async reconcile(workflow: Stored<WorkflowObject>): Promise<Result> {
     const { informers, clock, events, api } = this.ports;
     const errors = new FieldErrors();
     validateWorkflow(workflow.spec, "spec", errors, { faultsNeedEnd: false });
@@ -83,23 +93,21 @@ export class WorkflowController {
       return undefined;
     }
     const { name, namespace } = workflow.metadata;
-    const selector = { matchLabels: { [WORKFLOW_LABEL]: name! } };
-    const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace: namespace!, selector });
-    const pods = this.pods().lister.list({ namespace: namespace!, selector });
-    const made = new Map(
-      [...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as KubeObject]),
-    );
+    const selector = { matchLabels: { [WORKFLOW_LABEL]: name } };
+    const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace, selector });
+    const pods = this.pods().lister.list({ namespace, selector });
+    const made = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as Stored]));
     const hasAllResults = await this.readResults(pods);
     const parts = new Map(
       list(WorkflowNodes).map((listed): [string, Part] => {
         const node = this.ownNodes.latest(listed);
-        const nodeName = node.metadata.name!;
+        const nodeName = node.metadata.name;
         return [nodeName, { node, made: made.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
       }),
     );
     const plan = planWorkflow({
       workflow: workflow.spec,
-      uid: workflow.metadata.uid!,
+      uid: workflow.metadata.uid,
       steps: [...parts.values()].map(({ node }) => stepOf(node)),
       work: new Map([...parts].map(([nodeName, part]) => [nodeName, workOf(part)])),
       isAborted: workflow.metadata.annotations?.[ABORT] === "true",
@@ -109,22 +117,20 @@ export class WorkflowController {
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
     const status = statusOf(workflow, plan, parts.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
-      await api
-        .patch(Workflows, name!, { type: "merge", body: { status } }, { namespace: namespace!, subresource: "status" })
-        .catch(ignoreMissing);
+      await api.patch(Workflows, name, { type: "merge", body: { status } }, { namespace, subresource: "status" }).catch(ignoreMissing);
     }
     const waits_ms = [plan.next_ms === undefined ? [] : plan.next_ms - clock.now(), hasAllResults ? [] : LOG_RETRY_MS].flat();
     return waits_ms.length > 0 ? { requeueAfter_ms: Math.min(...waits_ms) } : undefined;
   }
 
   /** An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status check has aborted it. */
-  private async markAborted({ metadata: { name, namespace, annotations } }: WorkflowObject): Promise<void> {
+  private async markAborted({ metadata: { name, namespace, annotations } }: Stored<WorkflowObject>): Promise<void> {
     if (annotations?.[ABORT] === "true") return;
     const body = { metadata: { annotations: { [ABORT]: "true" } } };
-    await this.ports.api.patch(Workflows, name!, { type: "merge", body }, { namespace: namespace! }).catch(ignoreMissing);
+    await this.ports.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
   }
 
-  private async carryOut(workflow: WorkflowObject, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
+  private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
     const { api, clock } = this.ports;
     const partOf = ({ name }: Step) => parts.get(name)!;
     for (const planned of plan.steps) {
@@ -136,8 +142,8 @@ export class WorkflowController {
     for (const place of plan.begin) {
       const parent = place.parent && partOf(place.parent).node;
       const owner = parent ? controllerRef(WorkflowNodes, parent) : controllerRef(Workflows, workflow);
-      const metadata = this.metadataOf(workflow, place.name, owner, parent?.metadata.name ?? workflow.metadata.name!);
-      const spec = nodeSpec(workflow.spec, workflow.metadata.name!, place, clock.now());
+      const metadata = this.metadataOf(workflow, place.name, owner, parent?.metadata.name ?? workflow.metadata.name);
+      const spec = nodeSpec(workflow.spec, workflow.metadata.name, place, clock.now());
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
     for (const step of plan.start) await this.make(workflow, partOf(step).node);
@@ -145,16 +151,16 @@ export class WorkflowController {
       const { node, made } = partOf(step);
       const { kind, metadata } = made!;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
-      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name!, { namespace: metadata.namespace! }).catch(ignoreMissing);
+      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace! }).catch(ignoreMissing);
     }
   }
 
   /** Creates the fault, schedule, status check or pod of a node. It has the name of the node, so that there is only one. */
-  private async make(workflow: WorkflowObject, node: WorkflowNodeObject): Promise<void> {
+  private async make(workflow: Stored<WorkflowObject>, node: Stored<WorkflowNodeObject>): Promise<void> {
     const { api, events } = this.ports;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
-    const metadata = this.metadataOf(workflow, name!, controllerRef(WorkflowNodes, node), name!);
+    const metadata = this.metadataOf(workflow, name, controllerRef(WorkflowNodes, node), name);
     if (type === "Task") {
       const pod = { metadata: { ...metadata, labels: { ...task!.labels, ...metadata.labels } }, spec: taskPodSpec(task!) } as Pod;
       await api.create(Pods, pod).catch(ignoreExisting);
@@ -164,18 +170,18 @@ export class WorkflowController {
     const spec = statusCheck ?? schedule ?? node.spec[FAULT_KINDS.find((kind) => kind.name === type)!.field];
     await api.create(resource, { metadata, spec } as KubeObject).catch(ignoreExisting);
     events.event(node, "Normal", "ChaosCustomResourceCreated", `Create CustomResource ${resource.kind} ${name}`);
-    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name: name! } });
+    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name } });
   }
 
-  private metadataOf({ metadata }: WorkflowObject, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {
-    const labels = { [WORKFLOW_LABEL]: metadata.name!, [CONTROLLED_BY]: controlledBy };
-    return { name, namespace: metadata.namespace!, labels, ownerReferences: [owner] };
+  private metadataOf({ metadata }: Stored<WorkflowObject>, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {
+    const labels = { [WORKFLOW_LABEL]: metadata.name, [CONTROLLED_BY]: controlledBy };
+    return { name, namespace: metadata.namespace, labels, ownerReferences: [owner] };
   }
 
-  private async writeNode(node: WorkflowNodeObject, status: WorkflowNodeStatus): Promise<void> {
+  private async writeNode(node: Stored<WorkflowNodeObject>, status: WorkflowNodeStatus): Promise<void> {
     const { name, namespace } = node.metadata;
-    const options = { namespace: namespace!, subresource: "status" };
-    const written = await this.ports.api.patch(WorkflowNodes, name!, { type: "merge", body: { status } }, options).catch(ignoreMissing);
+    const options = { namespace, subresource: "status" };
+    const written = await this.ports.api.patch(WorkflowNodes, name, { type: "merge", body: { status } }, options).catch(ignoreMissing);
     if (written) this.ownNodes.wrote(written);
   }
 
@@ -183,7 +189,7 @@ export class WorkflowController {
    * Reads the exit codes and logs of tasks that have ended. Resolves to false if a log can't be read yet. That must not hold up the
    * rest of the workflow, because one of its faults may be the cause, and has to end at its deadline.
    */
-  private async readResults(pods: readonly Pod[]): Promise<boolean> {
+  private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
     let isComplete = true;
     for (const { metadata, status, spec } of pods) {
       const node = metadata.labels![CONTROLLED_BY]!;
@@ -195,7 +201,7 @@ export class WorkflowController {
         continue;
       }
       try {
-        const log = await this.ports.requests.readLog(metadata.namespace!, metadata.name!, spec!.containers[0]!.name);
+        const log = await this.ports.requests.readLog(metadata.namespace, metadata.name, spec.containers[0]!.name);
         this.results.set(node, { exitCode, stdout: log.trim() });
       } catch (error) {
         this.ports.log.warn("can't read the log of a task", { pod: objectKey(metadata), error: errorMessage(error) });

@@ -1,4 +1,4 @@
-import type { KubeObject } from "@flotilla/api";
+import type { KubeObject, Stored } from "@flotilla/api";
 import { parseDuration, rfc3339 } from "@flotilla/base";
 import { holds, type TaskResult } from "../../flow/branches.ts";
 import type { End, Place, Step, Work, WorkflowPlan } from "../../flow/plan.ts";
@@ -10,10 +10,10 @@ const REASONS = { Aborted: "WorkflowAborted", DeadlineExceed: "NodeDeadlineExcee
 const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies End[];
 
 /** Reads a step of the plan from its object. */
-export function stepOf({ metadata, spec, status }: WorkflowNodeObject): Step {
+export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): Step {
   return {
-    name: metadata.name!,
-    uid: metadata.uid!,
+    name: metadata.name,
+    uid: metadata.uid,
     template: spec.templateName,
     type: spec.type,
     children: spec.children ?? [],
@@ -26,9 +26,9 @@ type Branches = NonNullable<WorkflowNodeStatus["conditionalBranchesStatus"]>;
 
 /** A node and what belongs to it. */
 export interface Part {
-  node: WorkflowNodeObject;
+  node: Stored<WorkflowNodeObject>;
   /** The fault, schedule, status check or pod that the node has created, if it still exists. */
-  made: KubeObject | undefined;
+  made: Stored | undefined;
   /** Which steps follow a task. It is known when the task has ended. */
   branches: Branches | undefined;
 }
@@ -48,7 +48,7 @@ export function workOf({ node: { spec, status }, made, branches }: Part): Work |
 
 function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; failed: boolean } {
   const completed = check?.status?.conditions !== undefined && isTrue(check.status, "Completed");
-  return { completed, failed: completed && !isTrue(check!.status!, "SuccessThresholdExceed") };
+  return { completed, failed: completed && !isTrue(check.status!, "SuccessThresholdExceed") };
 }
 
 /** Returns which steps follow a task; undefined if it hasn't ended. */

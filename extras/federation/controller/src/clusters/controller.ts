@@ -7,6 +7,7 @@ import {
   Nodes,
   Pods,
   replaceCondition,
+  type Stored,
   undefinedIfGone,
 } from "@flotilla/api";
 import { ownKey, Reconciler, type Result } from "@flotilla/controller";
@@ -26,7 +27,7 @@ export function startClusterController(context: FederationContext): Reconciler {
   const namespaces = informers.informer(Namespaces);
   const streaks = new Map<string, Streak>();
 
-  const taint = async (cluster: Cluster): Promise<void> => {
+  const taint = async (cluster: Stored<Cluster>): Promise<void> => {
     const taints = taintsOf(cluster, policies.lister.list(), clock.now());
     if (jsonEqual(taints, cluster.spec.taints ?? [])) return;
     const stored = await client.update(Clusters, { ...cluster, spec: { ...cluster.spec, taints } });
@@ -34,8 +35,8 @@ export function startClusterController(context: FederationContext): Reconciler {
     recorder.event(stored, "Normal", "TaintClusterSucceed", text ? `Taints are now: ${text}` : "The cluster has no taints any more");
   };
 
-  const observe = async (cluster: Cluster): Promise<Result> => {
-    const name = cluster.metadata.name!;
+  const observe = async (cluster: Stored<Cluster>): Promise<Result> => {
+    const name = cluster.metadata.name;
     const { member, health } = await check(members, cluster);
     const now_ms = clock.monotonic();
     const streak = withAnswer(streaks.get(name), health, now_ms);
@@ -81,7 +82,7 @@ export function startClusterController(context: FederationContext): Reconciler {
     },
   });
   controller.watch(clusters, ownKey, { changed: (cluster, old) => !jsonEqual(cluster.metadata.generation, old.metadata.generation) });
-  controller.watch(policies, () => clusters.lister.list().map(({ metadata }) => metadata.name!));
+  controller.watch(policies, () => clusters.lister.list().map(({ metadata }) => metadata.name));
   controller.watch(works, ({ metadata }) => clusterOfWorks(metadata.namespace), { on: ["delete"] });
   return controller;
 }
@@ -93,7 +94,7 @@ const tolerateOutage = (error: unknown): undefined => {
   if (!isApiError(error)) throw error;
 };
 
-async function check(members: FederationContext["members"], cluster: Cluster): Promise<{ member?: Member; health: Health }> {
+async function check(members: FederationContext["members"], cluster: Stored<Cluster>): Promise<{ member?: Member; health: Health }> {
   try {
     const member = await members.connect(cluster);
     await member.access.ready();

@@ -10,6 +10,7 @@ import {
   podRequests,
   type ResourceList,
   type ResourceType,
+  type Stored,
 } from "@flotilla/api";
 import { groupBy, rfc3339 } from "@flotilla/base";
 import type { Cluster, ClusterStatus, ClusterTaintPolicy } from "@flotilla/federation-api";
@@ -63,7 +64,7 @@ export function inventory(
   );
   const usable = new Set(takesPods.map(({ metadata }) => metadata.name));
   const running = pods.filter(({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed");
-  const requestsOf = (list: readonly Pod[]) => sum(list.map(({ spec }) => ({ ...podRequests(spec!), pods: "1" })));
+  const requestsOf = (list: readonly Pod[]) => sum(list.map(({ spec }) => ({ ...podRequests(spec), pods: "1" })));
   return {
     kubernetesVersion: version,
     apiEnablements: [...groupBy(kinds, apiVersionOf)]
@@ -83,7 +84,7 @@ const NOT_READY = "cluster.karmada.io/not-ready";
 type Taints = NonNullable<Cluster["spec"]["taints"]>;
 
 /** Returns the taints that a cluster should have: no new objects while it isn't ready, and what the policies say about its conditions. */
-export function taintsOf(cluster: Cluster, policies: readonly ClusterTaintPolicy[], now_ms: number): Taints {
+export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], now_ms: number): Taints {
   const { conditions = [] } = cluster.status ?? {};
   let taints: Taints = cluster.spec.taints ?? [];
   const has = (key: string, effect: string) => taints.some((taint) => taint.key === key && taint.effect === effect);

@@ -9,6 +9,7 @@ import {
   type KubeObject,
   type ResourceType,
   Services,
+  type Stored,
   undefinedIfGone,
 } from "@flotilla/api";
 import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
@@ -101,7 +102,7 @@ const keysIn = (informer: Informer<ServiceExport> | Informer<ServiceImport>): st
 async function prepare({ client }: FederationContext, member: Member): Promise<void> {
   for (const { group, resource } of [ServiceExports, ServiceImports]) {
     const { metadata, spec } = await client.get(CustomResourceDefinitions, `${resource}.${group}`);
-    const definition = { metadata: { name: metadata.name!, annotations: metadata.annotations ?? {} }, spec };
+    const definition = { metadata: { name: metadata.name, annotations: metadata.annotations ?? {} }, spec };
     await member.access.client.create(CustomResourceDefinitions, definition as typeof definition & KubeObject).catch((error) => {
       if (!isAlreadyExists(error)) throw error;
     });
@@ -113,13 +114,13 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
 function follow(member: Member, { queue }: Reconciler): void {
   const { exports, imports, services, slices } = cachesOf(member);
   const watch = <T extends KubeObject>(informer: Informer<T>, keysOf: KeysOf<T>) => {
-    const tell = (object: T) => {
+    const tell = (object: Stored<T>) => {
       for (const key of [keysOf(object) ?? []].flat() as string[]) queue.add(key);
     };
     informer.subscribe({ add: tell, update: tell, delete: tell });
   };
   const exported = (key: string) => (exports.lister.get(splitKey(key).name, splitKey(key).namespace) ? key : undefined);
-  const importedKey = ({ metadata }: KubeObject) =>
+  const importedKey = ({ metadata }: Stored) =>
     metadata.labels?.[IMPORTED_NAME] && objectKey({ name: metadata.labels[IMPORTED_NAME], namespace: metadata.namespace! });
   watch(exports, ownKey);
   watch(imports, ownKey);
@@ -136,10 +137,10 @@ export async function removeImports({ access }: Member): Promise<void> {
 }
 
 /** Deletes an object if the federation has written it. */
-async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: KubeObject | undefined): Promise<void> {
+async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: Stored | undefined): Promise<void> {
   if (!object || !isImported(object) || object.metadata.deletionTimestamp) return;
   const { name, namespace, uid } = object.metadata;
-  await client.delete(type, name!, { namespace: namespace!, preconditions: { uid: uid! } }).catch(undefinedIfGone);
+  await client.delete(type, name, { namespace: namespace!, preconditions: { uid } }).catch(undefinedIfGone);
 }
 
 function sourcesOf(members: readonly Member[], name: string, namespace: string, isReady: (cluster: string) => boolean): ServiceSource[] {

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
 import { compactRules, type PolicyRule } from "../../describe/index.ts";
 import { CommandError, PlainError } from "../../errors.ts";
@@ -34,17 +35,17 @@ export const canI = command({
 
 async function ask(call: CanICall): Promise<void> {
   const { args, flags, server, namespace, print, complain } = call;
-  const [verb, subject] = args;
-  if (args.length !== 2)
+  if (!hasLength(args, 2))
     throw new CommandError(
       "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
     );
-  const isPath = subject!.startsWith("/");
+  const [verb, subject] = args;
+  const isPath = subject.startsWith("/");
   if (isPath && flags.subresource !== "") throw new CommandError("--subresource can not be used with NonResourceURL");
   const about = isPath
     ? { nonResourceAttributes: { verb, path: subject } }
-    : { resourceAttributes: { ...(flags["all-namespaces"] ? {} : { namespace }), verb, ...(await resourceOf(call, subject!)) } };
-  if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb!) && !flags["all-namespaces"])
+    : { resourceAttributes: { ...(flags["all-namespaces"] ? {} : { namespace }), verb, ...(await resourceOf(call, subject)) } };
+  if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"])
     complain(`Warning: verb '${verb}' is not a known verb\n\n`);
   if (flags["no-headers"]) throw new CommandError("--no-headers cannot be set without --list specified");
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: about };

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import { matchesNodeAffinity, matchesNodeSelectorTerm, type Pod } from "../../index.ts";
 import { type Instance, normalizeByMax, type Plugin, reject } from "../plugin.ts";
 
@@ -24,7 +25,7 @@ export const nodeAffinity: Plugin = {
 function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
   const added = addedAffinity && { containers: [], affinity: { nodeAffinity: addedAffinity } };
   return ({ pod }) => {
-    const spec = pod.spec!;
+    const spec = pod.spec;
     const own = spec.affinity?.nodeAffinity;
     const preferred = [own, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
     const nodeNames = namedNodes(own);
@@ -52,8 +53,8 @@ function namedNodes(own: Affinity | undefined): Set<string> | undefined {
   const names = new Set<string>();
   for (const { matchFields = [] } of terms) {
     const lists = matchFields.filter(({ key, operator }) => key === "metadata.name" && operator === "In").map(({ values = [] }) => values);
-    if (lists.length === 0) return undefined;
-    for (const name of lists[0]!) if (lists.every((list) => list.includes(name))) names.add(name);
+    if (!isNonEmpty(lists)) return undefined;
+    for (const name of lists[0]) if (lists.every((list) => list.includes(name))) names.add(name);
   }
   return names;
 }

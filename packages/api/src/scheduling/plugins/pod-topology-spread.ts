@@ -77,7 +77,7 @@ function spread(args: Args): Plugin["begin"] {
 }
 
 function constraintsOf({ pod, listers }: Cycle, { defaultingType, defaultConstraints = [] }: Args): Constraint[] {
-  const own = pod.spec!.topologySpreadConstraints ?? [];
+  const own = pod.spec.topologySpreadConstraints ?? [];
   if (own.length > 0) return own.map((c) => toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)));
   const matcher = defaultMatcher(pod, listers);
   if (!matcher) return [];
@@ -103,7 +103,7 @@ const toConstraint = (c: ApiConstraint, matcher: LabelMatcher): Constraint => ({
 /** Adds the pod's values of the labels in `matchLabelKeys` to the selector. */
 function withLabelKeys(selector: Parameters<typeof labelSelectorMatcher>[0], keys: readonly string[], pod: Pod): LabelMatcher {
   const labels = pod.metadata.labels ?? {};
-  const added = Object.fromEntries(keys.filter((k) => k in labels).map((k) => [k, labels[k]!]));
+  const added = Object.fromEntries(Object.entries(labels).filter(([key]) => keys.includes(key)));
   return labelSelectorMatcher(selector && { ...selector, matchLabels: { ...selector.matchLabels, ...added } });
 }
 
@@ -150,8 +150,8 @@ function countOn(node: NodeInfo, pod: Pod, matcher: LabelMatcher): number {
 }
 
 function takesPart(node: NodeInfo, constraint: Constraint, pod: Pod): boolean {
-  if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec!, node.node)) return false;
-  return !constraint.honorTaints || !findUntoleratedTaint(node.node.spec?.taints, pod.spec!.tolerations, ["NoSchedule", "NoExecute"]);
+  if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec, node.node)) return false;
+  return !constraint.honorTaints || !findUntoleratedTaint(node.node.spec?.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"]);
 }
 
 function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullable<Instance["filter"]> {
@@ -217,7 +217,7 @@ function crowdingOf(constraint: Constraint, pod: Pod, counted: readonly NodeInfo
   for (const node of counted) {
     const domain = node.labels[key];
     if (domain === undefined || !counts.has(domain) || !takesPart(node, constraint, pod)) continue;
-    counts.set(domain, counts.get(domain)! + countOn(node, pod, matcher));
+    counts.set(domain, (counts.get(domain) ?? 0) + countOn(node, pod, matcher));
   }
   return ({ labels }) => (key in labels ? crowding(counts.get(labels[key]) ?? 0, counts.size) : 0);
 }

@@ -10,6 +10,7 @@ import {
   type ResourceDefinition,
   spansVersions,
 } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
@@ -45,7 +46,10 @@ export async function patch(kernel: Kernel, call: Call, def: ResourceDefinition)
   });
 }
 
-export const mediaType = (contentType: string | undefined): string => (contentType ?? "").split(";")[0]!.trim().toLowerCase();
+export const mediaType = (contentType: string | undefined): string =>
+  beforeFirst(contentType ?? "", ";")
+    .trim()
+    .toLowerCase();
 
 /** @throws ApiError UnsupportedMediaType */
 export function patchTypeOf(contentType: string, def?: ResourceDefinition): PatchType {

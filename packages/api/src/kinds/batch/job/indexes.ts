@@ -20,8 +20,7 @@ export function countIndexes(text: string, completions: number): number | string
 export function firstShared(one: string, other: string, completions: number): number | undefined {
   const [a, b] = [intervalsOf(one, completions), intervalsOf(other, completions)];
   let [i, j] = [0, 0];
-  while (i < a.length && j < b.length) {
-    const [left, right] = [a[i]!, b[j]!];
+  for (let left = a[i], right = b[j]; left && right; left = a[i], right = b[j]) {
     if (left.low <= right.high && right.low <= left.high) return Math.max(left.low, right.low);
     if (left.low <= right.low) i++;
     else j++;
