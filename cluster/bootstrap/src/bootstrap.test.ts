@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { test } from "node:test";
 import { GIT_VERSION, seededRandom } from "@flotilla/base";
 import { initialCluster } from "./etcd.ts";
-import { checkReady, clusterFacts } from "./join-control-plane.ts";
+import { checkReady, parseClusterSettings } from "./join-control-plane.ts";
 import { type Check, portOpen, runChecks } from "./preflight.ts";
 import { flagsFile, flagsOf } from "./processes.ts";
 import { createCertificateKey, decrypt, encrypt } from "./shared-certificates.ts";
@@ -30,7 +30,7 @@ test("all failed checks are listed, and ignored ones are warnings", async () => 
   await runChecks([failing("One")], ["all"], terminal());
 });
 
-test("a port that a program uses is noticed", async () => {
+test("detects a port that is in use", async () => {
   const server = createServer().listen(0);
   const { port } = server.address() as { port: number };
   assert.equal(await portOpen(port).problem(), `Port ${port} is in use`);
@@ -67,7 +67,7 @@ test("certificates are encrypted as kubeadm does, and can't be read with another
   assert.throws(() => decrypt(data, other!));
 });
 
-test("a new member of the store learns the names and addresses of all", () => {
+test("--initial-cluster of a new etcd member lists all members", () => {
   const members = [
     { ID: "1", name: "a", peerURLs: ["https://10.0.0.1:2380"] },
     { ID: "2", name: "", peerURLs: ["https://10.0.0.2:2380"] },
@@ -77,9 +77,9 @@ test("a new member of the store learns the names and addresses of all", () => {
   assert.equal(initialCluster(members, { name: "b", address: "10.0.0.2" }), others, "another host joins at the same time");
 });
 
-test("a cluster without a stable address, or of kubeadm, gets no further control plane of ours", () => {
+test("a control plane can't join a cluster without a stable endpoint, or one created by kubeadm", () => {
   const ours = `kubernetesVersion: ${GIT_VERSION}\nnetworking: {podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/12}\n`;
-  assert.deepEqual(clusterFacts(ours), { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", controlPlaneEndpoint: "" });
+  assert.deepEqual(parseClusterSettings(ours), { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", controlPlaneEndpoint: "" });
   assert.throws(() => checkReady(ours, "key"), /a cluster that doesn't have a stable controlPlaneEndpoint address/);
   checkReady(`${ours}controlPlaneEndpoint: a:6443`, "key");
   assert.throws(() => checkReady("kubernetesVersion: v1.36.2\ncontrolPlaneEndpoint: a:6443", "key"), /made by kubeadm/);

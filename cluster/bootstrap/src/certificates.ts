@@ -21,7 +21,7 @@ export const PKI = join(KUBERNETES, "pki");
 export const KUBELET_CERTIFICATE = join(KUBELET, "pki/kubelet-client-current.pem");
 const SECRET = 0o600;
 
-/** The files of a control plane that are the same on all of its hosts. `upload-certs` and `--certificate-key` pass them on. */
+/** Files shared by all control plane nodes. `upload-certs` and `--certificate-key` distribute them. */
 export const SHARED_FILES = [
   ...["ca.crt", "ca.key", "sa.pub", "sa.key", "front-proxy-ca.crt", "front-proxy-ca.key"],
   ...["etcd/ca.crt", "etcd/ca.key"],
@@ -30,14 +30,14 @@ export const SHARED_FILES = [
 export interface HostNames {
   node: string;
   address: string;
-  /** Further names and addresses at which clients reach the API server. */
+  /** Extra SANs for the API server's serving certificate. */
   extra: readonly string[];
 }
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
-/** Reads an authority that exists already, which users may have brought, or creates it. */
-function authority(base: string, commonName: string, env: IssueEnv, say: Say): KeyPair {
+/** Loads an existing CA, which the user may have provided, or creates one. */
+function ensureCa(base: string, commonName: string, env: IssueEnv, say: Print): KeyPair {
   const [crt, key] = [join(PKI, `${base}.crt`), join(PKI, `${base}.key`)];
   if (existsSync(crt) && existsSync(key)) {
     say(`[certs] Using existing ${base} certificate authority`);
@@ -48,14 +48,14 @@ function authority(base: string, commonName: string, env: IssueEnv, say: Say): K
   return pair;
 }
 
-function write(base: string, pair: KeyPair, say: Say): void {
+function write(base: string, pair: KeyPair, say: Print): void {
   say(`[certs] Generating ${JSON.stringify(base)} certificate and key`);
   mkdirSync(dirname(join(PKI, base)), { recursive: true });
   replaceFile(join(PKI, `${base}.crt`), pair.cert);
   replaceFile(join(PKI, `${base}.key`), pair.key, SECRET);
 }
 
-function serviceAccountKey(say: Say): ClusterAuthorities["serviceAccount"] {
+function serviceAccountKey(say: Print): ClusterAuthorities["serviceAccount"] {
   const [pub, key] = [join(PKI, "sa.pub"), join(PKI, "sa.key")];
   if (existsSync(pub) && existsSync(key)) {
     say(`[certs] Using the existing "sa" key`);
@@ -69,31 +69,31 @@ function serviceAccountKey(say: Say): ClusterAuthorities["serviceAccount"] {
 }
 
 /** Writes all certificates and kubeconfigs of a control plane, as kubeadm's phases `certs` and `kubeconfig` do. */
-export function writeControlPlaneAccess(
+export function writeControlPlaneCredentials(
   { server, names, clusterName }: { server: string; names: HostNames; clusterName: string },
   env: IssueEnv,
-  say: Say,
+  say: Print,
 ): void {
   say(`[certs] Using certificateDir folder ${JSON.stringify(PKI)}`);
   mkdirSync(join(PKI, "etcd"), { recursive: true });
-  const authorities: ClusterAuthorities = {
-    ca: authority("ca", "kubernetes", env, say),
-    frontProxyCa: authority("front-proxy-ca", "front-proxy-ca", env, say),
-    etcdCa: authority("etcd/ca", "etcd-ca", env, say),
+  const cas: ClusterAuthorities = {
+    ca: ensureCa("ca", "kubernetes", env, say),
+    frontProxyCa: ensureCa("front-proxy-ca", "front-proxy-ca", env, say),
+    etcdCa: ensureCa("etcd/ca", "etcd-ca", env, say),
     serviceAccount: serviceAccountKey(say),
   };
-  const certs = issueControlPlane(authorities, names, env);
+  const certs = issueControlPlane(cas, names, env);
   write("apiserver", certs.apiserver, say);
   say(`[certs] apiserver serving cert is signed for ${[names.node, names.address, ...names.extra].join(", ")}`);
   write("apiserver-kubelet-client", certs.apiserverKubeletClient, say);
-  write("front-proxy-client", issueFrontProxy(authorities, env), say);
+  write("front-proxy-client", issueFrontProxy(cas, env), say);
   write("etcd/server", certs.etcdServer, say);
   write("etcd/peer", certs.etcdPeer, say);
   write("etcd/healthcheck-client", certs.etcdHealthcheckClient, say);
   write("apiserver-etcd-client", certs.apiserverEtcdClient, say);
 
   say(`[kubeconfig] Using kubeconfig folder ${JSON.stringify(KUBERNETES)}`);
-  const own = { server: `https://${names.address}:6443`, grpcServers: [`${names.address}:6444`] };
+  const local = { server: `https://${names.address}:6443`, grpcServers: [`${names.address}:6444`] };
   const conf = (
     file: string,
     user: string,
@@ -101,19 +101,19 @@ export function writeControlPlaneAccess(
     where: { server: string; grpcServers?: string[] },
   ) => {
     say(`[kubeconfig] Writing ${JSON.stringify(file)} kubeconfig file`);
-    replaceFile(join(KUBERNETES, file), kubeconfigYaml({ clusterName, caCert: authorities.ca.cert, user, credentials, ...where }), SECRET);
+    replaceFile(join(KUBERNETES, file), kubeconfigYaml({ clusterName, caCert: cas.ca.cert, user, credentials, ...where }), SECRET);
   };
   const subject = { commonName: "kubernetes-admin", organizations: [ADMINS] };
-  conf("admin.conf", "kubernetes-admin", issue(authorities.ca, { subject, usages: ["client"] }, env), { server });
-  conf("super-admin.conf", "kubernetes-super-admin", issueAdmin(authorities, env), { server: own.server });
-  const kubelet = issueKubelet(authorities, { name: names.node, addresses: [names.address] }, env);
-  // The kubelet renews the certificate in this file.
+  conf("admin.conf", "kubernetes-admin", issue(cas.ca, { subject, usages: ["client"] }, env), { server });
+  conf("super-admin.conf", "kubernetes-super-admin", issueAdmin(cas, env), { server: local.server });
+  const kubelet = issueKubelet(cas, { name: names.node, addresses: [names.address] }, env);
+  // The kubelet rotates the certificate in this file.
   mkdirSync(dirname(KUBELET_CERTIFICATE), { recursive: true });
   replaceFile(KUBELET_CERTIFICATE, `${kubelet.client.cert}${kubelet.client.key}`, SECRET);
-  conf("kubelet.conf", `system:node:${names.node}`, { certFile: KUBELET_CERTIFICATE, keyFile: KUBELET_CERTIFICATE }, own);
-  conf("controller-manager.conf", "system:kube-controller-manager", certs.controllerManager, own);
-  conf("scheduler.conf", "system:kube-scheduler", certs.scheduler, own);
+  conf("kubelet.conf", `system:node:${names.node}`, { certFile: KUBELET_CERTIFICATE, keyFile: KUBELET_CERTIFICATE }, local);
+  conf("controller-manager.conf", "system:kube-controller-manager", certs.controllerManager, local);
+  conf("scheduler.conf", "system:kube-scheduler", certs.scheduler, local);
 }
 
-/** The group of the users of `admin.conf`. Unlike those of system:masters, its rights can be taken away. */
+/** The group of the `admin.conf` user. Unlike those of system:masters, its permissions can be revoked. */
 export const ADMINS = "kubeadm:cluster-admins";

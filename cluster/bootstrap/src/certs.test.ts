@@ -5,7 +5,7 @@ import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
 import { reissue } from "./certs.ts";
 
-test("a renewed certificate has the same owner, names and uses, and is valid for another year", () => {
+test("a renewed certificate keeps its subject, SANs and key usages, and is valid for another year", () => {
   const random = seededRandom(1);
   const now_ms = Date.parse("2026-01-02T03:04:05Z");
   const authority = createAuthority("kubernetes", { now_ms, random });

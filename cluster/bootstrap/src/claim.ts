@@ -5,14 +5,17 @@ import { type HostLayout, STATE } from "./layout.ts";
 import { isForwarding, linkNames, networkObjects } from "./network-objects.ts";
 import type { Terminal } from "./output.ts";
 import { CONTROL_PLANE_KUBECONFIGS, nodePaths, recordOwnership } from "./ownership.ts";
-import { type Check, fileAvailable, folderAvailable } from "./preflight.ts";
+import { type Check, dirAvailable, fileAvailable } from "./preflight.ts";
 
 export const BRIDGE_CHECK = "LinkAvailable-cni0";
 
-/** Finds what another Kubernetes has left. Our kubelet would overwrite its settings, and delete the volumes of its pods as orphans. */
+/**
+ * Detects leftovers of another Kubernetes installation. Our kubelet would overwrite its configuration and delete its pods' volumes as
+ * orphans.
+ */
 export const foreignNodeChecks = ({ host, kubeletConfig, kubeletFlags }: HostLayout): Check[] => [
-  folderAvailable(join(host.kubelet, "pods")),
-  folderAvailable(join(host.kubelet, "pki")),
+  dirAvailable(join(host.kubelet, "pods")),
+  dirAvailable(join(host.kubelet, "pki")),
   fileAvailable(kubeletConfig),
   fileAvailable(kubeletFlags),
   { name: BRIDGE_CHECK, problem: async () => (linkNames().includes("cni0") ? "the network interface cni0 already exists" : undefined) },
@@ -30,7 +33,7 @@ const LEAF_KEYS = [
 
 /** The other file of a key pair. */
 const partnerOf = (file: string): string =>
-  file === "sa.key" ? "sa.pub" : file.replace(/\.\w+$/, (ending) => (ending === ".key" ? ".crt" : ".key"));
+  file === "sa.key" ? "sa.pub" : file.replace(/\.\w+$/, (extension) => (extension === ".key" ? ".crt" : ".key"));
 
 /**
  * Finds the keys and kubeconfigs that a new control plane would overwrite. Users may bring CAs, which are used if they are complete.
@@ -44,7 +47,7 @@ export function foreignKeyChecks({ host }: HostLayout, downloadsCAs: boolean): C
   ].map(fileAvailable);
 }
 
-/** Records what is on the host, and tells the user what is going to change. Nothing may be written to the host before this. */
+/** Records the host's current state and prints what will change. Must be called before anything is written to the host. */
 export async function claimHost(terminal: Terminal, layout: HostLayout, node: string, isControlPlane: boolean): Promise<void> {
   const { host } = layout;
   const wasForwarding = isForwarding();

@@ -38,12 +38,12 @@ const binding = (name: string, role: string, ...subjects: object[]) => ({
   subjects,
 });
 
-/** Lets the users of `admin.conf` do everything. */
+/** Grants cluster-admin to the `admin.conf` user. */
 export const adminBinding = binding(ADMINS, "cluster-admin", group(ADMINS));
 
 const REQUESTS = "system:certificates.k8s.io:certificatesigningrequests";
 
-/** What machines with a bootstrap token may do: look at nodes, and get the certificate of one. The names are kubeadm's. */
+/** RBAC for bootstrap tokens: get nodes and request a node client certificate. The names match kubeadm's. */
 export const BOOTSTRAP_PERMISSIONS = [
   {
     apiVersion: `${GROUP}/v1`,
@@ -57,7 +57,7 @@ export const BOOTSTRAP_PERMISSIONS = [
   binding("kubeadm:node-autoapprove-certificate-rotation", `${REQUESTS}:selfnodeclient`, group("system:nodes")),
 ];
 
-/** The settings that all kubelets of the cluster share, as kubeadm writes them. */
+/** The KubeletConfiguration shared by all nodes, as kubeadm writes it. */
 export const kubeletConfiguration = (spec: ClusterSpec): string =>
   stringify({
     apiVersion: "kubelet.config.k8s.io/v1beta1",
@@ -70,7 +70,7 @@ export const kubeletConfiguration = (spec: ClusterSpec): string =>
     cgroupDriver: "systemd",
     clusterDNS: [dnsAddress(spec)],
     clusterDomain: DNS_DOMAIN,
-    // Ours start there anyway. Upstream's kubelets, which can join as well, refuse it unless they are told otherwise.
+    // Our kubelet always starts on cgroup v1. Upstream kubelets, which can also join, refuse to by default.
     failCgroupV1: false,
     healthzBindAddress: "127.0.0.1",
     healthzPort: 10248,
@@ -79,7 +79,7 @@ export const kubeletConfiguration = (spec: ClusterSpec): string =>
     staticPodPath: `${KUBERNETES}/manifests`,
   });
 
-/** The ConfigMap with these settings, and the permission to read it. */
+/** The kubelet-config ConfigMap, and the RBAC objects to read it. */
 export const kubeletConfigObjects = (configuration: string) => [
   { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "kubelet-config", namespace: SYSTEM }, data: { kubelet: configuration } },
   {
@@ -97,7 +97,7 @@ export const kubeletConfigObjects = (configuration: string) => [
   },
 ];
 
-/** Lets machines with a bootstrap token read the encrypted certificates that all control planes share. */
+/** Allows bootstrap tokens to read the encrypted certificates shared by all control plane nodes. */
 export const CERTS_PERMISSIONS = [
   {
     apiVersion: `${GROUP}/v1`,
@@ -114,7 +114,7 @@ export const CERTS_PERMISSIONS = [
   },
 ];
 
-/** Creates objects, or changes those that exist. */
+/** Creates or updates the objects. */
 export async function putAll(client: ApiClient, clock: Clock, objects: readonly { kind?: string }[]): Promise<void> {
   for (const object of objects) await putObject(client, clock, TYPES[object.kind!]!, object as KubeObject);
 }

@@ -4,24 +4,24 @@ import { createBootstrapToken } from "@flotilla/pki";
 import { Argument, Command } from "commander";
 import { CERTIFICATE_NAMES, checkExpiration } from "./certs.ts";
 import { clientOf } from "./control-plane.ts";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { addressToward } from "./host-address.ts";
 import { printImages, saveImages } from "./image-archive.ts";
 import { init } from "./init.ts";
 import { join } from "./join.ts";
 import { KUBERNETES } from "./layout.ts";
 import {
-  addressOf,
-  certificateKeyOf,
-  checkRanges,
-  durationOf,
-  endpointOf,
-  listOf,
-  nodeNameOf,
-  rangeOf,
-  stableEndpointOf,
-  tokenOf,
-  usagesOf,
+  checkCidrs,
+  cidrParser,
+  parseAddress,
+  parseCertificateKey,
+  parseControlPlaneEndpoint,
+  parseDurationFlag,
+  parseEndpoint,
+  parseList,
+  parseNodeName,
+  parseToken,
+  parseUsages,
 } from "./options.ts";
 import { printPodNetwork } from "./pod-network.ts";
 import { renewCertificates } from "./renew-certificates.ts";
@@ -30,7 +30,7 @@ import { createCertificateKey, uploadCertificates } from "./shared-certificates.
 import { createToken, deleteTokens, printTokens } from "./token-commands.ts";
 
 const DAY_MS = 86_400_000;
-const DISCOVERY_LIMIT_MS = 300_000;
+const DISCOVERY_TIMEOUT_MS = 300_000;
 const ADMIN = joinPath(KUBERNETES, "admin.conf");
 const IGNORE = [
   "--ignore-preflight-errors <checks>",
@@ -38,7 +38,7 @@ const IGNORE = [
 ] as const;
 
 /** The commands that turn hosts into nodes of a cluster. Options that exist in kubeadm have the same names and defaults. */
-export function hostCommands(ports: HostPorts, stacks: (level: string) => void): Command {
+export function hostCommands(ports: HostDeps, stacks: (level: string) => void): Command {
   const program = new Command(ports.program).exitOverride();
   initCommand(program, ports);
   joinCommand(program, ports);
@@ -49,7 +49,7 @@ export function hostCommands(ports: HostPorts, stacks: (level: string) => void):
     .command("reset")
     .description("Performs a best effort revert of changes made to this host by 'flotilla init' or 'flotilla join'.")
     .option("-f, --force", "reset the node without prompting for confirmation")
-    .option(...IGNORE, listOf)
+    .option(...IGNORE, parseList)
     .action(({ force = false, ignorePreflightErrors = [] }) => reset(ports, { force, ignored: ignorePreflightErrors }));
   for (const command of allCommands(program)) {
     command.exitOverride().allowExcessArguments(false);
@@ -67,9 +67,9 @@ const defaultAddress = (): Promise<string> =>
     });
   });
 
-const ownName = (): string => hostname().toLowerCase();
+const defaultNodeName = (): string => hostname().toLowerCase();
 
-function initCommand(program: Command, ports: HostPorts): void {
+function initCommand(program: Command, ports: HostDeps): void {
   program
     .command("init")
     .description(
@@ -78,22 +78,22 @@ function initCommand(program: Command, ports: HostPorts): void {
     .option(
       "--apiserver-advertise-address <address>",
       "the IP address the API Server will advertise it's listening on (default: that of the default network interface)",
-      addressOf,
+      parseAddress,
     )
-    .option("--apiserver-cert-extra-sans <names>", "extra names and addresses for the API Server's serving certificate", listOf)
+    .option("--apiserver-cert-extra-sans <names>", "extra names and addresses for the API Server's serving certificate", parseList)
     .option(
       "--control-plane-endpoint <host:port>",
       "a stable address for the control plane, such as that of a load balancer. Without it, only workers can join",
-      stableEndpointOf,
+      parseControlPlaneEndpoint,
     )
-    .option("--node-name <name>", "specify the node name (default: the host name)", nodeNameOf)
-    .option("--pod-network-cidr <range>", "pod CIDR; each node gets a /24 of it", rangeOf("pod"), "10.244.0.0/16")
-    .option("--service-cidr <range>", "range of IP addresses for services", rangeOf("service"), "10.96.0.0/12")
-    .option("--token <token>", "the token to use for establishing bidirectional trust between nodes and control-plane nodes", tokenOf)
+    .option("--node-name <name>", "specify the node name (default: the host name)", parseNodeName)
+    .option("--pod-network-cidr <range>", "pod CIDR; each node gets a /24 of it", cidrParser("pod"), "10.244.0.0/16")
+    .option("--service-cidr <range>", "range of IP addresses for services", cidrParser("service"), "10.96.0.0/12")
+    .option("--token <token>", "the token to use for establishing bidirectional trust between nodes and control-plane nodes", parseToken)
     .option(
       "--token-ttl <duration>",
       "the duration before the token is automatically deleted; 0: it never expires (default: 24h0m0s)",
-      durationOf,
+      parseDurationFlag,
     )
     .option("--skip-token-print", "skip printing of the bootstrap token")
     .option("--encrypt-pod-network", "encrypt the packets between the pods of different hosts, by AES-256-GCM")
@@ -101,16 +101,16 @@ function initCommand(program: Command, ports: HostPorts): void {
     .option(
       "--certificate-key <key>",
       "key used to encrypt these certificates: 64 hexadecimal digits (default: a new one)",
-      certificateKeyOf,
+      parseCertificateKey,
     )
-    .option(...IGNORE, listOf)
+    .option(...IGNORE, parseList)
     .argument("[phase...]", "'phase upload-certs' only uploads the certificates of a control plane that exists")
     .action(async (words: string[], options) => {
       if (words.length > 0) return runPhase(ports, words.join(" "), options);
       if (options.certificateKey && !options.uploadCerts) throw new Error("cannot use --certificate-key without --upload-certs");
-      checkRanges(options.podNetworkCidr, options.serviceCidr);
+      checkCidrs(options.podNetworkCidr, options.serviceCidr);
       await init(ports, {
-        nodeName: options.nodeName ?? ownName(),
+        nodeName: options.nodeName ?? defaultNodeName(),
         address: options.apiserverAdvertiseAddress ?? (await defaultAddress()),
         controlPlaneEndpoint: options.controlPlaneEndpoint ?? "",
         certificateNames: options.apiserverCertExtraSans ?? [],
@@ -127,7 +127,7 @@ function initCommand(program: Command, ports: HostPorts): void {
     });
 }
 
-async function runPhase(ports: HostPorts, words: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
+async function runPhase(ports: HostDeps, words: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
   if (words !== "phase upload-certs") throw new Error(`'init ${words}': only 'init phase upload-certs' can be run by itself`);
   const client = clientOf(ports, "admin.conf");
   await uploadCertificates(ports, client, certificateKey ?? createCertificateKey(ports.random)).finally(() => client.close());
@@ -136,46 +136,46 @@ async function runPhase(ports: HostPorts, words: string, { certificateKey }: { c
 const UNSAFE =
   "using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-ca-cert-hash, or --discovery-token-unsafe-skip-ca-verification to continue";
 
-function joinCommand(program: Command, ports: HostPorts): void {
+function joinCommand(program: Command, ports: HostDeps): void {
   program
     .command("join")
-    .argument("<api-server-endpoint>", "address of the API Server, host:port", endpointOf)
+    .argument("<api-server-endpoint>", "address of the API Server, host:port", parseEndpoint)
     .description(
       "Run this on any machine you wish to join an existing cluster. 'flotilla init' and 'flotilla token create --print-join-command' print it with its options.",
     )
     .option(
       "--token <token>",
       "use this token for both discovery-token and tls-bootstrap-token when those values are not provided",
-      tokenOf,
+      parseToken,
     )
-    .option("--discovery-token <token>", "the token used to validate cluster information fetched from the API server", tokenOf)
+    .option("--discovery-token <token>", "the token used to validate cluster information fetched from the API server", parseToken)
     .option(
       "--tls-bootstrap-token <token>",
       "the token used to temporarily authenticate with the control plane while joining the node",
-      tokenOf,
+      parseToken,
     )
     .option(
       "--discovery-token-ca-cert-hash <hash>",
       'validate that the root CA public key matches this hash (format: "<type>:<value>")',
-      listOf,
+      parseList,
     )
     .option("--discovery-token-unsafe-skip-ca-verification", "allow joining without --discovery-token-ca-cert-hash pinning")
-    .option("--discovery-timeout <duration>", "how long to wait for the control plane and its signature (default: 5m0s)", durationOf)
-    .option("--node-name <name>", "specify the node name (default: the host name)", nodeNameOf)
+    .option("--discovery-timeout <duration>", "how long to wait for the control plane and its signature (default: 5m0s)", parseDurationFlag)
+    .option("--node-name <name>", "specify the node name (default: the host name)", parseNodeName)
     .option("--control-plane", "create a new control plane instance on this node")
     .option("--behind-nat", "this host is behind NAT: the other hosts reach it over the pod network, which must be encrypted")
-    .option("--certificate-key <key>", "use this key to decrypt the certificate secrets uploaded by init", certificateKeyOf)
+    .option("--certificate-key <key>", "use this key to decrypt the certificate secrets uploaded by init", parseCertificateKey)
     .option(
       "--apiserver-advertise-address <address>",
       "the address of this host in the cluster (default: the one it has in the network of the control plane)",
-      addressOf,
+      parseAddress,
     )
     .option(
       "--apiserver-cert-extra-sans <names>",
       "with --control-plane: extra names and addresses for the API Server's certificate",
-      listOf,
+      parseList,
     )
-    .option(...IGNORE, listOf)
+    .option(...IGNORE, parseList)
     .action(async (endpoint: string, options) => {
       const [discoveryToken, bootstrapToken] = [options.discoveryToken ?? options.token, options.tlsBootstrapToken ?? options.token];
       if (!discoveryToken || !bootstrapToken)
@@ -187,9 +187,9 @@ function joinCommand(program: Command, ports: HostPorts): void {
       const hashes = options.discoveryTokenCaCertHash ?? [];
       if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification) throw new Error(UNSAFE);
       await join(ports, {
-        nodeName: options.nodeName ?? ownName(),
+        nodeName: options.nodeName ?? defaultNodeName(),
         ...{ endpoint, discoveryToken, bootstrapToken, hashes },
-        discoveryLimit_ms: options.discoveryTimeout ?? DISCOVERY_LIMIT_MS,
+        discoveryLimit_ms: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
         address: options.apiserverAdvertiseAddress,
         behindNat: options.behindNat === true,
         controlPlane: options.controlPlane
@@ -200,7 +200,7 @@ function joinCommand(program: Command, ports: HostPorts): void {
     });
 }
 
-function configCommands(program: Command, ports: HostPorts): void {
+function configCommands(program: Command, ports: HostDeps): void {
   const config = program.command("config").description("Manage images and manifests for use with kubeadm.");
   const images = config
     .command("images")
@@ -220,7 +220,7 @@ function configCommands(program: Command, ports: HostPorts): void {
     .action(({ kubeconfig }) => printPodNetwork(ports, kubeconfig));
 }
 
-function certsCommands(program: Command, ports: HostPorts): void {
+function certsCommands(program: Command, ports: HostDeps): void {
   const certs = program.command("certs").description("Commands related to handling Kubernetes certificates.");
   certs
     .command("check-expiration")
@@ -234,7 +234,7 @@ function certsCommands(program: Command, ports: HostPorts): void {
     .action((name: string, { restart = false }) => renewCertificates(ports, name, restart));
 }
 
-function tokenCommands(program: Command, ports: HostPorts): void {
+function tokenCommands(program: Command, ports: HostDeps): void {
   const token = program.command("token").description("Manage bootstrap tokens, with which hosts join the cluster.");
   const command = (usage: string, description: string) =>
     token
@@ -246,20 +246,20 @@ function tokenCommands(program: Command, ports: HostPorts): void {
     .option(
       "--certificate-key <key>",
       "with --print-join-command: print the command that joins the cluster as a control plane",
-      certificateKeyOf,
+      parseCertificateKey,
     )
     .option(
       "--ttl <duration>",
       "the duration before the token is automatically deleted; 0: it never expires (default: 24h0m0s)",
-      durationOf,
+      parseDurationFlag,
     )
     .option("--description <text>", "a human friendly description of how this token is used")
-    .option("--usages <usages>", "the ways in which this token can be used: signing, authentication (default: both)", usagesOf)
-    .option("--groups <groups>", "extra groups that this token will authenticate as when used for authentication", listOf)
+    .option("--usages <usages>", "the ways in which this token can be used: signing, authentication (default: both)", parseUsages)
+    .option("--groups <groups>", "extra groups that this token will authenticate as when used for authentication", parseList)
     .action((text: string | undefined, options) => {
       const { kubeconfig, printJoinCommand = false, certificateKey, ttl: ttl_ms = DAY_MS, description, usages, groups } = options;
       if (certificateKey && !printJoinCommand) throw new Error("cannot use --certificate-key without --print-join-command");
-      const token = text === undefined ? undefined : tokenOf(text);
+      const token = text === undefined ? undefined : parseToken(text);
       return createToken(ports, { kubeconfig, printJoinCommand, certificateKey, ttl_ms, description, usages, groups, token });
     });
   command("list", "This command will list all bootstrap tokens for you.").action(({ kubeconfig }) => printTokens(ports, kubeconfig));

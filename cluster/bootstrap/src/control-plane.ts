@@ -5,30 +5,30 @@ import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { apiServiceAddress, type ClusterSpec } from "@flotilla/cluster-spec";
 import { componentImage, controlPlanePods, staticPodManifest } from "@flotilla/cluster-spec/manifests/index.ts";
 import { replaceFile } from "@flotilla/process";
-import { writeControlPlaneAccess } from "./certificates.ts";
-import type { HostPorts } from "./dependencies.ts";
+import { writeControlPlaneCredentials } from "./certificates.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { type HostLayout, KUBERNETES } from "./layout.ts";
 import { CONTROL_PLANE_LABELS, CONTROL_PLANE_TAINT, markControlPlane } from "./mark-control-plane.ts";
-import { PATIENCE_MS, waitForKubelet } from "./node-start.ts";
+import { STARTUP_TIMEOUT_MS, waitForKubelet } from "./node-start.ts";
 import { goDuration } from "./output.ts";
-import { type Check, fileAvailable, folderAvailable, portOpen } from "./preflight.ts";
+import { type Check, dirAvailable, fileAvailable, portOpen } from "./preflight.ts";
 import { isHealthy } from "./wait.ts";
 
 export const API_PORT = 6443;
 const PORTS = [API_PORT, 10259, 10257, 2379, 2380];
 const COMPONENTS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
 
-export interface ClusterFacts {
+export interface ClusterSettings {
   podSubnet: string;
   serviceSubnet: string;
-  /** Address (host:port) that stays when control planes come and go. Empty: there is none. */
+  /** Stable address (host:port) of the control plane. Empty if there is none. */
   controlPlaneEndpoint: string;
 }
 
-/** Describes a control plane on this host. It only knows itself: its API server uses its own member of the store. */
+/** Returns the spec for this control plane node. It lists no other node: the API server uses only the local etcd member. */
 export const specOf = (
   node: { name: string; address: string },
-  { podSubnet, serviceSubnet, controlPlaneEndpoint }: ClusterFacts,
+  { podSubnet, serviceSubnet, controlPlaneEndpoint }: ClusterSettings,
 ): ClusterSpec => ({
   name: "kubernetes",
   machines: [{ ...node, role: "control-plane" }],
@@ -42,44 +42,47 @@ export const specOf = (
   onHosts: { controlPlaneEndpoint },
 });
 
-/** What a host needs to become a control plane, besides what every node needs. */
+/** Preflight checks for control plane nodes, in addition to `nodeChecks`. */
 export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
   ...PORTS.map(portOpen),
   ...COMPONENTS.map((component) => fileAvailable(join(host.manifests, `${component}.yaml`))),
-  folderAvailable(host.etcdData),
+  dirAvailable(host.etcdData),
 ];
 
-/** Writes the certificates and kubeconfigs. @param certificateNames further names and addresses for the API server's certificate */
-export function writeAccess({ clock, random, terminal }: HostPorts, spec: ClusterSpec, certificateNames: readonly string[]): void {
+/**
+ * Writes the certificates and kubeconfigs.
+ * @param certificateNames extra SANs for the API server's certificate
+ */
+export function writeCredentials({ clock, random, terminal }: HostDeps, spec: ClusterSpec, certificateNames: readonly string[]): void {
   const { name: node, address } = spec.machines[0]!;
   const extra = [...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames])].filter((name) => name !== address);
   const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
   const env = { now_ms: clock.now(), random };
-  writeControlPlaneAccess({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.say);
+  writeControlPlaneCredentials({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.say);
 }
 
 /** Writes the static pods of these components. */
-export function writeManifests({ terminal }: HostPorts, { host }: HostLayout, spec: ClusterSpec, components = COMPONENTS): void {
-  for (const folder of [host.manifests, host.etcdData]) mkdirSync(folder, { recursive: true });
+export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spec: ClusterSpec, components = COMPONENTS): void {
+  for (const dir of [host.manifests, host.etcdData]) mkdirSync(dir, { recursive: true });
   for (const pod of controlPlanePods(spec, spec.machines[0]!, host).filter(({ component }) => components.includes(component))) {
     terminal.say(`[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`);
     replaceFile(join(host.manifests, `${pod.component}.yaml`), staticPodManifest(pod, componentImage(pod.component, spec)), 0o600);
   }
 }
 
-/** Connects to the cluster by a kubeconfig of this host. */
-export const clientOf = ({ connect }: HostPorts, file: string): ApiClient =>
+/** Creates a client from a kubeconfig in /etc/kubernetes. */
+export const clientOf = ({ connect }: HostDeps, file: string): ApiClient =>
   connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
 
-export async function waitForControlPlane(ports: HostPorts, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
+export async function waitForControlPlane(ports: HostDeps, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
   const { clock, terminal } = ports;
   await waitForKubelet(layout, ports, terminal);
-  terminal.say(`[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(PATIENCE_MS)}`);
+  terminal.say(`[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
   const since_ms = clock.monotonic();
   const server = `https://${machines[0]!.address}:${API_PORT}`;
   const check = async (name: string, url: string) => {
     terminal.say(`[control-plane-check] Checking ${name} at ${url}`);
-    await retry(clock, { timeout_ms: PATIENCE_MS, interval_ms: 500 }, () => isHealthy(url));
+    await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(url));
     terminal.say(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - since_ms)}`);
   };
   await Promise.all([
@@ -87,11 +90,11 @@ export async function waitForControlPlane(ports: HostPorts, layout: HostLayout, 
     check("kube-controller-manager", "https://127.0.0.1:10257/healthz"),
     check("kube-scheduler", "https://127.0.0.1:10259/livez"),
   ]);
-  // On a busy machine, the API server lives for a while before the store answers it.
-  await retry(clock, { timeout_ms: PATIENCE_MS, interval_ms: 500 }, () => isHealthy(`${server}/readyz`));
+  // Under load, the API server can be live for a while before it can reach etcd.
+  await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(`${server}/readyz`));
 }
 
-export async function mark({ clock, terminal }: HostPorts, client: ApiClient, name: string): Promise<void> {
+export async function mark({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {
   const note = (what: string) => terminal.say(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
   note(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
   note(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);

@@ -3,14 +3,14 @@ import type { BasePorts } from "@flotilla/process";
 import type { HostLayout } from "./layout.ts";
 import type { Terminal } from "./output.ts";
 
-export interface HostPorts extends BasePorts {
+export interface HostDeps extends BasePorts {
   terminal: Terminal;
   connect(config: ClientConfig): ApiClient;
-  /** The folder of the components' bundles. */
+  /** The directory with the component bundles. */
   dist: string;
-  /** Where the system's programs are. */
+  /** The PATH for system binaries. */
   path: string;
-  /** Keeps the node's processes running. Undefined: the init system does it, or a process of its own. */
+  /** Starts supervising the node's processes. If undefined, the init system or a detached process does it. */
   keep?: (layout: HostLayout, node: string) => void;
   /** The command that the user typed, such as `./flotilla`. */
   program: string;

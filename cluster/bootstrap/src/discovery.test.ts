@@ -14,12 +14,12 @@ const server = "https://10.0.0.1:6443";
 const kubeconfig = kubeconfigYaml({ clusterName: "", server, caCert: ca, user: "", credentials: { token: "" } });
 const signed = { kubeconfig, "jws-kubeconfig-abcdef": detachedSignature(kubeconfig, token) };
 
-/** Discovers a cluster whose ConfigMap has this data, and runs the clock until there is a result. */
+/** Runs discovery against a ConfigMap with this data, advancing the clock until it finishes. */
 async function run(data: Record<string, string>, hashes: string[] = [caCertHash(ca)], whenTrusted = data) {
   const clock = new FakeClock();
-  const asked: ClientConfig["tls"][] = [];
+  const requests: ClientConfig["tls"][] = [];
   const connect = ({ tls }: ClientConfig) => {
-    asked.push(tls);
+    requests.push(tls);
     const api = new FakeApiClient(clock);
     api.seed(ConfigMaps, { metadata: { name: "cluster-info", namespace: "kube-public" }, data: tls.ca ? whenTrusted : data });
     return api;
@@ -27,17 +27,17 @@ async function run(data: Record<string, string>, hashes: string[] = [caCertHash(
   const result = discover({ clock, connect }, { endpoint: "10.0.0.1:6443", token, hashes, limit_ms: 10_000 });
   result.catch(() => {});
   await clock.advanceAsync(20_000);
-  return { found: await result, asked };
+  return { found: await result, asked: requests };
 }
 
-test("a cluster is found by the token's signature, and asked again with its own authority", async () => {
-  const { found, asked } = await run(signed);
+test("verifies the token's signature, then refetches cluster-info with the discovered CA", async () => {
+  const { found, asked: requests } = await run(signed);
   assert.deepEqual(found, { server, ca });
-  assert.deepEqual(asked, [{ insecureSkipVerify: true }, { ca }]);
+  assert.deepEqual(requests, [{ insecureSkipVerify: true }, { ca }]);
   assert.equal((await run(signed, [])).asked.length, 1, "without a hash, the signature alone counts");
 });
 
-test("everything that isn't right is refused in the words of kubeadm", async () => {
+test("rejects invalid input with kubeadm's messages", async () => {
   const wrongHash = `sha256:${"0".repeat(64)}`;
   const { "jws-kubeconfig-abcdef": _, ...unsigned } = signed;
   const cases: [Parameters<typeof run>, RegExp][] = [

@@ -3,21 +3,21 @@ import { type Clock, retry, withTimeout } from "@flotilla/base";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { type BootstrapToken, caCertHash, detachedSignature } from "@flotilla/pki";
 import { parse } from "yaml";
-import { because } from "./output.ts";
+import { wrapError } from "./output.ts";
 
 const NAMESPACE = "kube-public";
 const NAME = "cluster-info";
-const PAUSE_MS = 5_000;
-/** A control plane that dies during a request may never answer it. */
-const ANSWER_MS = 10_000;
+const RETRY_INTERVAL_MS = 5_000;
+/** A control plane that crashes during a request may never respond. */
+const REQUEST_TIMEOUT_MS = 10_000;
 
 export interface Discovery {
   /** Address (host:port) of an API server. */
   endpoint: string;
   token: BootstrapToken;
-  /** Hashes of authorities that may have signed the cluster's certificates. Empty: any, which the user has to allow. */
+  /** Pinned CA public key hashes. If empty, any CA is accepted, which the user must opt in to. */
   hashes: readonly string[];
-  /** How long to wait for the control plane to answer, and to sign with the token. */
+  /** How long to wait for the control plane to respond and to sign cluster-info with the token. */
   limit_ms: number;
 }
 
@@ -27,9 +27,9 @@ export interface DiscoveredCluster {
 }
 
 /**
- * Finds out which cluster answers at an address, and whether it is the right one. The first question is asked without any trust. Only a
- * control plane that knows the token can have signed the answer. The hash protects against somebody else who knows the token.
- * @throws Error with the words of kubeadm
+ * Token-based discovery: fetches cluster-info without TLS verification and checks its JWS signature, which only a holder of the token can
+ * produce. The CA hash protects against other holders of the token.
+ * @throws Error with kubeadm's message
  */
 export async function discover(
   ports: { clock: Clock; connect(config: ClientConfig): ApiClient },
@@ -60,7 +60,7 @@ function checkHashes(hashes: readonly string[]): void {
   }
 }
 
-/** Reads the ConfigMap. The control plane signs it a moment after a token was created, so this waits for the signature. */
+/** Fetches the ConfigMap. It is signed shortly after a token is created, so this retries until the signature appears. */
 async function clusterInfo(
   { clock, connect }: Parameters<typeof discover>[0],
   { endpoint, token, limit_ms }: Discovery,
@@ -68,14 +68,14 @@ async function clusterInfo(
 ): Promise<ConfigMap> {
   const client = connect({ server: `https://${endpoint}`, grpcServers: [], tls, credentials: { kind: "none" } });
   const attempt = async () => {
-    const ask = (signal: AbortSignal) => client.get(ConfigMaps, NAME, { namespace: NAMESPACE, signal });
-    const map = await withTimeout(clock, ANSWER_MS, ask).catch((error) => {
-      throw because(`failed to request the ${NAME} ConfigMap`, error);
+    const request = (signal: AbortSignal) => client.get(ConfigMaps, NAME, { namespace: NAMESPACE, signal });
+    const map = await withTimeout(clock, REQUEST_TIMEOUT_MS, request).catch((error) => {
+      throw wrapError(`failed to request the ${NAME} ConfigMap`, error);
     });
     if (map.data?.[`jws-kubeconfig-${token.id}`]) return map;
     throw new Error(`could not find a JWS signature in the ${NAME} ConfigMap for token ID ${JSON.stringify(token.id)}`);
   };
-  return retry(clock, { timeout_ms: limit_ms, interval_ms: Math.min(PAUSE_MS, limit_ms) }, attempt).finally(() => client.close());
+  return retry(clock, { timeout_ms: limit_ms, interval_ms: Math.min(RETRY_INTERVAL_MS, limit_ms) }, attempt).finally(() => client.close());
 }
 
 /** Returns the kubeconfig in the ConfigMap if the token has signed it. */

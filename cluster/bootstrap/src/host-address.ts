@@ -2,14 +2,14 @@ import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 
-/** An address of the Internet. Nothing is sent to it. */
-const OUTSIDE = "192.0.2.1";
+/** An external address, used only for a route lookup. */
+const EXTERNAL_ADDRESS = "192.0.2.1";
 
 /**
- * Returns the address of this host from which the kernel would send packets to another one, by default to one outside. So a host with
- * several networks becomes a node in the one in which its control plane is.
+ * Returns the source address that the kernel would use to reach `target` (by default an external address). A multi-homed host thus joins
+ * with its address in the control plane's network.
  */
-export async function addressToward(target = OUTSIDE): Promise<string> {
+export async function addressToward(target = EXTERNAL_ADDRESS): Promise<string> {
   const { address } = await lookup(target, { family: 4 });
   const socket = createSocket("udp4");
   try {

@@ -7,10 +7,10 @@ import { ADDON_COMPONENTS, componentImage } from "@flotilla/cluster-spec/manifes
 import { copyProgram } from "@flotilla/oci/copy-program.ts";
 import { packImages } from "@flotilla/oci/pack-folder.ts";
 import { removeTree } from "@flotilla/process";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 
-/** The programs that kube-proxy and the pod network start. */
-const PROGRAMS = [
+/** The binaries that kube-proxy and the pod network run. */
+const BINARIES = [
   ...["sh", "cat", "grep", "sleep", "ip", "bridge", "nft", "iptables", "iptables-save"],
   ...["nsenter", "unshare", "setsid", "mount", "tr", "tail"],
 ];
@@ -19,23 +19,23 @@ const DIST = "/opt/flotilla";
 
 const images = (): string[] => ADDON_COMPONENTS.map((component) => componentImage(component, {} as ClusterSpec));
 
-/** Prints the images that the cluster's own pods need on a host with another container runtime. */
-export const printImages = ({ terminal }: HostPorts): void => terminal.say(images().join("\n"));
+/** Prints the images that system pods need on a host with another container runtime. */
+export const printImages = ({ terminal }: HostDeps): void => terminal.say(images().join("\n"));
 
 /**
- * Writes these images to an archive, which `ctr images import` and `docker load` read. They contain programs of this machine, because they
- * are in no registry. @throws Error if a program is missing
+ * Writes these images to an archive for `ctr images import` or `docker load`. They aren't in any registry, so they are built from this
+ * host's binaries.
+ * @throws Error if a binary is missing
  */
-export async function saveImages({ dist, path, terminal }: HostPorts, archive: string): Promise<void> {
+export async function saveImages({ dist, path, terminal }: HostDeps, archive: string): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-images-"));
   try {
-    for (const folder of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST])
-      mkdirSync(join(root, folder), { recursive: true });
-    for (const program of PROGRAMS) await copyProgram(root, programIn(path, program));
+    for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST]) mkdirSync(join(root, dir), { recursive: true });
+    for (const program of BINARIES) await copyProgram(root, programIn(path, program));
     await copyProgram(root, process.execPath);
     for (const component of ADDON_COMPONENTS) {
-      for (const ending of ["js", "mjs"]) {
-        const file = `${bundleOf(component)}.${ending}`;
+      for (const extension of ["js", "mjs"]) {
+        const file = `${bundleOf(component)}.${extension}`;
         copyFileSync(join(dist, file), join(root, DIST, file));
       }
     }
@@ -56,7 +56,7 @@ export async function saveImages({ dist, path, terminal }: HostPorts, archive: s
 function programIn(path: string, program: string): string {
   const found = path
     .split(":")
-    .map((folder) => join(folder, program))
+    .map((dir) => join(dir, program))
     .find(existsSync);
   if (!found) throw new Error(`${program} not found in system path`);
   return found;

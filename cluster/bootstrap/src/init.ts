@@ -10,16 +10,16 @@ import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
 import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
 import { adminBinding, BOOTSTRAP_PERMISSIONS, kubeletConfigObjects, kubeletConfiguration, putAll } from "./cluster-objects.ts";
 import {
-  type ClusterFacts,
+  type ClusterSettings,
   clientOf,
   controlPlaneChecks,
   mark,
   specOf,
   waitForControlPlane,
-  writeAccess,
+  writeCredentials,
   writeManifests,
 } from "./control-plane.ts";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { hostInstall } from "./install.ts";
 import { joinText } from "./join-command.ts";
 import { type HostLayout, hostLayout, KUBERNETES } from "./layout.ts";
@@ -29,28 +29,31 @@ import { fileAvailable, isRoot, nodeChecks, runChecks } from "./preflight.ts";
 import { createCertificateKey, uploadCertificates } from "./shared-certificates.ts";
 import { tokenSecret } from "./tokens.ts";
 
-export interface InitOptions extends ClusterFacts {
+export interface InitOptions extends ClusterSettings {
   nodeName: string;
-  /** The address of this host at which others reach the API server. */
+  /** The API server's advertise address. */
   address: string;
   certificateNames: readonly string[];
   token: BootstrapToken | undefined;
   tokenTtl_ms: number;
   skipTokenPrint: boolean;
-  /** Whether further control planes can get the certificates that all of them share. By default only for two hours, as with kubeadm. */
-  uploadCerts: boolean | "for good";
-  /** The key that encrypts uploaded certificates. Undefined: a new one. */
+  /**
+   * Whether to upload the shared certificates for joining control plane nodes. Unless "permanent", they expire after two hours, as in
+   * kubeadm.
+   */
+  uploadCerts: boolean | "permanent";
+  /** The key that encrypts uploaded certificates. Generated if undefined. */
   certificateKey: string | undefined;
   /** Whether packets between the pods of different hosts are encrypted. */
   encryptPodNetwork: boolean;
   ignored: readonly string[];
 }
 
-/** The key of the pod network has as many bytes as AES-256 needs. */
+/** The AES-256 key size, for the pod network. */
 const KEY_BYTES = 32;
 
 /** Makes this host the first control plane of a new cluster, with the phases of `kubeadm init`. */
-export async function init(ports: HostPorts, options: InitOptions): Promise<void> {
+export async function init(ports: HostDeps, options: InitOptions): Promise<void> {
   const { terminal, clock } = ports;
   const layout = hostLayout(options.nodeName);
   const node = { name: options.nodeName, address: options.address };
@@ -61,7 +64,7 @@ export async function init(ports: HostPorts, options: InitOptions): Promise<void
   terminal.say(`[init] Using Kubernetes version: ${GIT_VERSION}`);
   await phase("preflight", () => preflight(ports, layout, options.ignored));
   await phase("preflight", () => claimHost(terminal, layout, node.name, true));
-  await phase("certs", () => writeAccess(ports, spec, options.certificateNames));
+  await phase("certs", () => writeCredentials(ports, spec, options.certificateNames));
   terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   await phase("control-plane", () => writeManifests(ports, layout, spec));
   const configuration = kubeletConfiguration(spec);
@@ -69,8 +72,8 @@ export async function init(ports: HostPorts, options: InitOptions): Promise<void
   const client = clientOf(ports, "super-admin.conf");
   try {
     await phase("wait-control-plane", () => {
-      const folder = JSON.stringify(layout.host.manifests);
-      terminal.say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${folder}`);
+      const dir = JSON.stringify(layout.host.manifests);
+      terminal.say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${dir}`);
       return waitForControlPlane(ports, layout, spec);
     });
     await phase("upload-config", async () => {
@@ -83,7 +86,7 @@ export async function init(ports: HostPorts, options: InitOptions): Promise<void
       await putAll(client, clock, kubeletConfigObjects(configuration));
     });
     await phase("upload-certs", async () => {
-      if (certificateKey) await uploadCertificates(ports, client, certificateKey, options.uploadCerts !== "for good");
+      if (certificateKey) await uploadCertificates(ports, client, certificateKey, options.uploadCerts !== "permanent");
       else terminal.say("[upload-certs] Skipping phase. Please see --upload-certs");
     });
     await phase("mark-control-plane", () => mark(ports, client, node.name));
@@ -95,11 +98,11 @@ export async function init(ports: HostPorts, options: InitOptions): Promise<void
   } finally {
     client.close();
   }
-  // In a log, the words to join by hand would only give secrets away.
-  if (options.uploadCerts !== "for good") terminal.say(doneText(ports, options, token, certificateKey));
+  // This output goes to a log, where the join command would only leak secrets.
+  if (options.uploadCerts !== "permanent") terminal.say(doneText(ports, options, token, certificateKey));
 }
 
-async function preflight({ terminal, path }: HostPorts, layout: HostLayout, ignored: readonly string[]): Promise<void> {
+async function preflight({ terminal, path }: HostDeps, layout: HostLayout, ignored: readonly string[]): Promise<void> {
   terminal.say("[preflight] Running pre-flight checks");
   await runChecks([isRoot], ignored, terminal);
   const checks = [...controlPlaneChecks(layout), fileAvailable(join(KUBERNETES, "kubelet.conf")), ...nodeChecks(path)];
@@ -107,7 +110,7 @@ async function preflight({ terminal, path }: HostPorts, layout: HostLayout, igno
 }
 
 async function createToken(
-  { clock, terminal }: HostPorts,
+  { clock, terminal }: HostDeps,
   client: ApiClient,
   { tokenTtl_ms, skipTokenPrint }: InitOptions,
   spec: ClusterSpec,
@@ -128,21 +131,21 @@ async function createToken(
   await putAll(client, clock, [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { kubeconfig: publicKubeconfig(spec) } } as object]);
 }
 
-/** What everybody may know about the cluster. */
+/** The kubeconfig for the public cluster-info ConfigMap. */
 const publicKubeconfig = (spec: ClusterSpec): string =>
   clusterInfo(readFileSync(join(KUBERNETES, "admin.conf"), "utf8"), spec.loadBalancer);
 
-const encryptionKey = ({ random }: HostPorts): object => ({
+const encryptionKey = ({ random }: HostDeps): object => ({
   apiVersion: "v1",
   kind: "Secret",
   metadata: { name: ENCRYPTION_KEY, namespace: "kube-system" },
   data: { key: Buffer.from(random.bytes(KEY_BYTES)).toString("base64") },
 });
 
-/** How many DNS servers there are. Each needs a node of its own, so the second one starts when a host has joined. */
+/** Each replica needs its own node, so the second one starts once another host has joined. */
 const DNS_REPLICAS = 2;
 
-async function installAddons({ clock, terminal }: HostPorts, client: ApiClient, layout: HostLayout, spec: ClusterSpec): Promise<void> {
+async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, layout: HostLayout, spec: ClusterSpec): Promise<void> {
   const facts = {
     spec,
     machines: "",
@@ -155,7 +158,7 @@ async function installAddons({ clock, terminal }: HostPorts, client: ApiClient, 
 }
 
 function doneText(
-  { program }: HostPorts,
+  { program }: HostDeps,
   { skipTokenPrint, controlPlaneEndpoint }: InitOptions,
   token: BootstrapToken,
   certificateKey: string | undefined,

@@ -5,27 +5,30 @@ import type { HostLayout } from "./layout.ts";
 
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Where each host has Flotilla. The paths are the same on all of them, because pods mount these folders. */
+/** Where Flotilla is installed. The paths are the same on all hosts, because pods mount these directories. */
 export const hostInstall = ({ program }: HostLayout): Install => ({
   node: join(program, "bin/node"),
   dist: join(program, "dist"),
   path: SYSTEM_PATH,
 });
 
-/** Copies Node and the components to their place on this host. @param dist the folder of the bundles */
+/**
+ * Installs Node.js and the component bundles on this host.
+ * @param dist the directory with the bundles
+ */
 export function installProgram(layout: HostLayout, dist: string): void {
   const install = hostInstall(layout);
   if (install.dist === dist) return;
-  for (const folder of [dirname(install.node), install.dist]) mkdirSync(folder, { recursive: true });
+  for (const dir of [dirname(install.node), install.dist]) mkdirSync(dir, { recursive: true });
   copy(process.execPath, install.node);
   for (const file of readdirSync(dist)) if (/\.m?js$/.test(file)) copy(join(dist, file), join(install.dist, file));
-  // The live page, and the experiments that it offers.
-  for (const folder of ["dashboard", "../examples/chaos"]) {
-    if (existsSync(join(dist, folder))) cpSync(join(dist, folder), join(install.dist, folder), { recursive: true });
+  // The dashboard and its example experiments.
+  for (const dir of ["dashboard", "../examples/chaos"]) {
+    if (existsSync(join(dist, dir))) cpSync(join(dist, dir), join(install.dist, dir), { recursive: true });
   }
 }
 
-/** Copies a file so that a process which runs the old one goes on undisturbed. */
+/** Copies a file atomically, so that processes running the old one aren't affected. */
 function copy(from: string, to: string): void {
   const fresh = `${to}.new`;
   copyFileSync(from, fresh, constants.COPYFILE_FICLONE);

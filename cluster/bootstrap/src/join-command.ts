@@ -1,27 +1,27 @@
 import type { ClientConfig } from "@flotilla/client";
 import { caCertHash } from "@flotilla/pki";
 
-/** What `join` needs to know, in the order of kubeadm's command. */
-export interface JoinFacts {
+/** The inputs of the join command. */
+export interface JoinParams {
   access: Pick<ClientConfig, "server" | "tls">;
   token: string;
-  /** Set for the command that adds a control plane. Empty if people copy the certificates themselves. */
+  /** Set for the command that adds a control plane node. Empty if the user copies the certificates manually. */
   certificateKey?: string;
 }
 
 /** Returns the arguments of the command that adds a host to the cluster. */
-export function joinArguments({ access, token, certificateKey }: JoinFacts): string[] {
+export function joinArguments({ access, token, certificateKey }: JoinParams): string[] {
   const endpoint = access.server.replace("https://", "");
   const plain = ["join", endpoint, "--token", token, "--discovery-token-ca-cert-hash", caCertHash(access.tls.ca ?? "")];
   if (certificateKey === undefined) return plain;
   return [...plain, "--control-plane", ...(certificateKey ? ["--certificate-key", certificateKey] : [])];
 }
 
-/** The command in one line, for programs. */
-export const joinLine = (program: string, facts: JoinFacts): string => [program, ...joinArguments(facts)].join(" ");
+/** The command on one line, for scripts. */
+export const joinLine = (program: string, facts: JoinParams): string => [program, ...joinArguments(facts)].join(" ");
 
-/** The command in lines that fit a terminal, as `init` prints it. */
-export function joinText(program: string, facts: JoinFacts): string {
+/** The command wrapped for a terminal, as `init` prints it. */
+export function joinText(program: string, facts: JoinParams): string {
   const [join, endpoint, ...rest] = joinArguments(facts);
   const lines = [`${program} ${join} ${endpoint} ${rest[0]} ${rest[1]}`, `${rest[2]} ${rest[3]}`];
   if (rest.length > 4) lines.push(rest.slice(4).join(" "));

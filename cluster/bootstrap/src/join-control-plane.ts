@@ -3,29 +3,29 @@ import { Nodes } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
-import { type ClusterFacts, clientOf, mark, waitForControlPlane, writeAccess, writeManifests } from "./control-plane.ts";
-import type { HostPorts } from "./dependencies.ts";
-import { announceMember, promoteMember } from "./etcd.ts";
+import { type ClusterSettings, clientOf, mark, waitForControlPlane, writeCredentials, writeManifests } from "./control-plane.ts";
+import type { HostDeps } from "./dependencies.ts";
+import { addLearner, promoteMember } from "./etcd.ts";
 import type { HostLayout } from "./layout.ts";
 import { downloadCertificates, missingCertificate } from "./shared-certificates.ts";
 
-/** Reads what all control planes have in common from the ConfigMap kubeadm-config. */
-export function clusterFacts(clusterConfiguration: string): ClusterFacts {
+/** Parses the cluster-wide settings from the kubeadm-config ConfigMap. */
+export function parseClusterSettings(clusterConfiguration: string): ClusterSettings {
   const { networking = {}, controlPlaneEndpoint = "" } = parse(clusterConfiguration) ?? {};
   return { podSubnet: networking.podSubnet, serviceSubnet: networking.serviceSubnet, controlPlaneEndpoint };
 }
 
-/** Whether Flotilla has made the cluster, and not kubeadm. */
-export const isOwnCluster = (clusterConfiguration: string): boolean =>
+/** Whether the cluster was created by Flotilla rather than kubeadm. */
+export const isFlotillaCluster = (clusterConfiguration: string): boolean =>
   String(parse(clusterConfiguration)?.kubernetesVersion).includes("+flotilla.");
 
-const FOREIGN = `this cluster was made by kubeadm. Flotilla's etcd can't join an upstream etcd cluster.
+const FOREIGN = `this cluster was created by kubeadm. Flotilla's etcd can't join an upstream etcd cluster.
 This host can join as a worker: leave out --control-plane`;
 
-/** @throws Error with the words of kubeadm, if this cluster can't get another control plane */
+/** @throws Error with kubeadm's message if no control plane node can join this cluster */
 export function checkReady(clusterConfiguration: string, certificateKey: string | undefined): void {
-  if (!isOwnCluster(clusterConfiguration)) throw new Error(FOREIGN);
-  const { controlPlaneEndpoint } = clusterFacts(clusterConfiguration);
+  if (!isFlotillaCluster(clusterConfiguration)) throw new Error(FOREIGN);
+  const { controlPlaneEndpoint } = parseClusterSettings(clusterConfiguration);
   const missing = certificateKey ? undefined : missingCertificate();
   const reason = controlPlaneEndpoint
     ? missing && `failure loading certificate: couldn't load the certificate file ${missing}`
@@ -42,22 +42,22 @@ Please ensure that:
 `);
 }
 
-/** Writes what the components of the control plane need. The store comes later, because the others have to know its new member first. */
+/** Writes certificates, kubeconfigs and manifests. The etcd manifest comes later, because the member must be added to the cluster first. */
 export async function prepareControlPlane(
-  ports: HostPorts,
+  ports: HostDeps,
   layout: HostLayout,
   spec: ClusterSpec,
   client: ApiClient,
   options: { certificateKey: string | undefined; certificateNames: readonly string[] },
 ): Promise<void> {
   if (options.certificateKey) await downloadCertificates(ports, client, options.certificateKey);
-  writeAccess(ports, spec, options.certificateNames);
+  writeCredentials(ports, spec, options.certificateNames);
   ports.terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   writeManifests(ports, layout, spec, ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
 }
 
-/** Adds a member to the store, and waits until this control plane works. */
-export async function startControlPlane(ports: HostPorts, layout: HostLayout, spec: ClusterSpec): Promise<void> {
+/** Adds the etcd member and waits until this control plane node is healthy. */
+export async function startControlPlane(ports: HostDeps, layout: HostLayout, spec: ClusterSpec): Promise<void> {
   const { clock, terminal } = ports;
   const node = spec.machines[0]!;
   const client = clientOf(ports, "admin.conf");
@@ -67,7 +67,7 @@ export async function startControlPlane(ports: HostPorts, layout: HostLayout, sp
       .filter(({ metadata }) => metadata.name !== node.name)
       .flatMap(({ status }) => status?.addresses?.filter(({ type, address }) => type === "InternalIP" && isIP(address)) ?? [])
       .map(({ address }) => address);
-    const members = await announceMember(clock, others, node);
+    const members = await addLearner(clock, others, node);
     terminal.say("[etcd] Announced new etcd member joining to the existing etcd cluster");
     const etcd = { "initial-cluster": members, "initial-cluster-state": "existing" };
     writeManifests(ports, layout, { ...spec, flags: { etcd } }, ["etcd"]);

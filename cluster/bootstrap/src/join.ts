@@ -7,56 +7,56 @@ import { type BootstrapToken, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
 import { controlPlaneChecks, specOf } from "./control-plane.ts";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { type DiscoveredCluster, discover } from "./discovery.ts";
 import { addressToward } from "./host-address.ts";
-import { checkReady, clusterFacts, isOwnCluster, prepareControlPlane, startControlPlane } from "./join-control-plane.ts";
+import { checkReady, isFlotillaCluster, parseClusterSettings, prepareControlPlane, startControlPlane } from "./join-control-plane.ts";
 import { type HostLayout, hostLayout, KUBERNETES } from "./layout.ts";
 import { startNode, waitForKubelet } from "./node-start.ts";
-import { because, phase } from "./output.ts";
+import { phase, wrapError } from "./output.ts";
 import { fileAvailable, isRoot, nodeChecks, runChecks } from "./preflight.ts";
 
 export interface JoinOptions {
   nodeName: string;
-  /** The address of this host. Undefined: the one that it has in the network of the control plane. */
+  /** This host's address. Defaults to its address in the control plane's network. */
   address: string | undefined;
-  /** Whether a router with NAT hides this host, so that others reach it only by the pod network. */
+  /** Whether this host is behind NAT, so that others reach it only through the pod network. */
   behindNat: boolean;
   /** Address (host:port) of an API server. */
   endpoint: string;
-  /** The token that proves to this host that the cluster is the right one. */
+  /** The token that authenticates the cluster to this host. */
   discoveryToken: BootstrapToken;
-  /** The token with which this host asks for a certificate. */
+  /** The token for the kubelet's TLS bootstrap. */
   bootstrapToken: BootstrapToken;
   hashes: readonly string[];
   discoveryLimit_ms: number;
-  /** Set if this host becomes a control plane, too. */
+  /** Set if this host joins as a control plane node. */
   controlPlane: { certificateKey: string | undefined; certificateNames: readonly string[] } | undefined;
   ignored: readonly string[];
 }
 
-/** What the cluster says about itself, and how this host may ask. */
-interface Found {
+/** The cluster's configuration, and the bootstrap credentials to access it. */
+interface PreflightResult {
   access: ClientConfig;
   clusterConfiguration: string;
   kubeletConfiguration: string;
 }
 
 /** Makes this host a node of an existing cluster, with the phases of `kubeadm join`. */
-export async function join(ports: HostPorts, options: JoinOptions): Promise<void> {
+export async function join(ports: HostDeps, options: JoinOptions): Promise<void> {
   const layout = hostLayout(options.nodeName);
   const found = await phase("preflight", () => preflight(ports, layout, options));
   const [host = ""] = options.endpoint.split(/:\d+$/);
   const node = { name: options.nodeName, address: options.address ?? (await addressToward(host)) };
-  // In other clusters, a network add-on such as Flannel configures the pods' network.
+  // In other clusters, a network addon such as Flannel configures pod networking.
   const flags = [
-    ...(isOwnCluster(found.clusterConfiguration) ? [] : ["--cni-conf-dir="]),
+    ...(isFlotillaCluster(found.clusterConfiguration) ? [] : ["--cni-conf-dir="]),
     ...(options.behindNat ? ["--node-ip-in-pod-network"] : []),
   ];
   const start = { node, configuration: found.kubeletConfiguration, flags, dist: ports.dist };
   const client = ports.connect(found.access);
   try {
-    await phase("kubelet-start", () => refuseKnownNode(client, options.nodeName));
+    await phase("kubelet-start", () => rejectDuplicateNode(client, options.nodeName));
     await phase("preflight", () => claimHost(ports.terminal, layout, node.name, options.controlPlane !== undefined));
     if (options.controlPlane) await joinControlPlane(ports, layout, client, start, found, options.controlPlane);
     else await joinWorker(ports, layout, start, found.access);
@@ -67,19 +67,19 @@ export async function join(ports: HostPorts, options: JoinOptions): Promise<void
 
 type Start = Parameters<typeof startNode>[1];
 
-async function joinWorker(ports: HostPorts, layout: HostLayout, start: Start, access: ClientConfig): Promise<void> {
+async function joinWorker(ports: HostDeps, layout: HostLayout, start: Start, access: ClientConfig): Promise<void> {
   const { terminal } = ports;
   await phase("kubelet-start", () => {
-    writeBootstrapAccess(layout, access);
+    writeBootstrapKubeconfig(layout, access);
     return startNode(layout, start, ports);
   });
   await phase("kubelet-wait-bootstrap", async () => {
     try {
       await waitForKubelet(layout, ports, terminal);
       terminal.say("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
-      if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf"))) throw new Error("the kubelet has got no certificate");
+      if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf"))) throw new Error("the kubelet did not obtain a certificate");
     } finally {
-      // The token isn't needed any more, and others could join with it.
+      // The token is no longer needed, and would allow others to join.
       rmSync(layout.bootstrapKubeconfig, { force: true });
     }
   });
@@ -93,14 +93,14 @@ Run 'kubectl get nodes' on the control-plane to see this node join the cluster.
 }
 
 async function joinControlPlane(
-  ports: HostPorts,
+  ports: HostDeps,
   layout: HostLayout,
   client: ApiClient,
   start: Start,
-  { clusterConfiguration }: Found,
+  { clusterConfiguration }: PreflightResult,
   options: NonNullable<JoinOptions["controlPlane"]>,
 ): Promise<void> {
-  const spec = specOf(start.node, clusterFacts(clusterConfiguration));
+  const spec = specOf(start.node, parseClusterSettings(clusterConfiguration));
   await phase("control-plane-prepare", () => prepareControlPlane(ports, layout, spec, client, options));
   await phase("kubelet-start", () => startNode(layout, start, ports));
   await phase("control-plane-join", () => startControlPlane(ports, layout, spec));
@@ -121,7 +121,7 @@ Run 'kubectl get nodes' to see this node join the cluster.
 `);
 }
 
-async function preflight(ports: HostPorts, layout: HostLayout, options: JoinOptions): Promise<Found> {
+async function preflight(ports: HostDeps, layout: HostLayout, options: JoinOptions): Promise<PreflightResult> {
   const { terminal, path } = ports;
   terminal.say("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
@@ -132,9 +132,9 @@ async function preflight(ports: HostPorts, layout: HostLayout, options: JoinOpti
   await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
   const { endpoint, discoveryToken: token, hashes, discoveryLimit_ms: limit_ms } = options;
   const cluster = await discover(ports, { endpoint, token, hashes, limit_ms }).catch((error) => {
-    throw because("couldn't validate the identity of the API Server", error);
+    throw wrapError("couldn't validate the identity of the API Server", error);
   });
-  const access = accessWith(cluster, options.bootstrapToken);
+  const access = bootstrapClientConfig(cluster, options.bootstrapToken);
   terminal.say('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
   const client = ports.connect(access);
   try {
@@ -148,8 +148,8 @@ async function preflight(ports: HostPorts, layout: HostLayout, options: JoinOpti
   }
 }
 
-/** How a host asks the cluster while it has only a token. */
-export const accessWith = ({ server, ca }: DiscoveredCluster, { id, secret }: BootstrapToken): ClientConfig => ({
+/** Returns a client config that authenticates with a bootstrap token. */
+export const bootstrapClientConfig = ({ server, ca }: DiscoveredCluster, { id, secret }: BootstrapToken): ClientConfig => ({
   server,
   grpcServers: [],
   tls: { ca },
@@ -162,16 +162,16 @@ const NOT_ENCRYPTED =
 /** Reads a ConfigMap of the cluster, which must have this key. */
 async function configMap(client: ApiClient, name: string, key: string): Promise<Record<string, string>> {
   const { data = {} } = await client.get(ConfigMaps, name, { namespace: "kube-system" }).catch((error) => {
-    throw because("failed to get config map", error);
+    throw wrapError("failed to get config map", error);
   });
   if (data[key] === undefined) throw new Error(`unexpected error when reading ${name} ConfigMap: ${key} key value pair missing`);
   return data;
 }
 
-/** Two machines with the same name would overwrite each other's status. */
-async function refuseKnownNode(client: ApiClient, name: string): Promise<void> {
+/** Two nodes with the same name would overwrite each other's status. */
+async function rejectDuplicateNode(client: ApiClient, name: string): Promise<void> {
   const node = await client.get(Nodes, name).catch((error) => {
-    if (!isNotFound(error)) throw because(`cannot get Node ${JSON.stringify(name)}`, error);
+    if (!isNotFound(error)) throw wrapError(`cannot get Node ${JSON.stringify(name)}`, error);
   });
   if (!isConditionTrue(node?.status?.conditions, "Ready")) return;
   throw new Error(
@@ -179,8 +179,8 @@ async function refuseKnownNode(client: ApiClient, name: string): Promise<void> {
   );
 }
 
-/** Writes what the kubelet needs to ask for its certificate. */
-export function writeBootstrapAccess({ host, bootstrapKubeconfig }: HostLayout, { server, tls, credentials }: ClientConfig): void {
+/** Writes the CA and the bootstrap kubeconfig for the kubelet's TLS bootstrap. */
+export function writeBootstrapKubeconfig({ host, bootstrapKubeconfig }: HostLayout, { server, tls, credentials }: ClientConfig): void {
   mkdirSync(host.pki, { recursive: true });
   replaceFile(joinPath(host.pki, "ca.crt"), tls.ca!);
   const user = "tls-bootstrap-token-user";

@@ -1,12 +1,12 @@
 import { clusterLayout, type Layout, type MachineLayout } from "@flotilla/cluster-spec";
 
-/** kubeadm's folder for certificates, kubeconfigs and static pods. */
+/** kubeadm's directory for certificates, kubeconfigs and static pods. */
 export const KUBERNETES = "/etc/kubernetes";
 export const KUBELET = "/var/lib/kubelet";
-/** What only Flotilla has on a host. */
+/** Flotilla-specific state. */
 export const STATE = "/var/lib/flotilla";
 const RUN = "/run/flotilla";
-/** The folder that a cluster of `flotilla up` has in FLOTILLA_HOME. Here it has the live page's recording, and reports of experiments. */
+/** The equivalent of a cluster's directory in FLOTILLA_HOME. It holds the dashboard's recording and experiment reports. */
 export const CLUSTER = `${STATE}/cluster`;
 
 /** The paths on a host, which are kubeadm's wherever it has the same files. */
@@ -27,16 +27,16 @@ const machine: MachineLayout = {
 
 export interface HostLayout extends Layout {
   host: MachineLayout;
-  /** What `flotilla init` or `flotilla join` has decided about this node. */
+  /** The node's name and address, written by `flotilla init` or `flotilla join`. */
   nodeFile: string;
-  /** Node, and the bundles of the components. They are copies, so that the node doesn't depend on the folder of a user. */
+  /** Node.js and the component bundles. They are copies, so that the node doesn't depend on a user's directory. */
   program: string;
   bootstrapKubeconfig: string;
   kubeletConfig: string;
   kubeletFlags: string;
 }
 
-/** @param node the node's name. It tells the cgroups of hosts apart that share a kernel. */
+/** @param node the node's name, which keeps cgroups distinct on hosts that share a kernel */
 export const hostLayout = (node: string): HostLayout => ({
   ...clusterLayout(STATE),
   cgroup: `flotilla-host-${node}`,

@@ -6,11 +6,11 @@ import { createClient } from "@flotilla/client";
 import { type BasePorts, createLogger, runMain, systemClock, systemRandom } from "@flotilla/process";
 import { CommanderError, InvalidArgumentError } from "commander";
 import { hostCommands } from "./commands.ts";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { hostLayout } from "./layout.ts";
 import { readNode } from "./node-file.ts";
 import type { Terminal } from "./output.ts";
-import { POD_FLAGS, startPodMachine } from "./pod/pod-node.ts";
+import { POD_FLAGS, startPodNode } from "./pod/pod-node.ts";
 import { createKeeper } from "./supervisor.ts";
 
 const terminal: Terminal = {
@@ -18,13 +18,13 @@ const terminal: Terminal = {
   warn: (line) => void process.stderr.write(`${line}\n`),
   async ask(question) {
     const lines = createInterface({ input: process.stdin, output: process.stdout });
-    // Without a terminal, the input may end before there is an answer.
+    // Without a terminal, stdin may close before there is an answer.
     const ended = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
     return Promise.race([lines.question(question), ended]).finally(() => lines.close());
   },
 };
 
-function hostPorts(base: BasePorts): HostPorts {
+function hostDeps(base: BasePorts): HostDeps {
   const { env } = process;
   return {
     ...base,
@@ -36,15 +36,15 @@ function hostPorts(base: BasePorts): HostPorts {
   };
 }
 
-/** Runs one of the commands. Failures end with 1, as in kubeadm. */
+/** Runs a command. The exit code on failure is 1, as in kubeadm. */
 async function runCommand(): Promise<void> {
-  const ports = hostPorts({ clock: systemClock, random: systemRandom, log: createLogger("host", -1) });
+  const ports = hostDeps({ clock: systemClock, random: systemRandom, log: createLogger("host", -1) });
   let level = 0;
   try {
     await hostCommands(ports, (text) => (level = Number(text))).parseAsync(process.argv);
     process.exit(0);
   } catch (error) {
-    // Commander has printed its errors already, but not those of arguments that the commands read themselves.
+    // Commander has already printed its errors, except for arguments that the commands parse themselves.
     if (error instanceof CommanderError && !(error instanceof InvalidArgumentError)) process.exit(error.exitCode);
     const { message, stack } = error as Error;
     terminal.warn(`error: ${level < 5 ? `${message}\nTo see the stack trace of this error execute with --v=5 or higher` : stack}`);
@@ -55,8 +55,8 @@ async function runCommand(): Promise<void> {
 const [, , service] = process.argv;
 if (service === "run" || service === "pod") process.argv.splice(2, 1);
 if (service === "pod") {
-  await runMain("pod", "Runs a node of the cluster in this pod of a Kubernetes.", POD_FLAGS, (flags, ports) =>
-    startPodMachine(hostPorts(ports), flags),
+  await runMain("pod", "Runs a node in this pod of another Kubernetes cluster.", POD_FLAGS, (flags, ports) =>
+    startPodNode(hostDeps(ports), flags),
   );
 } else if (service === "run") {
   await runMain("host", "Keeps the kubelet and the container runtime of this host running.", {}, async (_, ports) => {

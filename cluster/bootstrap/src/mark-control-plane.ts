@@ -8,15 +8,15 @@ export const CONTROL_PLANE_LABELS = {
 };
 export const CONTROL_PLANE_TAINT = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" } as const;
 
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 /** Labels and taints a node as a control plane. Waits until its kubelet has registered it. */
 export const markControlPlane = (client: ApiClient, clock: Clock, name: string): Promise<unknown> =>
-  retry(clock, { timeout_ms: LIMIT_MS, interval_ms: 500 }, async () => {
+  retry(clock, { timeout_ms: TIMEOUT_MS, interval_ms: 500 }, async () => {
     const node = await client.get(Nodes, name);
     const labels = { ...node.metadata.labels, ...CONTROL_PLANE_LABELS };
     const others = (node.spec?.taints ?? []).filter(({ key }) => key !== CONTROL_PLANE_TAINT.key);
     const spec = { ...node.spec, taints: [...others, CONTROL_PLANE_TAINT] };
-    // The update fails if somebody has changed the node meanwhile, and is then tried again.
+    // A conflict fails the update, which is then retried.
     return client.update(Nodes, { ...node, metadata: { ...node.metadata, labels }, spec });
   });

@@ -32,7 +32,7 @@ export async function removeNetworkObject(object: string): Promise<void> {
   await run(kind === "table" ? ["nft", "delete", "table", ...words] : ["ip", kind, "delete", ...words]);
 }
 
-/** Removes the rules that are marked as ours: by the overlay's comment, or by kube-proxy's priority together with its routing table. */
+/** Removes our rules, identified by the overlay's comment or by kube-proxy's priority and routing table. */
 export async function removeMarkedRules(): Promise<void> {
   await run(["sh", "-c", REMOVE_RULES]);
 }

@@ -4,23 +4,26 @@ import { type BootstrapToken, parseBootstrapToken } from "@flotilla/pki";
 import { InvalidArgumentError } from "commander";
 import { PATTERN } from "./tokens.ts";
 
-/** Parses a bootstrap token. @throws Error with the words of kubeadm */
-export function tokenOf(text: string): BootstrapToken {
+/**
+ * Parses a bootstrap token.
+ * @throws Error with kubeadm's message
+ */
+export function parseToken(text: string): BootstrapToken {
   const token = parseBootstrapToken(text);
   if (!token) throw new InvalidArgumentError(`the bootstrap token ${JSON.stringify(text)} was not of the form ${JSON.stringify(PATTERN)}`);
   return token;
 }
 
-export function durationOf(text: string): number {
+export function parseDurationFlag(text: string): number {
   const duration_ms = parseDuration(text);
   if (duration_ms === undefined || duration_ms < 0) throw new InvalidArgumentError("Use a duration such as 24h0m0s or 30m.");
   return duration_ms;
 }
 
-/** Smallest ranges: 254 services, and pods for two nodes with a /24 each. */
+/** The smallest CIDRs: 254 Services, and a /24 for each of two nodes. */
 const PREFIX_MAX = { service: 24, pod: 23 };
 
-export const rangeOf =
+export const cidrParser =
   (kind: keyof typeof PREFIX_MAX) =>
   (text: string): string => {
     const range = parseCidr(text);
@@ -30,53 +33,53 @@ export const rangeOf =
     return text;
   };
 
-/** @throws Error if the ranges of pods and Services share addresses */
-export function checkRanges(podSubnet: string, serviceSubnet: string): void {
+/** @throws Error if the pod and Service CIDRs overlap */
+export function checkCidrs(podSubnet: string, serviceSubnet: string): void {
   if (rangesOverlap(parseCidr(podSubnet)!, parseCidr(serviceSubnet)!)) {
     throw new Error(`--pod-network-cidr ${podSubnet} and --service-cidr ${serviceSubnet} overlap`);
   }
 }
 
-export function addressOf(text: string): string {
+export function parseAddress(text: string): string {
   if (isIP(text) !== 4) throw new InvalidArgumentError("Use an IPv4 address of this host.");
   return text;
 }
 
-export function nodeNameOf(text: string): string {
+export function parseNodeName(text: string): string {
   if (!/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(text)) {
     throw new InvalidArgumentError('Use lower-case letters, digits, "-" and ".", beginning and ending with a letter or digit.');
   }
   return text;
 }
 
-/** Parses host:port. The port may be left out. */
-export function endpointOf(text: string): string {
+/** Parses host:port. The port is optional. */
+export function parseEndpoint(text: string): string {
   const [, host, port = "6443"] = /^([^:\s]+)(?::(\d+))?$/.exec(text) ?? [];
   if (host === undefined || Number(port) > 65535) throw new InvalidArgumentError("Use host:port, such as 192.168.0.10:6443.");
   return `${host}:${port}`;
 }
 
-/** Parses the address that all hosts have in their kubeconfigs. */
-export function stableEndpointOf(text: string): string {
-  const endpoint = endpointOf(text);
+/** Parses `--control-plane-endpoint`. */
+export function parseControlPlaneEndpoint(text: string): string {
+  const endpoint = parseEndpoint(text);
   if (!endpoint.endsWith(":6443")) throw new InvalidArgumentError("Only port 6443 is supported.");
   return endpoint;
 }
 
-export function certificateKeyOf(text: string): string {
+export function parseCertificateKey(text: string): string {
   if (!/^[0-9a-f]{64}$/i.test(text)) throw new InvalidArgumentError("Use the 64 hexadecimal digits that --upload-certs has printed.");
   return text;
 }
 
-export const listOf = (text: string, before: readonly string[] = []): string[] => [
+export const parseList = (text: string, before: readonly string[] = []): string[] => [
   ...before,
   ...text.split(",").filter((part) => part !== ""),
 ];
 
 const USAGES = ["signing", "authentication"];
 
-export function usagesOf(text: string, before?: readonly string[]): string[] {
-  const usages = listOf(text, before);
+export function parseUsages(text: string, before?: readonly string[]): string[] {
+  const usages = parseList(text, before);
   const wrong = usages.find((usage) => !USAGES.includes(usage));
   if (wrong !== undefined)
     throw new InvalidArgumentError(`invalid bootstrap token usage string: ${wrong}, valid usage options: ${USAGES.join(", ")}`);

@@ -1,12 +1,12 @@
 import { formatDuration } from "@flotilla/base";
 
-/** What the commands on hosts print and ask. */
+/** Terminal I/O for the bootstrap commands. */
 export interface Terminal {
-  /** Prints a line on the standard output. */
+  /** Prints a line to stdout. */
   say(line: string): void;
-  /** Prints a line on the standard error output. */
+  /** Prints a line to stderr. */
   warn(line: string): void;
-  /** Asks a question and resolves to the answer. */
+  /** Prompts the user and resolves to the input. */
   ask(question: string): Promise<string>;
 }
 
@@ -19,8 +19,8 @@ export async function phase<T>(name: string, work: () => T | Promise<T>): Promis
   }
 }
 
-/** Puts what has failed in front of an error's message. */
-export const because = (what: string, error: unknown): Error => new Error(`${what}: ${(error as Error).message}`, { cause: error });
+/** Wraps an error with a message prefix. */
+export const wrapError = (what: string, error: unknown): Error => new Error(`${what}: ${(error as Error).message}`, { cause: error });
 
-/** Writes a duration as Go does: "4m0s", "1.5s". */
+/** Formats a duration as Go does: "4m0s", "1.5s". */
 export const goDuration = (duration_ms: number): string => formatDuration(Math.round(duration_ms));

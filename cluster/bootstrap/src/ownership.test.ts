@@ -35,7 +35,7 @@ test("a worker owns neither etcd's data nor the clusters of `flotilla up`", (t) 
   assert.deepEqual(host.owned(), ["var/lib/kubelet"]);
 });
 
-test("what was on the host before stays the user's, also after a second attempt", (t) => {
+test("preexisting files stay the user's, even after a second attempt", (t) => {
   const host = createHost(t);
   host.write("etc/kubernetes/pki/ca.key", "etc/kubernetes/pki/etcd/ca.key", "var/lib/kubelet/pods/k3s/data");
   host.claim(true);
@@ -49,7 +49,7 @@ test("what was on the host before stays the user's, also after a second attempt"
   ]);
 });
 
-test("a damaged record proves nothing", (t) => {
+test("a corrupt record is an error", (t) => {
   const { record } = createHost(t);
   for (const text of ["", "{}", "null"]) {
     writeFileSync(record, text);

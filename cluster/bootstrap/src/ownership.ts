@@ -10,7 +10,7 @@ export interface Ownership {
   node: string;
   /** The files and directories that the node uses. Everything in them is ours, except for what is in `foreign`. */
   paths: string[];
-  /** What was at or in these paths before. */
+  /** Preexisting files at or in these paths. */
   foreign: string[];
   /** The network objects with our names that existed before, as `networkObjects` lists them. */
   foreignNetwork: string[];
@@ -66,7 +66,10 @@ export function ownedPaths({ paths, foreign }: Pick<Ownership, "paths" | "foreig
   return [...all].filter((path) => !all.has(dirname(path)));
 }
 
-/** Returns undefined if `init` and `join` never ran. @throws Error if the record is damaged */
+/**
+ * Returns undefined if `init` and `join` never ran.
+ * @throws Error if the record is corrupt
+ */
 export function readOwnership(file = OWNERSHIP_FILE): Ownership | undefined {
   const text = unlessErrorCode(["ENOENT"], () => readFileSync(file, "utf8"));
   if (text === undefined) return undefined;

@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { createServer } from "node:net";
 import type { Terminal } from "./output.ts";
 
-/** A check of this machine before anything is changed on it. It returns what is wrong, or undefined. */
+/** A preflight check. `problem` resolves to an error message, or to undefined if the check passes. */
 export interface Check {
-  /** The name by which `--ignore-preflight-errors` knows it, as in kubeadm. */
+  /** The name for `--ignore-preflight-errors`, as in kubeadm. */
   name: string;
   problem(): Promise<string | undefined>;
 }
@@ -21,7 +21,7 @@ export const fileAvailable = (path: string): Check => ({
   problem: async () => (existsSync(path) ? `${path} already exists` : undefined),
 });
 
-export const folderAvailable = (path: string): Check => ({
+export const dirAvailable = (path: string): Check => ({
   name: named("DirAvailable", path),
   problem: async () => (existsSync(path) && readdirSync(path).length > 0 ? `${path} is not empty` : undefined),
 });
@@ -38,11 +38,13 @@ export const portOpen = (port: number): Check => ({
 
 export const inPath = (program: string, path: string): Check => ({
   name: named("FileExisting", program),
-  problem: async () =>
-    path.split(":").some((folder) => existsSync(`${folder}/${program}`)) ? undefined : `${program} not found in system path`,
+  problem: async () => (path.split(":").some((dir) => existsSync(`${dir}/${program}`)) ? undefined : `${program} not found in system path`),
 });
 
-/** Runs all checks. Problems with those in `ignored` are only warnings. @throws Error after all others were printed */
+/**
+ * Runs all checks. Failures of those in `ignored` are only warnings.
+ * @throws Error after printing all other failures
+ */
 export async function runChecks(checks: readonly Check[], ignored: readonly string[], terminal: Terminal): Promise<void> {
   const fatal: string[] = [];
   const names = new Set(ignored.map((name) => name.toLowerCase()));
@@ -58,7 +60,7 @@ export async function runChecks(checks: readonly Check[], ignored: readonly stri
   throw new Error("preflight checks failed");
 }
 
-const PROGRAMS = ["ip", "nft", "nsenter", "unshare", "mount"];
+const BINARIES = ["ip", "nft", "nsenter", "unshare", "mount"];
 
-/** What every node needs. */
-export const nodeChecks = (path: string): Check[] => [...PROGRAMS.map((program) => inPath(program, path)), portOpen(10250)];
+/** Preflight checks for every node. */
+export const nodeChecks = (path: string): Check[] => [...BINARIES.map((program) => inPath(program, path)), portOpen(10250)];

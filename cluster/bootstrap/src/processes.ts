@@ -47,12 +47,12 @@ const kubeletArgs = ({ host, kubeletConfig, bootstrapKubeconfig, starts }: HostL
 
 const SYSTEMD_RESOLVED = "/run/systemd/resolve/resolv.conf";
 
-/** systemd-resolved answers at an address that pods can't reach. It lists the real servers in a file of its own. */
+/** systemd-resolved listens on an address that pods can't reach. It lists the upstream servers in a separate file. */
 const resolvConf = (): string => (existsSync(SYSTEMD_RESOLVED) ? SYSTEMD_RESOLVED : "/etc/resolv.conf");
 
 const VARIABLE = "KUBELET_KUBEADM_ARGS";
 
-/** Writes flags in the form of kubeadm's file `kubeadm-flags.env`. */
+/** Formats flags like kubeadm's `kubeadm-flags.env`. */
 export const flagsFile = (flags: readonly string[]): string => `${VARIABLE}="${flags.join(" ")}"\n`;
 
 /** Reads the flags from such a file, which users may have edited. */

@@ -6,7 +6,7 @@ import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 import { Channel } from "@flotilla/rpc";
 import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { removeCgroups, unmountAll } from "@flotilla/supervisor";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { removeMember } from "./etcd.ts";
 import { type HostLayout, hostLayout } from "./layout.ts";
 import { networkObjects, removeMarkedRules, removeNetworkObject, stopForwarding } from "./network-objects.ts";
@@ -28,7 +28,7 @@ It does not remove kubeconfig files of users either, such as $HOME/.kube/config.
 `;
 
 /** Removes everything that `init` or `join` has made on this host, with the phases of `kubeadm reset`. */
-export async function reset(ports: HostPorts, { force, ignored }: ResetOptions): Promise<void> {
+export async function reset(ports: HostDeps, { force, ignored }: ResetOptions): Promise<void> {
   const { terminal } = ports;
   await phase("preflight", async () => {
     if (isMember()) throw new Error("this node is a pod of an existing Kubernetes, and is removed there, by the Helm chart");
@@ -58,7 +58,7 @@ function ownershipOfOlderNode(): Ownership | undefined {
   return { node: node.name, paths: nodePaths(layout, isControlPlane), foreign: [], foreignNetwork: [], wasForwarding: true };
 }
 
-async function cleanUp(ports: HostPorts, ownership: Ownership): Promise<void> {
+async function cleanUp(ports: HostDeps, ownership: Ownership): Promise<void> {
   const layout = hostLayout(ownership.node);
   const { clock, terminal } = ports;
   const { host } = layout;
@@ -92,7 +92,7 @@ async function removeNetwork(terminal: Terminal, { foreignNetwork, wasForwarding
   if (!wasForwarding) stopForwarding();
 }
 
-async function removeFiles({ terminal, log }: HostPorts, { host }: HostLayout, ownership: Ownership): Promise<void> {
+async function removeFiles({ terminal, log }: HostDeps, { host }: HostLayout, ownership: Ownership): Promise<void> {
   const paths = ownedPaths(ownership);
   for (const directory of [host.kubelet, host.cri]) {
     terminal.say(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
@@ -111,7 +111,7 @@ async function removeFiles({ terminal, log }: HostPorts, { host }: HostLayout, o
 const isWithin = (directory: string, path: string): boolean => path === directory || path.startsWith(`${directory}/`);
 
 /** The store keeps its majority if its other members know that this one is gone. */
-async function leaveStore({ clock, terminal }: HostPorts, { nodeFile, host }: HostLayout): Promise<void> {
+async function leaveStore({ clock, terminal }: HostDeps, { nodeFile, host }: HostLayout): Promise<void> {
   if (!existsSync(join(host.manifests, "etcd.yaml"))) return;
   try {
     const node = readNode(nodeFile);
@@ -123,7 +123,7 @@ async function leaveStore({ clock, terminal }: HostPorts, { nodeFile, host }: Ho
 }
 
 /** Stops and removes all pods by the container runtime. */
-async function removePods({ clock }: HostPorts, socket: string): Promise<void> {
+async function removePods({ clock }: HostDeps, socket: string): Promise<void> {
   const runtime = new Channel(`unix://${socket}`, { clock });
   try {
     const { items } = await runtime.call(Cri.listPodSandbox, { filter: undefined });

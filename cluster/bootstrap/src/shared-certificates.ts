@@ -8,7 +8,7 @@ import { createBootstrapToken } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { PKI, SHARED_FILES } from "./certificates.ts";
 import { CERTS_PERMISSIONS, putAll } from "./cluster-objects.ts";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { tokenSecret } from "./tokens.ts";
 
 const NAMESPACE = "kube-system";
@@ -41,7 +41,7 @@ const keyOf = (file: string): string => file.replaceAll("/", "-");
  * @param expire whether they disappear after two hours, together with a token
  */
 export async function uploadCertificates(
-  { clock, random, terminal }: HostPorts,
+  { clock, random, terminal }: HostDeps,
   client: ApiClient,
   certificateKey: string,
   expire = true,
@@ -73,7 +73,7 @@ function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<S
 }
 
 /** Writes the certificates that all control planes share to this host. @throws Error if they are gone, or the key is wrong */
-export async function downloadCertificates({ terminal }: HostPorts, client: ApiClient, certificateKey: string): Promise<void> {
+export async function downloadCertificates({ terminal }: HostDeps, client: ApiClient, certificateKey: string): Promise<void> {
   terminal.say(
     `[download-certs] Downloading the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
   );

@@ -8,8 +8,8 @@ import { type BasePorts, type Component, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
 import { endProcess, readRecord, Supervised, writeRecord } from "@flotilla/supervisor";
-import { type HostActor, serveDesk } from "./control/index.ts";
-import { openHostPage } from "./dashboard/dashboard.ts";
+import { type HostActor, startControlServer } from "./control/index.ts";
+import { openHostDashboard } from "./dashboard/dashboard.ts";
 import { hostInstall } from "./install.ts";
 import { CLUSTER, type HostLayout } from "./layout.ts";
 import { nodeProcesses } from "./processes.ts";
@@ -54,8 +54,8 @@ export function createKeeper(layout: HostLayout, node: string, ports: BasePorts,
     const keepAlive = ports.clock.setInterval(() => {}, KEEP_ALIVE_MS);
     return { stop: async () => keepAlive.cancel() };
   }
-  const openPage = (actor: HostActor) => openHostPage(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, page);
-  const desk = serveDesk(ports, HOST_SOCKET, node, openPage);
+  const openPage = (actor: HostActor) => openHostDashboard(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, page);
+  const desk = startControlServer(ports, HOST_SOCKET, node, openPage);
   desk.catch((error) => ports.log.error("commands such as `flotilla status` don't work", { error }));
   // A failure to start has been logged above.
   return { stop: async () => (await desk.catch(() => undefined))?.stop() };
@@ -71,7 +71,7 @@ export async function startKeeper(layout: HostLayout): Promise<string | undefine
     await run(["systemctl", "enable", "--now", UNIT]);
     return undefined;
   }
-  for (const folder of [layout.run, layout.logs]) mkdirSync(folder, { recursive: true });
+  for (const dir of [layout.run, layout.logs]) mkdirSync(dir, { recursive: true });
   const log = openSync(join(layout.logs, "host.log"), "a");
   const [program, ...args] = command(layout);
   const child = spawn(program!, args, { detached: true, stdio: ["ignore", log, log], cwd: "/", env: { PATH: hostInstall(layout).path } });

@@ -3,16 +3,16 @@ import { isAlreadyExists, Secrets } from "@flotilla/api";
 import { table } from "@flotilla/base";
 import { type ApiClient, type ClientConfig, loadKubeconfig } from "@flotilla/client";
 import { type BootstrapToken, createBootstrapToken, isBootstrapTokenId, parseBootstrapToken } from "@flotilla/pki";
-import type { HostPorts } from "./dependencies.ts";
+import type { HostDeps } from "./dependencies.ts";
 import { joinLine } from "./join-command.ts";
-import { because } from "./output.ts";
+import { wrapError } from "./output.ts";
 import { ID_PATTERN, listTokens, PATTERN, secretName, type TokenOptions, tokenRows, tokenSecret } from "./tokens.ts";
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Calls the API server of a kubeconfig. */
 async function withApi(
-  ports: HostPorts,
+  ports: HostDeps,
   kubeconfig: string,
   work: (client: ApiClient, access: ClientConfig) => Promise<void>,
 ): Promise<void> {
@@ -28,7 +28,7 @@ export interface CreateToken extends Omit<TokenOptions, "token"> {
   certificateKey: string | undefined;
 }
 
-export const createToken = (ports: HostPorts, { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken): Promise<void> =>
+export const createToken = (ports: HostDeps, { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken): Promise<void> =>
   withApi(ports, kubeconfig, async (client, access) => {
     const token = options.token ?? createBootstrapToken(ports.random);
     const text = `${token.id}.${token.secret}`;
@@ -38,19 +38,19 @@ export const createToken = (ports: HostPorts, { kubeconfig, printJoinCommand, ce
     ports.terminal.say(printJoinCommand ? joinLine(ports.program, { access, token: text, certificateKey }) : text);
   });
 
-export const printTokens = (ports: HostPorts, kubeconfig: string): Promise<void> =>
+export const printTokens = (ports: HostDeps, kubeconfig: string): Promise<void> =>
   withApi(ports, kubeconfig, async (client) => {
     const rows = tokenRows(await listTokens(client), ports.clock.now());
     if (rows.length > 0) ports.terminal.say(table(rows).trimEnd());
   });
 
-export const deleteTokens = (ports: HostPorts, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
+export const deleteTokens = (ports: HostDeps, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
   withApi(ports, kubeconfig, async (client) => {
     for (const text of tokens) {
       const id = isBootstrapTokenId(text) ? text : parseBootstrapToken(text)?.id;
       if (!id) throw new Error(`given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`);
       await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
-        throw because(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
+        throw wrapError(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
       });
       ports.terminal.say(`bootstrap token ${JSON.stringify(id)} deleted`);
     }

@@ -1,27 +1,30 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import type { Hosts } from "./hosts.ts";
-import { type Component, checkWay, signalCommand, signalWay } from "./processes.ts";
+import { type Component, checkNotOnlyConnection, delayedSignalCommand, signalCommand } from "./processes.ts";
 
 const SIGNALS = {
   [ActRequest_Action.KILL]: ["KILL", "killed"],
   [ActRequest_Action.PAUSE]: ["STOP", "paused"],
   [ActRequest_Action.RESUME]: ["CONT", "resumed"],
-  // The kubelet starts it again, and Flotilla's keeper starts the kubelet.
+  // The kubelet restarts the component, and the supervisor restarts the kubelet.
   [ActRequest_Action.RESTART]: ["TERM", "restarted"],
 } as const;
 
-/** Kills, pauses or restarts components of hosts. @throws UsageError if one doesn't run */
+/**
+ * Kills, pauses, resumes or restarts components.
+ * @throws UsageError if one isn't running
+ */
 export async function actOn(hosts: Hosts, components: Component[], action: ActRequest_Action): Promise<Omit<ActReply, "atMs">> {
   const [signal, done] = SIGNALS[action];
   const names: string[] = [];
   for (const each of components) {
     const { component, machine, name } = each;
-    // Commands get to another host by its kubelet, and run in its pod of pod-network.
-    const isWay = ["kubelet", "pod-network"].includes(component) && machine !== hosts.self;
-    if (signal === "STOP" || signal === "CONT") checkWay(each, hosts.self);
-    const pids = (await hosts.run(machine, isWay ? signalWay(signal, each) : signalCommand(signal, each))).trim();
-    if (!pids) throw new UsageError(`${name} does not run right now`);
+    // Commands reach a remote host through its kubelet and run in its pod-network pod.
+    const carriesConnection = ["kubelet", "pod-network"].includes(component) && machine !== hosts.self;
+    if (signal === "STOP" || signal === "CONT") checkNotOnlyConnection(each, hosts.self);
+    const pids = (await hosts.run(machine, carriesConnection ? delayedSignalCommand(signal, each) : signalCommand(signal, each))).trim();
+    if (!pids) throw new UsageError(`${name} is not running`);
     names.push(`${name} (pid ${pids.replaceAll("\n", ", ")})`);
   }
   return { components, message: `${done} ${names.join(", ")}` };

@@ -3,32 +3,32 @@ import { ACTION_NAMES, type FaultLeases } from "@flotilla/control";
 import type { ClusterEvent, Key } from "@flotilla/recording";
 import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
 import { actOn } from "./actions.ts";
-import type { Desk } from "./cluster-view.ts";
+import type { ClusterView } from "./cluster-view.ts";
 import type { Hosts } from "./hosts.ts";
 import { actOnPod } from "./pod-actions.ts";
 import { componentsIn } from "./processes.ts";
 
-/** The live page, as far as the commands need it. */
-export interface DeskPage {
-  /** Tells it that something will happen. */
+/** The subset of the dashboard that the control handlers use. */
+export interface DashboardHandle {
+  /** Signals that a change is imminent, so that the dashboard polls faster. */
   stir(): void;
   report(event: ClusterEvent): void;
   url(once: boolean): string;
   close(): void;
 }
 
-/** Breaks and mends parts of the cluster, for the command line and the live page alike, and notes that on the page's time axis. */
+/** Runs actions on components and pods for both the CLI and the dashboard, and records them on the dashboard's timeline. */
 export class HostActor {
   readonly api: ApiClient;
   readonly hosts: Hosts;
   readonly leases: FaultLeases;
-  private readonly desk: Desk;
-  page: DeskPage | undefined;
+  private readonly desk: ClusterView;
+  page: DashboardHandle | undefined;
 
-  constructor(api: ApiClient, desk: Desk, leases: FaultLeases) {
+  constructor(api: ApiClient, view: ClusterView, leases: FaultLeases) {
     this.api = api;
-    this.desk = desk;
-    this.hosts = desk.hosts;
+    this.desk = view;
+    this.hosts = view.hosts;
     this.leases = leases;
   }
 

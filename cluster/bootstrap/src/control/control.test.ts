@@ -5,11 +5,11 @@ import { test } from "node:test";
 import type { Node, Pod } from "@flotilla/api";
 import { NetworkFault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing";
-import { holdBadLinks } from "./degraded-links.ts";
+import { degradedLinkCommands } from "./degraded-links.ts";
 import type { Hosts } from "./hosts.ts";
-import { closedKubelets } from "./kubelet-ports.ts";
+import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
 import { linkTable } from "./link-rules.ts";
-import { HeldFault } from "./remote-fault.ts";
+import { RemoteFault } from "./remote-fault.ts";
 import { componentsOf, hostWarnings, machinesOf } from "./status.ts";
 
 const flow = (from: string, to: string, toPorts: number[] = []) => ({ from, to, toPorts, fromPorts: [] });
@@ -18,7 +18,7 @@ const addresses = new Map([
   ["madrid", "10.61.2.2"],
 ]);
 
-test("a host loses what it gets from another one, and what it sends there", () => {
+test("a host drops packets to and from another host", () => {
   const cut = NetworkFault.create({ flows: [flow("berlin", "madrid"), flow("madrid", "berlin")], lossPermille: 1000 });
   assert.equal(
     linkTable("x", cut, "berlin", addresses),
@@ -28,7 +28,7 @@ test("a host loses what it gets from another one, and what it sends there", () =
   );
 });
 
-test("a part of the packets is lost, in one direction, to one port", () => {
+test("partial packet loss in one direction to one port", () => {
   const loss = NetworkFault.create({ flows: [flow("berlin", "madrid", [10250])], lossPermille: 300 });
   const rules = linkTable("x", loss, "berlin", addresses);
   assert.match(
@@ -38,20 +38,20 @@ test("a part of the packets is lost, in one direction, to one port", () => {
   assert.match(rules, /prerouting priority -400; \}/);
 });
 
-test("late packets wait on each host that sends them, by the card that leads to the other", async () => {
+test("each sending host delays packets on the interface that routes to the peer", async () => {
   const hosts = { run: async (host: string) => JSON.stringify([{ dev: `card-of-${host}` }]) } as unknown as Hosts;
   const fault = NetworkFault.create({ flows: [flow("berlin", "madrid"), flow("madrid", "berlin", [6443])], delayMs: 100 });
-  const holdings = await holdBadLinks(hosts, "x", fault, addresses);
-  const cards = holdings.map(({ host, input }) => [host, JSON.parse(input).kind.value.cards]);
+  const faultCommands = await degradedLinkCommands(hosts, "x", fault, addresses);
+  const cards = faultCommands.map(({ host, input }) => [host, JSON.parse(input).kind.value.cards]);
   const network = "/proc/self/ns/net";
   assert.deepEqual(cards, [
     ["berlin", [{ network, device: "card-of-berlin", matches: ["ip daddr 10.61.2.2"] }]],
     ["madrid", [{ network, device: "card-of-madrid", matches: ["ip daddr 10.61.1.2 tcp dport { 6443 }"] }]],
   ]);
-  const [{ hasBegun, effect }] = holdings as [(typeof holdings)[0]];
-  assert.equal(hasBegun('\n{"id":"x","struck"'), false, "half a line says nothing");
-  assert.equal(hasBegun('\n{"id":"x","struck":0}\n'), true);
-  assert.throws(() => hasBegun('\n{"id":"x","problem":"nft is needed"}\n'), /nft is needed/);
+  const [{ hasBegun: isActive, effect }] = faultCommands as [(typeof faultCommands)[0]];
+  assert.equal(isActive('\n{"id":"x","struck"'), false, "half a line says nothing");
+  assert.equal(isActive('\n{"id":"x","struck":0}\n'), true);
+  assert.throws(() => isActive('\n{"id":"x","problem":"nft is needed"}\n'), /nft is needed/);
   const reports = '{"id":"x","struck":0,"text":""}\n{"id":"x","struck":3,"text":"packets: 3 delayed"}\n';
   assert.deepEqual(await effect(reports), { struck: 3, text: "packets: 3 delayed" });
 });
@@ -90,7 +90,7 @@ test("the status of hosts and components comes from the API", () => {
   assert.match(hostWarnings(nodes).join(), /^madrid has stopped reporting/);
 });
 
-test("status says which kubelets can't be reached", async (t) => {
+test("status warns about unreachable kubelets", async (t) => {
   const server = createServer().listen(0, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
@@ -100,12 +100,12 @@ test("status says which kubelets can't be reached", async (t) => {
     const addresses = [{ type: "InternalIP", address: "127.0.0.1" }];
     return { metadata, status: { ...status, addresses, daemonEndpoints: { kubeletEndpoint: { Port: port } } } };
   };
-  const warnings = await closedKubelets([at("berlin", "True", port), at("madrid", "True", 1), at("paris", "Unknown", 1)]);
+  const warnings = await unreachableKubeletWarnings([at("berlin", "True", port), at("madrid", "True", 1), at("paris", "Unknown", 1)]);
   assert.equal(warnings.length, 1);
   assert.match(warnings[0]!, /^the kubelet of madrid can't be reached at 127\.0\.0\.1:1/);
 });
 
-test("a fault lasts although its program complains about the terminal", async () => {
+test("a fault stays active although its process prints a terminal warning", async () => {
   const calls: string[] = [];
   const program = {
     ...{ output: () => "begun", errors: () => "Cannot read termcap database;\nusing dumb terminal settings.\n" },
@@ -115,7 +115,7 @@ test("a fault lasts although its program complains about the terminal", async ()
   };
   const hosts = { start: async () => program } as unknown as Hosts;
   const effect = async () => ({ struck: 0, text: "" });
-  const holding = { host: "madrid", command: ["nft", "-i"], input: "table", hasBegun: (output: string) => output === "begun", effect };
-  await new HeldFault({ clock: new FakeClock(), hosts }, holding).strike();
+  const faultCommand = { host: "madrid", command: ["nft", "-i"], input: "table", hasBegun: (output: string) => output === "begun", effect };
+  await new RemoteFault({ clock: new FakeClock(), hosts }, faultCommand).strike();
   assert.deepEqual(calls, []);
 });

@@ -1,6 +1,6 @@
-/** What the control plane's hosts answer to the commands of `flotilla`. Start with `server.ts`. */
-export type { DeskPage, HostActor } from "./actor.ts";
-export { type Hosts, seenByHost } from "./hosts.ts";
-export { stopHere } from "./processes.ts";
-export { serveDesk } from "./server.ts";
+/** The control API that control plane hosts serve to the `flotilla` CLI. Start with `server.ts`. */
+export type { DashboardHandle, HostActor } from "./actor.ts";
+export { type Hosts, inHostMountNamespace } from "./hosts.ts";
+export { terminateLocal } from "./processes.ts";
+export { startControlServer } from "./server.ts";
 export { machinesOf } from "./status.ts";

@@ -6,8 +6,10 @@ import { machinesOf } from "./status.ts";
 
 const DEFAULT_PORT = 10250;
 
-/** Says for which hosts the API server of this host can't reach the kubelet, and what to do. Silent hosts are left out: they may be off. */
-export async function closedKubelets(nodes: readonly Node[]): Promise<string[]> {
+/**
+ * Returns a warning for each kubelet that this host's API server can't reach. Nodes that aren't Ready are skipped: they may be powered off.
+ */
+export async function unreachableKubeletWarnings(nodes: readonly Node[]): Promise<string[]> {
   const running = new Set(machinesOf(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])));
   const warnings = nodes.map(async (node) => {
     const name = node.metadata.name!;

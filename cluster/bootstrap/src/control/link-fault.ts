@@ -1,13 +1,16 @@
 import { droppedPackets, isLossOnly, tableOf } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { NetworkFault } from "@flotilla/rpc/control";
-import { holdBadLinks } from "./degraded-links.ts";
+import { degradedLinkCommands } from "./degraded-links.ts";
 import { addressOf, type Hosts, isBehindNat } from "./hosts.ts";
 import { linkTable } from "./link-rules.ts";
-import type { Holding } from "./remote-fault.ts";
+import type { FaultCommand } from "./remote-fault.ts";
 
-/** Says how to make links between hosts bad. @throws UsageError if hosts can't have this fault */
-export async function holdLink(hosts: Hosts, id: string, given: NetworkFault): Promise<Holding[]> {
+/**
+ * Returns the remote commands that inject a network fault between hosts.
+ * @throws UsageError if the fault isn't supported
+ */
+export async function linkFaultCommands(hosts: Hosts, id: string, given: NetworkFault): Promise<FaultCommand[]> {
   const fault = NetworkFault.create(given);
   const { podFlows, flows } = fault;
   if (podFlows.length > 0)
@@ -17,19 +20,19 @@ export async function holdLink(hosts: Hosts, id: string, given: NetworkFault): P
   const ends = [...new Set(flows.flatMap(({ from, to }) => [from, to]))];
   const unknown = ends.find((name) => !addresses.get(name));
   if (unknown !== undefined) throw new UsageError(`there is no host "${unknown}"; there are ${[...addresses.keys()].join(", ")}`);
-  const hidden = nodes.filter(isBehindNat).find(({ metadata }) => ends.includes(metadata.name!));
-  if (hidden) {
-    const name = hidden.metadata.name;
+  const natted = nodes.filter(isBehindNat).find(({ metadata }) => ends.includes(metadata.name!));
+  if (natted) {
+    const name = natted.metadata.name;
     throw new UsageError(`${name} is behind a router with NAT, so its packets can't be told apart from those of others there`);
   }
-  return isLossOnly(fault) ? [holdLoss(hosts, id, fault, addresses)] : holdBadLinks(hosts, id, fault, addresses);
+  return isLossOnly(fault) ? [lossCommand(hosts, id, fault, addresses)] : degradedLinkCommands(hosts, id, fault, addresses);
 }
 
 /**
- * Lets packets between two hosts be lost. One of them drops those in both directions: this host if it is one of the two, because its way to
- * the other one may be what is cut.
+ * Drops packets between two hosts. One of them filters both directions. This host is preferred, because the fault may cut its connection to
+ * the other one.
  */
-function holdLoss(hosts: Hosts, id: string, fault: NetworkFault, addresses: ReadonlyMap<string, string>): Holding {
+function lossCommand(hosts: Hosts, id: string, fault: NetworkFault, addresses: ReadonlyMap<string, string>): FaultCommand {
   const { flows } = fault;
   const ends = flows.flatMap(({ from, to }) => [from, to]);
   const host = ends.includes(hosts.self) ? hosts.self : ends[0]!;
@@ -38,7 +41,7 @@ function holdLoss(hosts: Hosts, id: string, fault: NetworkFault, addresses: Read
   return {
     host,
     command: ["nft", "-i"],
-    // The commands are carried out in order, so the table exists when it is listed.
+    // nft runs commands in order, so the table exists by the time it is listed.
     input: `${linkTable(id, fault, host, addresses)}\nlist table inet ${name}\n`,
     hasBegun: (output) => /^\s+flags owner$/m.test(output),
     async effect(output) {

@@ -3,10 +3,10 @@ import { portMatches, tableOf } from "@flotilla/control";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 
 /**
- * Returns the table for nft with which a host loses packets to and from others. Packets between pods are lost too, since they travel inside of
- * packets between the hosts. The kernel removes the table when the program ends that has made it.
+ * Returns the nftables table that drops a host's packets to and from other hosts. This also affects pod traffic, which is encapsulated in
+ * those packets. The kernel deletes the table when the process that created it exits.
  * @param host the host that gets the rules: one end of each flow
- * @param addresses of all hosts, by their names
+ * @param addresses host addresses by name
  */
 export function linkTable(id: string, { flows, lossPermille }: NetworkFault, host: string, addresses: ReadonlyMap<string, string>): string {
   const share = lossPermille < 1000 ? `numgen random mod 1000 < ${lossPermille} ` : "";
@@ -16,7 +16,7 @@ export function linkTable(id: string, { flows, lossPermille }: NetworkFault, hos
       .flatMap((flow) => matches(flow, addresses.get(incoming ? flow.from : flow.to)!, incoming))
       .map((match) => `${match} ${share}counter drop; `)
       .join("");
-  // Before anything else sees them, and after everything else.
+  // These priorities run first on ingress and last on egress.
   const chains = [
     `chain incoming { type filter hook prerouting priority -400; ${rules(true)}}`,
     `chain outgoing { type filter hook postrouting priority 400; ${rules(false)}}`,
@@ -24,7 +24,10 @@ export function linkTable(id: string, { flows, lossPermille }: NetworkFault, hos
   return `table inet ${tableOf(id)} { flags owner; ${chains.join("; ")}; }`;
 }
 
-/** The conditions of nft by which a host recognizes the packets of a flow. @param other the address of the other host */
+/**
+ * Returns the nftables match expressions for a flow.
+ * @param other the peer's address
+ */
 export function matches(flow: Flow, other: string, incoming: boolean): string[] {
   const address = `${familyOf(other) === "IPv6" ? "ip6" : "ip"} ${incoming ? "saddr" : "daddr"} ${other}`;
   const ports = portMatches(flow);

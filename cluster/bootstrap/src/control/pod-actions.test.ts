@@ -14,7 +14,7 @@ import { actOnPod, signalContainers } from "./pod-actions.ts";
 
 const ID = "5f1c0c3e9b7d4a2f8e6d0b1a3c5e7f90";
 
-test("the containers of a pod get the signal on the pod's host, and those that are slow to end are killed", async () => {
+test("signals a pod's containers on its host, and kills those that outlast the grace period", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const running = { state: { running: {} }, containerID: `containerd://${ID}` };
@@ -25,8 +25,14 @@ test("the containers of a pod get the signal on the pod's host, and those that a
     sent.push([host, ...command.slice(4)]);
     return "12\n13\n";
   };
-  const said = await actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/web", ActRequest_Action.RESTART);
-  assert.equal(said, "restarted pod/default/web (pid 12, 13)");
+  const output = await actOnPod(
+    { clock, log: silentLogger },
+    api,
+    { run } as unknown as Hosts,
+    "pod/default/web",
+    ActRequest_Action.RESTART,
+  );
+  assert.equal(output, "restarted pod/default/web (pid 12, 13)");
   await clock.advanceAsync(5_000);
   assert.deepEqual(sent, [
     ["madrid", "TERM", "-e", ID],
@@ -38,16 +44,16 @@ test("the containers of a pod get the signal on the pod's host, and those that a
   );
 });
 
-const HIERARCHY = ["/sys/fs/cgroup/cpu", "/sys/fs/cgroup"].find((folder) => existsSync(join(folder, "cgroup.procs")));
+const HIERARCHY = ["/sys/fs/cgroup/cpu", "/sys/fs/cgroup"].find((dir) => existsSync(join(dir, "cgroup.procs")));
 
 test("only processes in the cgroup of the container get the signal", {
   skip: process.getuid?.() !== 0 || !HIERARCHY ? "needs root and cgroups" : false,
 }, async () => {
-  const folder = join(HIERARCHY!, `flotilla-test-${ID}`);
-  mkdirSync(folder, { recursive: true });
+  const dir = join(HIERARCHY!, `flotilla-test-${ID}`);
+  mkdirSync(dir, { recursive: true });
   const [inside, outside] = [spawn("sleep", ["100"]), spawn("sleep", ["100"])];
   try {
-    writeFileSync(join(folder, "cgroup.procs"), `${inside.pid}`);
+    writeFileSync(join(dir, "cgroup.procs"), `${inside.pid}`);
     const [program, ...args] = signalContainers("KILL", [ID]);
     const ended = once(inside, "exit");
     assert.equal(execFileSync(program!, args, { encoding: "utf8" }).trim(), `${inside.pid}`);
@@ -55,6 +61,6 @@ test("only processes in the cgroup of the container get the signal", {
     assert.equal(outside.exitCode ?? outside.signalCode, null);
   } finally {
     for (const child of [inside, outside]) child.kill("SIGKILL");
-    await until(() => rmdirSync(folder));
+    await until(() => rmdirSync(dir));
   }
 });

@@ -5,12 +5,11 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { ActRequest_Action } from "@flotilla/rpc/control";
 import type { Hosts } from "./hosts.ts";
 
-/** Time that the containers of a pod get to end in order. */
+/** Grace period between SIGTERM and SIGKILL. */
 const GRACE_MS = 5_000;
 
 /**
- * Sends a signal to all processes of some containers, and prints their numbers. Every container runtime puts the id of a container into the
- * names of its cgroups.
+ * Signals all processes of the given containers and prints their pids. Every container runtime puts the container ID in the cgroup path.
  */
 const SCRIPT = `signal=$1
 shift
@@ -20,7 +19,7 @@ for process in $(grep -l "$@" /proc/[0-9]*/cgroup 2>/dev/null); do
 done
 true`;
 
-/** @param containers their ids */
+/** @param containers container IDs */
 export const signalContainers = (signal: string, containers: readonly string[]): string[] => [
   ...["sh", "-c", SCRIPT, "sh", signal],
   ...containers.flatMap((id) => ["-e", id]),
@@ -33,7 +32,10 @@ const SIGNALS = {
   [ActRequest_Action.RESTART]: ["TERM", "restarted"],
 } as const;
 
-/** Kills, pauses or restarts the containers of a pod on any host. The kubelet starts them again if the pod wants that. @throws UsageError */
+/**
+ * Kills, pauses, resumes or restarts a pod's containers on any host. The kubelet restarts them according to the restart policy.
+ * @throws UsageError
+ */
 export async function actOnPod(
   { clock, log }: { clock: Clock; log: Logger },
   api: ApiClient,
@@ -51,7 +53,7 @@ export async function actOnPod(
   const send = (signal: string) => hosts.run(pod.spec.nodeName!, signalContainers(signal, ids));
   const pids = (await send(signal)).trim().split("\n").filter(Boolean);
   if (pids.length === 0) throw new UsageError(`the processes of ${key} were not found on ${pod.spec.nodeName}`);
-  // A container that starts anew has another id, so this only hits what has not ended.
+  // A restarted container has a new ID, so this only kills containers that haven't exited.
   if (action === ActRequest_Action.RESTART) {
     sleep(clock, GRACE_MS)
       .then(() => send("KILL"))

@@ -20,7 +20,7 @@ test("of all processes named etcd, only those of the cluster's component get the
     await until(() => rmdirSync(cgroup));
   });
   const signal = signalCommand("CONT", { component: "etcd", podUid: "0a1b2c3d-0000-4000-8000-0123456789ab" }, dist);
-  // All of this runs in a PID namespace of its own, whose processes end with the script.
+  // The script runs in its own PID namespace, so all its processes exit with it.
   const script = `
 start() { # LABEL NAME [COMMAND…]
   label=$1 name=$2; shift 2

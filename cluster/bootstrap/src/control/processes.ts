@@ -6,10 +6,9 @@ import { run } from "@flotilla/process/command.ts";
 import { type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { hostInstall } from "../install.ts";
 import { hostLayout, KUBERNETES } from "../layout.ts";
-import type { Holding } from "./remote-fault.ts";
+import type { FaultCommand } from "./remote-fault.ts";
 import type { componentsOf } from "./status.ts";
 
-/** The signals that components get: KILL, TERM, STOP or CONT. */
 type Signal = "KILL" | "TERM" | "STOP" | "CONT";
 export type Component = ReturnType<typeof componentsOf>[number];
 
@@ -39,8 +38,8 @@ each() {
 }
 `;
 const ONCE = `${EACH}each "$@"`;
-/** Goes on until its input ends, since processes may start again. Then those that were paused go on. */
-const HELD = `${EACH}exec 3<&0
+/** Repeats until stdin closes, since the processes may be restarted. Then resumes paused processes. */
+const REPEATED = `${EACH}exec 3<&0
 cat <&3 >/dev/null &
 echo begun
 while kill -0 $! 2>/dev/null; do
@@ -50,10 +49,10 @@ done
 [ "$1" != STOP ] || each CONT "$2" "$3" "$4" "$5"`;
 
 /**
- * Waits until the caller has got the numbers. The kubelet passes them on, so it can't end before. The second shell has a session of its own,
- * because all other processes of this command end with it.
+ * Delays the signal until the caller has received the pids, because the kubelet relays them. The second shell runs in its own session,
+ * since all other processes of this command are killed when it exits.
  */
-const SOON = `${EACH}each 0 "$2" "$3" "$4" "$5"
+const DELAYED = `${EACH}each 0 "$2" "$3" "$4" "$5"
 setsid sh -c ${shellQuote(`sleep 0.5; ${ONCE}`)} sh "$@" >/dev/null 2>&1 </dev/null &`;
 
 function command(script: string, signal: Signal, { component, podUid }: Identity, dist = hostInstall(hostLayout("")).dist): string[] {
@@ -65,32 +64,35 @@ function command(script: string, signal: Signal, { component, podUid }: Identity
 /** @param dist the directory of the installed bundles */
 export const signalCommand = (signal: Signal, component: Identity, dist?: string): string[] => command(ONCE, signal, component, dist);
 
-/** The same for a part of another host that this command itself needs to get there. */
-export const signalWay = (signal: Signal, component: Identity): string[] => command(SOON, signal, component);
+/** Like `signalCommand`, but delayed, for a remote component that carries the command's own connection. */
+export const delayedSignalCommand = (signal: Signal, component: Identity): string[] => command(DELAYED, signal, component);
 
-/** @throws UsageError if a component is the only way to its host, so that nobody could let it go on */
-export function checkWay({ component, machine }: Component, self: string): void {
+/** @throws UsageError if the component is the only connection to its host, so that it couldn't be resumed */
+export function checkNotOnlyConnection({ component, machine }: Component, self: string): void {
   if (component !== "kubelet" || machine === self) return;
   throw new UsageError(`the kubelet of ${machine} is the only connection to this host, so it can only be killed or restarted from here`);
 }
 
-/** Ends a component of this host, which then starts again by itself. Resolves to the numbers of its processes. */
-export const stopHere = async (component: string): Promise<string> =>
+/** Sends SIGTERM to a local component, which is then restarted automatically. Resolves to its pids. */
+export const terminateLocal = async (component: string): Promise<string> =>
   (await run(signalCommand("TERM", { component, podUid: "" }))).trim().replaceAll("\n", ", ");
 
-/** Returns the components that a target means. @throws UsageError if it means none, or a whole host */
+/**
+ * Returns the components of a target.
+ * @throws UsageError if the target is unknown or an entire host
+ */
 export function componentsIn(target: Target<Component>): Component[] {
   if (target.kind === "components") return target.components;
   throw new UsageError(target.kind === "unknown" ? target.why : `${target.name} is a host of its own: switch it off or on there`);
 }
 
-/** Keeps a component paused, or kills it each time it comes back. */
-export function holdProcesses(component: Component, { state }: ProcessFault): Holding {
+/** Keeps a component paused, or kills it whenever it restarts. */
+export function processFaultCommand(component: Component, { state }: ProcessFault): FaultCommand {
   const { name, machine } = component;
   const [signal, word] = state === ProcessFault_State.PAUSED ? (["STOP", "paused"] as const) : (["KILL", "killed"] as const);
   return {
     host: machine,
-    command: command(HELD, signal, component),
+    command: command(REPEATED, signal, component),
     input: "",
     hasBegun: (output) => output.startsWith("begun"),
     async effect(output) {

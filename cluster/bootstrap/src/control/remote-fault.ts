@@ -1,29 +1,32 @@
 import type { Clock } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import type { Hosts } from "./hosts.ts";
-import type { Program } from "./remote-process.ts";
+import type { HostProcess } from "./remote-process.ts";
 
-/** A fault that lasts as long as a program runs on a host. */
-export interface Holding {
+/** A command that keeps a fault active for as long as it runs on a host. */
+export interface FaultCommand {
   host: string;
   command: readonly string[];
-  /** What the program reads at first. */
+  /** Initial stdin of the process. */
   input: string;
-  /** Whether the fault has begun, as the program's output says. @throws UsageError if the program says that it can't */
+  /**
+   * Whether the output shows that the fault is active.
+   * @throws UsageError if the process reports a failure
+   */
   hasBegun(output: string): boolean;
   effect(output: string): Promise<Effect>;
 }
 
-/** Runs the program, and runs it again if it ends too early, for example because its host has started anew. */
-export class HeldFault implements InjectedFault {
+/** Runs a fault's command, and reruns it if it exits early, for example because its host rebooted. */
+export class RemoteFault implements InjectedFault {
   private readonly ports: { clock: Clock; hosts: Hosts };
-  private readonly holding: Holding;
-  private program: Program | undefined;
+  private readonly holding: FaultCommand;
+  private program: HostProcess | undefined;
   since_ms: number | undefined;
 
-  constructor(ports: HeldFault["ports"], holding: Holding) {
+  constructor(ports: RemoteFault["ports"], faultCommand: FaultCommand) {
     this.ports = ports;
-    this.holding = holding;
+    this.holding = faultCommand;
   }
 
   async strike(): Promise<void> {
@@ -49,18 +52,18 @@ export class HeldFault implements InjectedFault {
     await program?.ended;
   }
 
-  /** @throws Error with the complaint of the program */
-  private begun(program: Program): Promise<void> {
-    const { host, input, hasBegun } = this.holding;
+  /** @throws Error with the stderr of the process */
+  private begun(program: HostProcess): Promise<void> {
+    const { host, input, hasBegun: isActive } = this.holding;
     return new Promise((resolve, reject) => {
       program.onOutput = () => {
         try {
-          if (hasBegun(program.output())) resolve();
+          if (isActive(program.output())) resolve();
         } catch (error) {
           reject(error);
           program.end();
         }
-        // After an error nft would wait for more commands. It also complains where no terminals are described, but works.
+        // After an error nft would wait for more commands. It also prints a harmless warning if there is no terminfo database.
         if (/\berror\b/i.test(program.errors())) program.end();
       };
       void program.ended.then((problem) => reject(new Error(`${host}: ${problem ?? program.errors().trim()}`)));
@@ -69,15 +72,15 @@ export class HeldFault implements InjectedFault {
   }
 }
 
-/** Several of these faults, which begin and end together. */
-export class HeldFaults implements InjectedFault {
-  private readonly faults: readonly { host: string; fault: HeldFault }[];
+/** A group of remote faults that are injected and healed together. */
+export class RemoteFaultGroup implements InjectedFault {
+  private readonly faults: readonly { host: string; fault: RemoteFault }[];
 
-  constructor(ports: { clock: Clock; hosts: Hosts }, holdings: readonly Holding[]) {
-    this.faults = holdings.map((holding) => ({ host: holding.host, fault: new HeldFault(ports, holding) }));
+  constructor(ports: { clock: Clock; hosts: Hosts }, faultCommands: readonly FaultCommand[]) {
+    this.faults = faultCommands.map((faultCommand) => ({ host: faultCommand.host, fault: new RemoteFault(ports, faultCommand) }));
   }
 
-  /** Since when all of them take effect. */
+  /** When the last of them became active. */
   get since_ms(): number | undefined {
     const times = this.faults.map(({ fault }) => fault.since_ms ?? Number.NaN);
     return Number.isNaN(Math.max(...times)) ? undefined : Math.max(...times);

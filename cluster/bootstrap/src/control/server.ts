@@ -11,52 +11,52 @@ import { bind, startServer } from "@flotilla/rpc";
 import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { parse } from "yaml";
 import { expiryAdvice } from "../certs.ts";
-import { storeCredentials } from "../etcd.ts";
+import { etcdCredentials } from "../etcd.ts";
 import { CLUSTER, KUBERNETES } from "../layout.ts";
-import { type DeskPage, HostActor } from "./actor.ts";
-import { Desk } from "./cluster-view.ts";
+import { type DashboardHandle, HostActor } from "./actor.ts";
+import { ClusterView } from "./cluster-view.ts";
 import { Hosts } from "./hosts.ts";
-import { closedKubelets } from "./kubelet-ports.ts";
-import { HeldFaults } from "./remote-fault.ts";
-import { componentsOf, hostWarnings, machinesOf, type Seen } from "./status.ts";
+import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
+import { RemoteFaultGroup } from "./remote-fault.ts";
+import { type ClusterSnapshot, componentsOf, hostWarnings, machinesOf } from "./status.ts";
 
 const ADMIN = join(KUBERNETES, "admin.conf");
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /**
- * Serves `flotilla status`, `why`, `kill`, `chaos inject` and others on the hosts of the control plane, as flotillad does for the clusters of
- * `flotilla up`. Commands that it doesn't know are refused.
- * @param openPage opens the live page
+ * Serves `flotilla status`, `why`, `kill`, `chaos inject` and others on control plane hosts, as flotillad does for `flotilla up` clusters.
+ * Unsupported commands are rejected.
+ * @param openDashboard starts the dashboard server
  */
-export async function serveDesk(
+export async function startControlServer(
   ports: BasePorts,
   socket: string,
   self: string,
-  openPage: (actor: HostActor) => Promise<DeskPage>,
+  openDashboard: (actor: HostActor) => Promise<DashboardHandle>,
 ): Promise<Component> {
-  // `flotilla chaos run` looks for the kubeconfig in the cluster's folder.
+  // `flotilla chaos run` expects the kubeconfig in the cluster's directory.
   mkdirSync(CLUSTER, { recursive: true });
   rmSync(join(CLUSTER, "admin.conf"), { force: true });
   symlinkSync(ADMIN, join(CLUSTER, "admin.conf"));
   const access = loadKubeconfig(ADMIN, readFile);
   const api = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla" });
   const hosts = new Hosts(api, access, self);
-  const desk = new Desk(ports, api, hosts);
+  const view = new ClusterView(ports, api, hosts);
   const faults = new FaultLeases({
     ...ports,
-    settle: (fault) => pinTarget(fault, desk.find),
-    prepare: async (id, { kind }) => new HeldFaults({ clock: ports.clock, hosts }, await desk.hold(id, kind)),
-    // Every fault ends with this process, so the next one has none to heal.
+    settle: (fault) => pinTarget(fault, view.find),
+    prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: ports.clock, hosts }, await view.hold(id, kind)),
+    // All faults end when this process exits, so there is nothing to persist.
     save: () => {},
   });
-  const actor = new HostActor(api, desk, faults);
-  const dashboard = await openPage(actor);
+  const actor = new HostActor(api, view, faults);
+  const dashboard = await openDashboard(actor);
   actor.page = dashboard;
   const tunnels = new TunnelSockets(dirname(socket), directServer);
   rmSync(socket, { force: true });
   const server = await startServer({
     address: `unix:${socket}`,
-    services: [bind(ControlService, controlHandlers(controlBackend(desk, actor, dashboard, tunnels, access.server)))],
+    services: [bind(ControlService, controlHandlers(controlBackend(view, actor, dashboard, tunnels, access.server)))],
   });
   return {
     async stop() {
@@ -70,8 +70,14 @@ export async function serveDesk(
 }
 
 /** The control backend of a multi-host cluster. It knows the hosts only through the Kubernetes API. */
-function controlBackend(desk: Desk, actor: HostActor, dashboard: DeskPage, tunnels: TunnelSockets, server: string): ControlBackend {
-  const { clock } = desk;
+function controlBackend(
+  view: ClusterView,
+  actor: HostActor,
+  dashboard: DashboardHandle,
+  tunnels: TunnelSockets,
+  server: string,
+): ControlBackend {
+  const { clock } = view;
   const { leases } = actor;
   return {
     clock,
@@ -80,20 +86,20 @@ function controlBackend(desk: Desk, actor: HostActor, dashboard: DeskPage, tunne
     beforeFault: () => dashboard.stir(),
     async status() {
       const advice = expiryAdvice(clock.now());
-      const seen = await desk.look().catch((error: Error) => {
+      const snapshot = await view.look().catch((error: Error) => {
         throw advice ? new UsageError(`${error.message}\n${advice}`, { cause: error }) : error;
       });
       // An active fault may be why a kubelet is unreachable.
-      const closed = (await leases.list()).length > 0 ? [] : await closedKubelets(seen.nodes);
-      return { ...statusOf(seen, server), warnings: [...hostWarnings(seen.nodes), ...closed, ...(advice ? [advice] : [])] };
+      const closed = (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
+      return { ...statusOf(snapshot, server), warnings: [...hostWarnings(snapshot.nodes), ...closed, ...(advice ? [advice] : [])] };
     },
-    leader: async (component) => (await desk.leaders())[component],
+    leader: async (component) => (await view.leaders())[component],
     dashboard: (once) => ({ url: dashboard.url(once), servicesUrl: "" }),
     tunnel: (address) => tunnels.open(address),
     async etcdAccess() {
-      const controlPlanes = machinesOf(await desk.hosts.nodes()).filter(({ role }) => role === "control-plane");
+      const controlPlanes = machinesOf(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
       const members = controlPlanes.map(({ name, address }) => ({ machine: name, address: joinHostPort(address, 2379) }));
-      return { members, ...storeCredentials() };
+      return { members, ...etcdCredentials() };
     },
     kubeconfig() {
       const yaml = readFile(ADMIN);
@@ -102,8 +108,8 @@ function controlBackend(desk: Desk, actor: HostActor, dashboard: DeskPage, tunne
   };
 }
 
-function statusOf(seen: Seen, server: string): Omit<StatusReply, "warnings"> {
-  const machines = machinesOf(seen.nodes);
+function statusOf(snapshot: ClusterSnapshot, server: string): Omit<StatusReply, "warnings"> {
+  const machines = machinesOf(snapshot.nodes);
   const controlPlanes = machines.filter(({ role }) => role === "control-plane").length;
   return {
     config: ClusterConfig.create({
@@ -116,6 +122,6 @@ function statusOf(seen: Seen, server: string): Omit<StatusReply, "warnings"> {
     state: "running",
     server,
     machines,
-    components: componentsOf(seen),
+    components: componentsOf(snapshot),
   };
 }

@@ -6,8 +6,8 @@ import { addressOf } from "./hosts.ts";
 
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-/** What the API says about the hosts and the cluster's own pods. */
-export interface Seen {
+/** Nodes, system pods and leaders, as read from the API. */
+export interface ClusterSnapshot {
   nodes: readonly Node[];
   /** The pods in kube-system. */
   pods: readonly Pod[];
@@ -17,7 +17,7 @@ export interface Seen {
 type Machine = StatusReply["machines"][number];
 type Component = StatusReply["components"][number];
 
-/** A host whose kubelet is silent may run or not: nobody can tell from here. */
+/** If a kubelet stops reporting, there is no way to know from here whether its host is running. */
 function stateOf({ status }: Node): string {
   const ready = status?.conditions?.find(({ type }) => type === "Ready")?.status;
   return ready === "True" ? "running" : ready === "False" ? "not ready" : "unreachable";
@@ -32,18 +32,18 @@ export const machinesOf = (nodes: readonly Node[]): Machine[] =>
     runtime: node.status?.nodeInfo?.containerRuntimeVersion?.split("://")[0] ?? "",
   }));
 
-/** Static pods have the label `component`, and add-ons `k8s-app`. */
+/** Static pods have the label `component`, and addons `k8s-app`. */
 const nameOf = ({ metadata }: Pod): string | undefined => metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 
-/** The UID by which the kubelet knows a pod. A mirror pod has another one than the static pod that it stands for. */
+/** The pod's UID in the kubelet. A mirror pod's UID differs from that of its static pod. */
 function kubeletUidOf({ metadata }: Pod): string {
   const uid = metadata.annotations?.["kubernetes.io/config.mirror"] ?? metadata.uid ?? "";
-  // It is searched for in the paths of cgroups, where a short text or a pattern would match other pods too.
+  // The UID is used as a pattern for cgroup paths, where a short string or a regex would match other pods too.
   return /^[0-9a-f-]{16,}$/.test(uid) ? uid : "";
 }
 
 /** `podUid` is empty for components that don't run in a pod. */
-export function componentsOf({ nodes, pods, leaders }: Seen): (Component & { podUid: string })[] {
+export function componentsOf({ nodes, pods, leaders }: ClusterSnapshot): (Component & { podUid: string })[] {
   const kubelets = machinesOf(nodes).map(({ name, state }) => ({ component: "kubelet", machine: name, state, restarts: 0, podUid: "" }));
   const others = pods.flatMap((pod) => {
     const [component, machine] = [nameOf(pod), pod.spec?.nodeName];
@@ -63,7 +63,7 @@ export function componentsOf({ nodes, pods, leaders }: Seen): (Component & { pod
     .sort((a, b) => rank(a.component) - rank(b.component) || (a.machine < b.machine ? -1 : 1));
 }
 
-/** What to do about hosts that don't answer. */
+/** Returns a warning with advice for each unreachable host. */
 export const hostWarnings = (nodes: readonly Node[]): string[] =>
   machinesOf(nodes)
     .filter(({ state }) => state === "unreachable")

@@ -2,10 +2,10 @@ import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 
-/** A cluster over several hosts, as one of its control planes sees it. */
-export class HostsCluster implements AnyCluster {
+/** A multi-host cluster, as seen from one control plane node. */
+export class MultiHostCluster implements AnyCluster {
   readonly state = { wanted: "running" } as const;
-  /** Its machines are those that were seen last. */
+  /** `machines` holds the result of the last poll. */
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "machines"> = {
     ...{ name: "kubernetes", apiPort: 6443, failover: "default" },
     machines: [],

@@ -5,8 +5,8 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { Sources } from "@flotilla/dashboard-server/core.ts";
 import { type ClusterEvent, LiveTable } from "@flotilla/recording";
 import { FakeClock } from "@flotilla/testing";
-import { HostsCluster } from "./cluster.ts";
-import { parts } from "./components.ts";
+import { MultiHostCluster } from "./cluster.ts";
+import { componentCollector } from "./components.ts";
 import { logFiles } from "./logs.ts";
 
 const node = (name: string, address: string, labels = {}) => ({
@@ -23,14 +23,18 @@ const scheduler = (restartCount: number, startedAt: string, finishedAt?: string)
   },
 });
 
-test("hosts and the parts of their control planes come from the API, with the times at which these ended and started", async () => {
+test("hosts and control plane components come from the API, with their exit and start times", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const live = new LiveTable(() => {});
   const events: ClusterEvent[] = [];
   live.report = (event) => void events.push(event);
-  const { look } = parts({ clock, live, nodes: new Map([["madrid", { address: "10.0.0.2", ready: false }]]) } as unknown as Sources);
-  const cluster = new HostsCluster(api);
+  const { look } = componentCollector({
+    clock,
+    live,
+    nodes: new Map([["madrid", { address: "10.0.0.2", ready: false }]]),
+  } as unknown as Sources);
+  const cluster = new MultiHostCluster(api);
   api.seed(Nodes, node("berlin", "10.0.0.1", { "node-role.kubernetes.io/control-plane": "" }) as never);
   api.seed(Nodes, node("madrid", "10.0.0.2") as never);
   api.seed(Pods, scheduler(0, "2026-01-01T00:00:00Z") as never);
@@ -52,12 +56,12 @@ test("hosts and the parts of their control planes come from the API, with the ti
   assert.equal(live.get("machine/madrid"), undefined);
 });
 
-test("a kubelet that doesn't renew its Lease any more is unreachable, whatever its clock says", async () => {
+test("a kubelet that stops renewing its Lease is unreachable, regardless of its clock", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const live = new LiveTable(() => {});
-  const { look } = parts({ clock, live, nodes: new Map() } as unknown as Sources);
-  const cluster = new HostsCluster(api);
+  const { look } = componentCollector({ clock, live, nodes: new Map() } as unknown as Sources);
+  const cluster = new MultiHostCluster(api);
   const lease = (name: string, renewTime: string) => ({ metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime } }) as never;
   for (const name of ["berlin", "madrid"]) {
     api.seed(Nodes, node(name, "10.0.0.1") as never);
@@ -72,7 +76,7 @@ test("a kubelet that doesn't renew its Lease any more is unreachable, whatever i
   assert.deepEqual(states(), ["running", "unreachable"]);
 });
 
-test("logs are where each kubelet keeps them, and no name leads elsewhere", () => {
+test("log paths follow the kubelet's layout, and names can't escape it", () => {
   assert.equal(logFiles("process/madrid/kubelet"), "/var/log/flotilla/kubelet.log");
   assert.equal(logFiles("process/berlin/etcd"), "/var/log/pods/kube-system_etcd-berlin_*/*/*.log");
   assert.equal(logFiles("pod/default/web-1", "nginx"), "/var/log/pods/default_web-1_*/nginx/*.log");

@@ -5,15 +5,15 @@ import type { MachineSpec } from "@flotilla/cluster-spec";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import { entriesOf, type Key, type ProcessEntry } from "@flotilla/recording";
 import { machinesOf } from "../control/index.ts";
-import type { HostsCluster } from "./cluster.ts";
+import type { MultiHostCluster } from "./cluster.ts";
 
 const STATIC_PODS = { namespace: "kube-system", labelSelector: "tier=control-plane" };
 
-/** Each kubelet renews a Lease every ten seconds. This one has missed two renewals. */
-const SILENCE_MS = 25_000;
+/** Kubelets renew their Lease every ten seconds, so this is two missed renewals. */
+const HEARTBEAT_TIMEOUT_MS = 25_000;
 
-/** Tells which kubelets are silent. Only changes of their Leases count, because the clocks of hosts may differ. */
-class Kubelets {
+/** Detects kubelets that have stopped renewing their Lease. It only tracks changes of `renewTime`, because host clocks may be skewed. */
+class KubeletHeartbeats {
   private readonly clock: Clock;
   private heard = new Map<string, { renewTime: string | undefined; at_ms: number }>();
 
@@ -34,13 +34,13 @@ class Kubelets {
 
   stateOf(node: string): ProcessEntry["state"] {
     const at_ms = this.heard.get(node)?.at_ms ?? Number.NEGATIVE_INFINITY;
-    return this.clock.monotonic() - at_ms > SILENCE_MS ? "unreachable" : "running";
+    return this.clock.monotonic() - at_ms > HEARTBEAT_TIMEOUT_MS ? "unreachable" : "running";
   }
 }
 
-/** Hosts, their kubelets, and the parts of their control planes. All of it comes from the API, since nobody sees the processes of other hosts. */
-export function parts({ clock, live, nodes }: Sources): Collector<HostsCluster> {
-  const kubelets = new Kubelets(clock);
+/** Collects hosts, kubelets and control plane components. Everything comes from the API, since remote processes aren't visible. */
+export function componentCollector({ clock, live, nodes }: Sources): Collector<MultiHostCluster> {
+  const kubelets = new KubeletHeartbeats(clock);
   return {
     name: "parts",
     watched_ms: 1000,
@@ -60,7 +60,7 @@ export function parts({ clock, live, nodes }: Sources): Collector<HostsCluster> 
       }));
       for (const { name, address, role } of cluster.spec.machines) {
         const { address: _, ...facts } = nodes.get(name) ?? { address };
-        // A host that is silent may run or not. The page shows that its node isn't ready.
+        // An unreachable host may still be running. The dashboard shows that its node isn't ready.
         set(`machine/${name}`, { role, address, state: "running", ...facts });
         set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
       }
@@ -70,8 +70,8 @@ export function parts({ clock, live, nodes }: Sources): Collector<HostsCluster> 
         const entry = entryOf(pod);
         set(key, entry);
         if (!before || before.restarts >= entry.restarts) continue;
-        const ended = Date.parse(pod.status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt ?? "");
-        live.report({ type: "process-exited", at: Number.isNaN(ended) ? clock.now() : ended, process: key, pid: 0 });
+        const finishedAt = Date.parse(pod.status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt ?? "");
+        live.report({ type: "process-exited", at: Number.isNaN(finishedAt) ? clock.now() : finishedAt, process: key, pid: 0 });
         live.report({ type: "process-started", at: entry.startedAt ?? clock.now(), process: key, pid: 0 });
       }
       for (const type of ["machine", "process"] as const) {

@@ -13,10 +13,10 @@ import type { Frame } from "@flotilla/recording";
 import type { ActRequest_Action } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
 import type { HostActor } from "../control/index.ts";
-import { openHostPage } from "./dashboard.ts";
+import { openHostDashboard } from "./dashboard.ts";
 
-/** Hosts that only note what happens to them. */
-function fakeDesk(done: string[]) {
+/** Fake hosts that record the calls they get. */
+function fakeActor(done: string[]) {
   const api = new FakeApiClient(systemClock);
   for (const [at, name] of ["berlin", "madrid"].entries())
     api.seed(Nodes, { metadata: { name }, status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] } } as never);
@@ -33,7 +33,7 @@ function fakeDesk(done: string[]) {
     settle: async (fault) => fault,
     save() {},
   });
-  const desk = {
+  const actor = {
     ...{
       api,
       leases,
@@ -45,40 +45,43 @@ function fakeDesk(done: string[]) {
       atMs: 1,
     }),
   } as unknown as HostActor;
-  return { desk, ports };
+  return { desk: actor, ports };
 }
 
-test("the page of a cluster over several hosts shows them, breaks links and reads logs", async (t) => {
+test("the multi-host dashboard shows hosts, injects network faults and reads logs", async (t) => {
   const state = mkdtempSync(join(tmpdir(), "flotilla-host-page-"));
   const done: string[] = [];
-  const { desk, ports } = fakeDesk(done);
-  const page = await openHostPage(ports, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, desk);
+  const { desk: actor, ports } = fakeActor(done);
+  const dashboard = await openHostDashboard(ports, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, actor);
   t.after(async () => {
-    await desk.leases.healAll();
-    page.close();
+    await actor.leases.healAll();
+    dashboard.close();
     rmSync(state, { recursive: true, force: true });
   });
-  const entrance = await fetch(page.url(false));
+  const entrance = await fetch(dashboard.url(false));
   const [cookie = ""] = entrance.headers.getSetCookie();
-  const base = new URL(/url=(.*)/.exec(entrance.headers.get("refresh")!)![1]!, page.url(false));
-  const ask = async <T>(method: string, path: string, body?: object): Promise<T> => {
+  const base = new URL(/url=(.*)/.exec(entrance.headers.get("refresh")!)![1]!, dashboard.url(false));
+  const request = async <T>(method: string, path: string, body?: object): Promise<T> => {
     const headers = { cookie: cookie.split(";")[0]!, origin: base.origin };
     const reply = await fetch(new URL(path, base), { method, headers, ...(body && { body: JSON.stringify(body) }) });
     return (await reply.json()) as T;
   };
-  const entries = async () => Object.entries((await ask<Frame>("GET", "table")).entries);
+  const entries = async () => Object.entries((await request<Frame>("GET", "table")).entries);
 
   await eventually("both hosts are there", async () => (await entries()).filter(([key]) => key.startsWith("machine/")).length === 2);
-  const broken = await ask<object>("POST", "faults", { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 });
+  const broken = await request<object>("POST", "faults", { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 });
   assert.deepEqual(broken, { command: "flotilla chaos inject cut berlin madrid --for 60s", message: "3 packets lost" });
   const shown = await eventually("the fault is shown", async () => (await entries()).find(([key]) => key.startsWith("fault/")));
   assert.deepEqual((shown[1] as { targets: string[] }).targets, ["machine/berlin", "machine/madrid"]);
-  assert.deepEqual(await ask("POST", "act", { action: "kill", target: "kubelet@madrid" }), {
+  assert.deepEqual(await request("POST", "act", { action: "kill", target: "kubelet@madrid" }), {
     command: "flotilla kill kubelet@madrid",
     message: "kill kubelet@madrid",
   });
-  assert.deepEqual(await ask("GET", "lines?key=process/madrid/kubelet"), [{ at: Date.parse("2026-01-01"), text: "hello from madrid" }]);
-  assert.match((await ask<{ message: string }>("POST", "act", { action: "stop", target: "madrid" })).message, /do it on the host itself/);
-  await ask("DELETE", "faults");
+  assert.deepEqual(await request("GET", "lines?key=process/madrid/kubelet"), [{ at: Date.parse("2026-01-01"), text: "hello from madrid" }]);
+  assert.match(
+    (await request<{ message: string }>("POST", "act", { action: "stop", target: "madrid" })).message,
+    /do it on the host itself/,
+  );
+  await request("DELETE", "faults");
   assert.deepEqual([...new Set(done)], ["struck", "healed"]);
 });

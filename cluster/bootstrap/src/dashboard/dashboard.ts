@@ -13,41 +13,40 @@ import {
 import { entriesOf } from "@flotilla/recording";
 import type { Channel } from "@flotilla/rpc";
 import type { EnterReply } from "@flotilla/rpc/control";
-import { type DeskPage, type HostActor, seenByHost } from "../control/index.ts";
-import { storeChannel } from "../etcd.ts";
-import { HostsCluster } from "./cluster.ts";
-import { parts } from "./components.ts";
+import { type DashboardHandle, type HostActor, inHostMountNamespace } from "../control/index.ts";
+import { etcdChannel } from "../etcd.ts";
+import { MultiHostCluster } from "./cluster.ts";
+import { componentCollector } from "./components.ts";
 import { hostLogs } from "./logs.ts";
 
-const refuse = (what: string) => async () => {
+const unsupported = (what: string) => async () => {
   throw new UsageError(`${what}: do it on the host itself`);
 };
 
 /**
- * Opens the live page of a cluster over several hosts, on one of its control planes. Each control plane has a page of its own, with its own
- * recording.
- * @param layout the folder that this cluster has in FLOTILLA_HOME
+ * Starts the dashboard of a multi-host cluster. Each control plane node has its own dashboard and recording.
+ * @param layout the paths of the cluster's state directory
  */
-export async function openHostPage(
+export async function openHostDashboard(
   ports: LivePagePorts,
   layout: Layout,
   install: Install,
-  desk: HostActor,
+  actor: HostActor,
   options: LivePageOptions = {},
-): Promise<DeskPage> {
-  const frame = new PageFrame(layout.state, ports, options);
-  const { observation } = frame;
+): Promise<DashboardHandle> {
+  const server = new PageFrame(layout.state, ports, options);
+  const { observation } = server;
   const { live } = observation;
-  const cluster = new HostsCluster(desk.api);
-  const { leases } = desk;
+  const cluster = new MultiHostCluster(actor.api);
+  const { leases } = actor;
   const channels = new Map<string, Channel>();
   const store = async (machine: string): Promise<Channel> => {
     const { address = "" } = cluster.spec.machines.find(({ name }) => name === machine) ?? {};
-    const channel = channels.get(address) ?? storeChannel(ports.clock, address);
+    const channel = channels.get(address) ?? etcdChannel(ports.clock, address);
     channels.set(address, channel);
     return channel;
   };
-  await frame.open<HostsCluster>({
+  await server.open<MultiHostCluster>({
     assets: assetsOf(install),
     answers: {
       ...sharedAnswers({
@@ -55,14 +54,14 @@ export async function openHostPage(
         // Commands on the hosts need no --name.
         cluster: () => "flotilla",
         backend: {
-          stop: refuse("A host can't be switched off from here"),
-          start: refuse("A host can't be switched on from here"),
+          stop: unsupported("A host can't be switched off from here"),
+          start: unsupported("A host can't be switched on from here"),
           faults: { leases },
-          act: (action, target) => desk.act(action, target),
+          act: (action, target) => actor.act(action, target),
           beforeFault: () => observation.stir(),
         },
       }),
-      ...hostLogs(desk.hosts, (pod) => live.get(pod as `pod/${string}`)?.machine),
+      ...hostLogs(actor.hosts, (pod) => live.get(pod as `pod/${string}`)?.machine),
     },
     sockets: {
       labs(socket) {
@@ -71,29 +70,29 @@ export async function openHostPage(
       },
       terminal: (socket, query) => openTerminal({ clock: ports.clock, daemon: { enter }, layout, install }, socket, query),
     },
-    collectors: (sources) => [parts(sources), members({ ...sources, faults: { store } }), ...apiCollectors(sources, leases)],
+    collectors: (sources) => [componentCollector(sources), members({ ...sources, faults: { store } }), ...apiCollectors(sources, leases)],
     cluster: () => cluster,
   });
 
-  /** Says how to open a shell on a host. Others are entered by their pod of the DaemonSet pod-network. */
+  /** Returns the command that opens a shell on a host. Remote hosts are entered through their pod-network pod. */
   function enter(name: string): EnterReply {
     const common = { shell: "/bin/sh", env: { PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig }, workdir: "/" };
-    if (name === desk.hosts.self) return { argv: ["env"], ...common };
-    const [way] = [...entriesOf(live.table, "pod")].find(
+    if (name === actor.hosts.self) return { argv: ["env"], ...common };
+    const [helperPod] = [...entriesOf(live.table, "pod")].find(
       ([key, { machine, ready }]) => machine === name && ready && key.startsWith("pod/kube-system/pod-network-"),
     ) ?? [""];
-    if (!way) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
-    const inside = seenByHost(["env", `PS1=${name}# `]);
-    const argv = ["kubectl", "exec", "-it", "--namespace=kube-system", way.split("/")[2]!, "--", ...inside];
+    if (!helperPod) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
+    const inside = inHostMountNamespace(["env", `PS1=${name}# `]);
+    const argv = ["kubectl", "exec", "-it", "--namespace=kube-system", helperPod.split("/")[2]!, "--", ...inside];
     return { argv, ...common };
   }
 
   return {
     stir: () => observation.stir(),
     report: (event) => live.report(event),
-    url: (once) => frame.url(once),
+    url: (once) => server.url(once),
     close() {
-      frame.close();
+      server.close();
       for (const channel of channels.values()) channel.close();
     },
   };

@@ -1,19 +1,22 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { linesUntil } from "@flotilla/dashboard-server";
 import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
-import { type Hosts, seenByHost } from "../control/index.ts";
+import { type Hosts, inHostMountNamespace } from "../control/index.ts";
 
 const LINES = 200;
 const BYTES = 400_000;
 const NAME = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-/** Prints the end of the newest of some files. */
+/** Prints the tail of the newest file that matches a glob. */
 const SCRIPT = `file=$(ls -t $1 2>/dev/null | head -n 1); [ "$file" ] && exec tail -c ${BYTES} "$file"`;
 
-/** Returns where a host has the log of a process or a pod, with stars for what the page doesn't know. @throws UsageError */
+/**
+ * Returns a glob for the log files of a process or pod on its host.
+ * @throws UsageError if a name is invalid
+ */
 export function logFiles(key: string, container = "*"): string {
   const [type, first = "", second = ""] = key.split("/");
-  // The names become part of a path in a command.
+  // The names are interpolated into a path in a shell command.
   if (![first, second, container].every((name) => name === "*" || NAME.test(name))) throw new UsageError(`there is no log of ${key}`);
   if (type === "process" && second === "kubelet") return "/var/log/flotilla/kubelet.log";
   return type === "process"
@@ -28,7 +31,7 @@ export function hostLogs(hosts: Hosts, machineOf: (pod: string) => string | unde
     const files = logFiles(key, query.get("container") ?? undefined);
     const host = key.startsWith("process/") ? key.split("/")[1] : machineOf(key);
     if (!host) throw new NotHere(`${key} is on no host`);
-    const text = await hosts.run(host, seenByHost(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
+    const text = await hosts.run(host, inHostMountNamespace(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
       throw new NotHere(`${key} has no log that can be read now: ${(error as Error).message}`, { cause: error });
     });
     return linesUntil(text, until, LINES);

@@ -1,21 +1,21 @@
 import { type Clock, retry } from "@flotilla/base";
 import { answers } from "../tcp-probe.ts";
 
-/** The port of kubelets. Machines that wait for a cluster have none yet. */
+/** Nodes that are still waiting for a cluster don't listen on this port. */
 const KUBELET_PORT = 10_250;
-/** After a failure of all machines, kubelets start again within this time. */
+/** After an outage of all nodes, kubelets restart within this time. */
 const START_MS = 20_000;
 
 /**
- * Whether there is a cluster already, because one of the other control planes is a member of it. Its API server may still be starting.
- * @param addresses those of the other control planes
+ * Whether another control plane node already belongs to a cluster. Its API server may still be starting.
+ * @param addresses addresses of the other control plane nodes
  */
 export async function clusterExists(clock: Clock, addresses: readonly string[]): Promise<boolean> {
   if (addresses.length === 0) return false;
-  const knock = async (address: string) => {
-    if (!(await answers(address, KUBELET_PORT))) throw new Error(`${address} doesn't answer`);
+  const probe = async (address: string) => {
+    if (!(await answers(address, KUBELET_PORT))) throw new Error(`${address} is unreachable`);
   };
-  const any = () => Promise.any(addresses.map(knock));
+  const any = () => Promise.any(addresses.map(probe));
   return retry(clock, { timeout_ms: START_MS, interval_ms: 1000 }, any).then(
     () => true,
     () => false,

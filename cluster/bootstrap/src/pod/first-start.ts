@@ -2,56 +2,55 @@ import { existsSync, readdirSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { BRIDGE_CHECK } from "../claim.ts";
-import type { HostPorts } from "../dependencies.ts";
+import type { HostDeps } from "../dependencies.ts";
 import { init } from "../init.ts";
 import { join } from "../join.ts";
 import { type HostLayout, KUBELET, STATE } from "../layout.ts";
 import { clusterExists } from "./existing-cluster.ts";
-import type { Invitation } from "./join-credentials.ts";
-import type { Place } from "./ordinals.ts";
+import type { JoinCredentials } from "./join-credentials.ts";
+import type { NodeOrdinal } from "./ordinals.ts";
 
-/** Says that this machine belongs to a cluster, and not only to an attempt at it. */
+/** Marker file: `init` or `join` has completed on this node. */
 const MEMBER = joinPath(STATE, "member");
-/** Says that this machine has begun to make the cluster. */
+/** Marker file: this node has started `init`. */
 const FOUNDER = joinPath(STATE, "founder");
 const JOIN_MS = 600_000;
 
-export interface PodMachine extends Invitation {
+export interface PodNode extends JoinCredentials {
   name: string;
   address: string;
-  place: Place;
+  place: NodeOrdinal;
   /** Address (host:port) of the Service in front of all control planes. */
   endpoint: string;
   podSubnet: string;
   serviceSubnet: string;
-  /** Further names and addresses at which clients reach the API server. */
+  /** Extra SANs for the API server's certificate. */
   certificateNames: readonly string[];
-  /** The addresses of the other control planes whose pods run. */
+  /** Addresses of the other control plane nodes whose pods are running. */
   otherControlPlanes: readonly string[];
 }
 
 export const isMember = (): boolean => existsSync(MEMBER);
 
 /**
- * Makes this pod a machine of the cluster, as `flotilla init` and `flotilla join` do on hosts. All of them start at the same time: the first
- * control plane makes the cluster, and the others wait for it. If the first one has lost its disk, the others have a cluster already, and
- * it joins like them.
+ * Runs `init` or `join` in this pod. All pods start concurrently: the first control plane node creates the cluster, and the others wait for
+ * it. If the first one has lost its disk, the others already have a cluster, and it joins that.
  */
-export async function firstStart(ports: HostPorts, layout: HostLayout, machine: PodMachine): Promise<void> {
-  const { name: nodeName, address, place, endpoint, token, certificateKey, certificateNames } = machine;
-  const isControlPlane = place.role === "control-plane";
-  const isFirst = isControlPlane && place.number === 0;
-  // Others may have joined since an `init` that was interrupted, so it goes on with what is there.
-  const hasBegun = existsSync(FOUNDER);
-  if (hasBegun || (isFirst && !(await clusterExists(ports.clock, machine.otherControlPlanes)))) {
+export async function firstStart(ports: HostDeps, layout: HostLayout, machine: PodNode): Promise<void> {
+  const { name: nodeName, address, place: ordinal, endpoint, token, certificateKey, certificateNames } = machine;
+  const isControlPlane = ordinal.role === "control-plane";
+  const isFirst = isControlPlane && ordinal.number === 0;
+  // Others may have joined since an interrupted `init`, so it resumes with the existing files.
+  const isResuming = existsSync(FOUNDER);
+  if (isResuming || (isFirst && !(await clusterExists(ports.clock, machine.otherControlPlanes)))) {
     replaceFile(FOUNDER, "");
     await init(ports, {
       ...{ nodeName, address, certificateNames, token, certificateKey },
       ...{ podSubnet: machine.podSubnet, serviceSubnet: machine.serviceSubnet, controlPlaneEndpoint: endpoint },
-      ...{ tokenTtl_ms: 0, skipTokenPrint: true, uploadCerts: "for good", encryptPodNetwork: false },
-      ignored: hasBegun ? ["all"] : [],
+      ...{ tokenTtl_ms: 0, skipTokenPrint: true, uploadCerts: "permanent", encryptPodNetwork: false },
+      ignored: isResuming ? ["all"] : [],
     });
-    ports.terminal.say("\nThis node has made the cluster. The others join by themselves.");
+    ports.terminal.say("\nThis node created the cluster. The others join automatically.");
   } else {
     await removeLeftovers(layout);
     await join(ports, {
@@ -65,10 +64,10 @@ export async function firstStart(ports: HostPorts, layout: HostLayout, machine: 
   replaceFile(MEMBER, "");
 }
 
-/** Removes what an attempt to join has left that was interrupted. Nothing runs yet, and the folders themselves are mounted volumes. */
+/** Cleans up after an interrupted join. Nothing is running yet, and the directories themselves are mounted volumes. */
 async function removeLeftovers({ host }: HostLayout): Promise<void> {
-  for (const folder of [host.kubernetes, KUBELET, host.etcdData, STATE]) {
-    if (!existsSync(folder)) continue;
-    for (const name of readdirSync(folder)) await removeTree(joinPath(folder, name));
+  for (const dir of [host.kubernetes, KUBELET, host.etcdData, STATE]) {
+    if (!existsSync(dir)) continue;
+    for (const name of readdirSync(dir)) await removeTree(joinPath(dir, name));
   }
 }

@@ -5,51 +5,55 @@ import type { Timer } from "@flotilla/base";
 import { type BootstrapToken, parseBootstrapToken } from "@flotilla/pki";
 import { putAll } from "../cluster-objects.ts";
 import { clientOf } from "../control-plane.ts";
-import type { HostPorts } from "../dependencies.ts";
+import type { HostDeps } from "../dependencies.ts";
 import { uploadCertificates } from "../shared-certificates.ts";
 import { listTokens, secretName, tokenSecret } from "../tokens.ts";
 
-/** What machines need to join: the token with which they ask, and the key that decrypts the certificates of control planes. */
-export interface Invitation {
+/** The bootstrap token, and the key that decrypts the shared control plane certificates. */
+export interface JoinCredentials {
   token: BootstrapToken;
   certificateKey: string;
 }
 
-const LOOK_MS = 30_000;
+const POLL_INTERVAL_MS = 30_000;
 const DESCRIPTION = "Lets the pods of Flotilla's Helm chart join.";
 
-/** Reads the Secret of the chart, which is mounted at this folder. @throws Error if the token is malformed */
-export function readInvitation(folder: string): Invitation {
-  const read = (file: string) => readFileSync(join(folder, file), "utf8").trim();
+/**
+ * Reads the chart's Secret, which is mounted at `dir`.
+ * @throws Error if the token is malformed
+ */
+export function readJoinCredentials(dir: string): JoinCredentials {
+  const read = (file: string) => readFileSync(join(dir, file), "utf8").trim();
   const token = parseBootstrapToken(read("token"));
-  if (!token) throw new Error(`${folder}/token is not of the form "abcdef.0123456789abcdef"`);
+  if (!token) throw new Error(`${dir}/token is not of the form "abcdef.0123456789abcdef"`);
   return { token, certificateKey: read("certificate-key") };
 }
 
 /**
- * Lets the cluster accept what the Secret says now. It may have another token than when the cluster was made: a new installation finds the
- * data of an earlier one, and some tools write a new Secret each time. @returns a function that ends this
+ * Keeps the cluster's bootstrap token and certificate key in sync with the Secret. They can change after the cluster is created: a new
+ * installation may reuse the data of an earlier one, and some tools regenerate the Secret each time.
+ * @returns a function that stops the sync
  */
-export function keepInvitation(ports: HostPorts, read: () => Invitation): () => void {
+export function syncJoinCredentials(ports: HostDeps, read: () => JoinCredentials): () => void {
   const { clock, log } = ports;
   let accepted = "";
   let timer: Timer | undefined;
-  const look = async () => {
-    const invitation = read();
-    if (JSON.stringify(invitation) === accepted) return;
-    await accept(ports, invitation);
-    accepted = JSON.stringify(invitation);
+  const sync = async () => {
+    const credentials = read();
+    if (JSON.stringify(credentials) === accepted) return;
+    await accept(ports, credentials);
+    accepted = JSON.stringify(credentials);
   };
   const repeat = async () => {
-    // Right after the start, the API server doesn't answer yet.
-    await look().catch((error) => log.warn("could not let further machines join", { error: (error as Error).message }));
-    timer = clock.setTimeout(() => void repeat(), LOOK_MS);
+    // The API server isn't up yet right after startup.
+    await sync().catch((error) => log.warn("could not sync the join credentials", { error: (error as Error).message }));
+    timer = clock.setTimeout(() => void repeat(), POLL_INTERVAL_MS);
   };
   void repeat();
   return () => timer?.cancel();
 }
 
-async function accept(ports: HostPorts, { token, certificateKey }: Invitation): Promise<void> {
+async function accept(ports: HostDeps, { token, certificateKey }: JoinCredentials): Promise<void> {
   const client = clientOf(ports, "admin.conf");
   try {
     await putAll(client, ports.clock, [tokenSecret({ token, ttl_ms: 0, description: DESCRIPTION }, ports.clock.now())]);

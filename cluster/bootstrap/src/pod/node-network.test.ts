@@ -5,35 +5,35 @@ import { createServer } from "node:net";
 import { test } from "node:test";
 import { systemClock } from "@flotilla/process";
 import { clusterExists } from "./existing-cluster.ts";
-import { translation } from "./nat.ts";
-import { checkSurroundings } from "./node-network.ts";
-import { addressOf, placeOf } from "./ordinals.ts";
-import { findOthers, ownDomain } from "./peers.ts";
+import { natScript } from "./nat.ts";
+import { checkOuterConflicts } from "./node-network.ts";
+import { addressOf, parseOrdinal } from "./ordinals.ts";
+import { findPeers, namespaceDomain } from "./peers.ts";
 
 const RANGE = "10.200.0.0/16";
 
-test("a machine's address follows from the name of its pod", () => {
+test("a node's address is derived from its pod's name", () => {
   const addresses = ["flotilla-cp-0", "my-flotilla-cp-2", "flotilla-worker-0", "flotilla-worker-300"].map((pod) =>
-    addressOf(RANGE, placeOf(pod)!),
+    addressOf(RANGE, parseOrdinal(pod)!),
   );
   assert.deepEqual(addresses, ["10.200.0.11", "10.200.0.13", "10.200.1.1", "10.200.2.45"]);
-  assert.equal(placeOf("flotilla-0"), undefined);
-  assert.throws(() => addressOf("10.200.0.0/24", placeOf("x-worker-0")!), /has no address for worker 0/);
+  assert.equal(parseOrdinal("flotilla-0"), undefined);
+  assert.throws(() => addressOf("10.200.0.0/24", parseOrdinal("x-worker-0")!), /has no address for worker 0/);
 });
 
-test("ranges that are in use around the pod are refused", () => {
+test("rejects CIDRs that the outer cluster uses", () => {
   const ranges = { machines: RANGE, pods: "10.201.0.0/16", services: "10.202.0.0/16" };
-  checkSurroundings(ranges, ["10.1.2.3", "10.96.0.10"]);
-  assert.throws(() => checkSurroundings(ranges, ["10.202.0.10"]), /^Error: ranges\.services: 10\.202\.0\.0\/16 contains 10\.202\.0\.10/);
-  assert.throws(() => checkSurroundings({ ...ranges, pods: "10.200.0.0/14" }, []), /ranges\.machines and ranges\.pods overlap/);
+  checkOuterConflicts(ranges, ["10.1.2.3", "10.96.0.10"]);
+  assert.throws(() => checkOuterConflicts(ranges, ["10.202.0.10"]), /^Error: ranges\.services: 10\.202\.0\.0\/16 contains 10\.202\.0\.10/);
+  assert.throws(() => checkOuterConflicts({ ...ranges, pods: "10.200.0.0/14" }, []), /ranges\.machines and ranges\.pods overlap/);
 });
 
-test("the other machines are found by DNS, also while some of their pods come and go", async () => {
+test("finds peers through DNS, even while their pods come and go", async () => {
   const names = ["flotilla-cp-0", "flotilla-worker-0", "flotilla-worker-1"];
-  const asked: string[] = [];
+  const queries: string[] = [];
   const dns = {
     resolveSrv: async (name: string) => {
-      asked.push(name);
+      queries.push(name);
       return names.map((pod) => ({ name: `${pod}.machines.lab.svc.example` }));
     },
     resolve4: async (name: string) => {
@@ -41,14 +41,14 @@ test("the other machines are found by DNS, also while some of their pods come an
       return ["10.1.9.2"];
     },
   };
-  const domain = ownDomain("nameserver 10.96.0.10\nsearch lab.svc.example svc.example example\n");
-  const found = await findOthers(dns, `machines.${domain}`, "kubelet", RANGE, "flotilla-cp-0");
+  const domain = namespaceDomain("nameserver 10.96.0.10\nsearch lab.svc.example svc.example example\n");
+  const found = await findPeers(dns, `machines.${domain}`, "kubelet", RANGE, "flotilla-cp-0");
   assert.deepEqual(found, [{ lasting: "10.200.1.1", pod: "10.1.9.2", role: "worker" }]);
-  assert.deepEqual(asked, ["_kubelet._tcp.machines.lab.svc.example"]);
+  assert.deepEqual(queries, ["_kubelet._tcp.machines.lab.svc.example"]);
 });
 
-/** Two pods, whose machines have the addresses .11 and .12. Behind the first one is a pod of the cluster in them. */
-test("machines reach each other at lasting addresses, also from their own pods and after a move", {
+/** Two pods whose nodes have the addresses .11 and .12. The first one hosts a pod of the inner cluster. */
+test("nodes reach each other at stable addresses, also from their pods and after a pod IP changes", {
   skip: process.getuid?.() !== 0 && "not root",
 }, async (t) => {
   const spaces: ChildProcess[] = [];
@@ -72,33 +72,33 @@ ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.
   inside(inner, "ip address add 10.201.0.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.201.0.1");
   const first = { lasting: "10.200.0.11", pod: "10.1.0.1" };
   const second = { lasting: "10.200.0.12", pod: "10.1.0.2" };
-  const settle = (space: ChildProcess, own: typeof first, other: typeof first) => {
-    inside(space, `ip address replace ${own.lasting}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${own.lasting}`);
-    inside(space, "nft -f -", translation({ range: RANGE, own, others: [other] }));
+  const configure = (space: ChildProcess, self: typeof first, other: typeof first) => {
+    inside(space, `ip address replace ${self.lasting}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${self.lasting}`);
+    inside(space, "nft -f -", natScript({ range: RANGE, own: self, others: [other] }));
   };
-  settle(one, first, second);
-  settle(two, second, first);
+  configure(one, first, second);
+  configure(two, second, first);
 
-  // The server answers with the address from which it was asked.
-  const ask = (space: ChildProcess, address: string) => inside(space, `busybox nc -w 3 ${address} 8080 </dev/null`).trim();
+  // The server responds with the client's source address.
+  const request = (space: ChildProcess, address: string) => inside(space, `busybox nc -w 3 ${address} 8080 </dev/null`).trim();
   const server = `require("node:net").createServer((s) => s.end(s.remoteAddress + " " + s.localAddress)).listen(8080, "0.0.0.0", () => console.log("ready"))`;
   const listening = spawn("nsenter", [`--net=/proc/${two.pid}/ns/net`, process.execPath, "-e", server], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   spaces.push(listening);
   await once(listening.stdout!, "data");
-  assert.equal(ask(one, second.lasting), `${first.lasting} ${second.lasting}`);
-  assert.equal(ask(inner, second.lasting), `${first.lasting} ${second.lasting}`, "from a pod of the cluster in the pods");
-  assert.equal(ask(two, second.lasting), `${second.lasting} ${second.lasting}`, "from the machine itself");
+  assert.equal(request(one, second.lasting), `${first.lasting} ${second.lasting}`);
+  assert.equal(request(inner, second.lasting), `${first.lasting} ${second.lasting}`, "from a pod of the cluster in the pods");
+  assert.equal(request(two, second.lasting), `${second.lasting} ${second.lasting}`, "from the machine itself");
 
   inside(two, "ip address del 10.1.0.2/24 dev eth0; ip address add 10.1.0.7/24 dev eth0");
   const moved = { ...second, pod: "10.1.0.7" };
-  settle(two, moved, first);
-  settle(one, first, moved);
-  assert.equal(ask(one, second.lasting), `${first.lasting} ${second.lasting}`, "after a move");
+  configure(two, moved, first);
+  configure(one, first, moved);
+  assert.equal(request(one, second.lasting), `${first.lasting} ${second.lasting}`, "after a move");
 });
 
-test("a cluster exists if another control plane has a kubelet, and not if nobody is there", async () => {
+test("a cluster exists only if another control plane node runs a kubelet", async () => {
   const clock = systemClock;
   assert.equal(await clusterExists(clock, []), false);
   const kubelet = createServer().listen(10_250, "127.0.0.250");

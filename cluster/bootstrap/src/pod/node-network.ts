@@ -1,65 +1,65 @@
 import { type Clock, type Logger, parseCidr, parseIp, rangeIncludes, rangesOverlap, type Timer } from "@flotilla/base";
 import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
 import { run } from "@flotilla/process/command.ts";
-import { type Addresses, translation } from "./nat.ts";
-import type { Neighbour } from "./peers.ts";
+import { type Addresses, natScript } from "./nat.ts";
+import type { Peer } from "./peers.ts";
 
-/** How long a machine with a new pod can't be reached at most, besides the time that DNS needs. */
-const LOOK_MS = 2_000;
+/** Bounds how long a node is unreachable after its pod is replaced, excluding DNS latency. */
+const POLL_INTERVAL_MS = 2_000;
 
-/** An address of the Internet, to find the way out. Nothing is sent to it. */
-const OUTSIDE = "192.0.2.1";
+/** An external address, used only to look up the egress route. */
+const EXTERNAL_ADDRESS = "192.0.2.1";
 
-interface WayOut {
+interface EgressRoute {
   dev: string;
   gateway?: string;
   prefsrc: string;
 }
 
-/** How packets leave this pod, and its own address. */
-export async function wayOut(path: string): Promise<WayOut> {
-  const [way] = JSON.parse(await run(["ip", "-json", "-4", "route", "get", OUTSIDE], { env: { PATH: path } })) as [WayOut];
-  return way;
+/** Returns this pod's egress route, including its source address. */
+export async function egressRoute(path: string): Promise<EgressRoute> {
+  const [route] = JSON.parse(await run(["ip", "-json", "-4", "route", "get", EXTERNAL_ADDRESS], { env: { PATH: path } })) as [EgressRoute];
+  return route;
 }
 
 /**
- * Checks that the ranges of the cluster in the pods aren't used around them. @param ranges by the name of the chart's value
- * @param around addresses that pods must reach outside, such as their own and those of DNS servers
+ * Checks that the inner cluster's CIDRs don't conflict with the outer cluster.
+ * @param ranges CIDRs by the name of the chart's value
+ * @param outer outer addresses that must stay reachable, such as the pod's own and those of DNS servers
  * @throws Error that names the value to change
  */
-export function checkSurroundings(ranges: Readonly<Record<string, string>>, around: readonly string[]): void {
+export function checkOuterConflicts(ranges: Readonly<Record<string, string>>, outer: readonly string[]): void {
   const all = Object.entries(ranges);
   for (const [at, [name, range]] of all.entries()) {
     const parsed = parseCidr(range)!;
-    const taken = around.find((address) => {
+    const taken = outer.find((address) => {
       const ip = parseIp(address);
       return ip !== undefined && rangeIncludes(parsed, ip);
     });
-    if (taken)
-      throw new Error(`ranges.${name}: ${range} contains ${taken}, an address of the Kubernetes around this pod. Choose another range`);
+    if (taken) throw new Error(`ranges.${name}: ${range} contains ${taken}, an address of the outer cluster. Choose another range`);
     const [other] = all.slice(at + 1).find(([, next]) => rangesOverlap(parsed, parseCidr(next)!)) ?? [];
     if (other) throw new Error(`ranges.${name} and ranges.${other} overlap. Choose other ranges`);
   }
 }
 
-/** Gives this machine its lasting address, and follows the pods of the others. */
-export class MachineNetwork {
-  private readonly ports: { clock: Clock; log: Logger; find: () => Promise<readonly Neighbour[]> };
+/** Assigns this node's stable address, and tracks the pod IPs of its peers. */
+export class NodeNetwork {
+  private readonly ports: { clock: Clock; log: Logger; find: () => Promise<readonly Peer[]> };
   private readonly addresses: Omit<Addresses, "others">;
   private written = "";
-  /** The other machines whose pods run. */
-  others: readonly Neighbour[] = [];
+  /** The other nodes whose pods are running. */
+  others: readonly Peer[] = [];
   private timer: Timer | undefined;
 
-  constructor(ports: MachineNetwork["ports"], addresses: MachineNetwork["addresses"]) {
+  constructor(ports: NodeNetwork["ports"], addresses: NodeNetwork["addresses"]) {
     this.ports = ports;
     this.addresses = addresses;
   }
 
-  async start({ dev, gateway }: Pick<WayOut, "dev" | "gateway">): Promise<void> {
-    const { range, own } = this.addresses;
+  async start({ dev, gateway }: Pick<EgressRoute, "dev" | "gateway">): Promise<void> {
+    const { range, own: self } = this.addresses;
     const via = gateway ? `via ${gateway} dev ${dev} onlink` : `dev ${dev}`;
-    await ip("", `address replace ${own.lasting}/32 dev ${dev}`, `route replace ${range} ${via} src ${own.lasting}`);
+    await ip("", `address replace ${self.lasting}/32 dev ${dev}`, `route replace ${range} ${via} src ${self.lasting}`);
     await this.write([]);
     await this.look();
   }
@@ -70,19 +70,19 @@ export class MachineNetwork {
 
   private async look(): Promise<void> {
     const { clock, log, find } = this.ports;
-    // While DNS doesn't answer, the last answer is the best one.
+    // While DNS is unavailable, keep the last result.
     await find()
       .then((others) => this.write(others))
-      .catch((error) => log.warn("could not look for the other machines", { error: (error as Error).message }));
-    this.timer = clock.setTimeout(() => void this.look(), LOOK_MS);
+      .catch((error) => log.warn("could not discover the other nodes", { error: (error as Error).message }));
+    this.timer = clock.setTimeout(() => void this.look(), POLL_INTERVAL_MS);
   }
 
-  private async write(others: readonly Neighbour[]): Promise<void> {
-    const script = translation({ ...this.addresses, others });
+  private async write(others: readonly Peer[]): Promise<void> {
+    const script = natScript({ ...this.addresses, others });
     if (script === this.written) return;
     await runNft(script);
     this.written = script;
     this.others = others;
-    this.ports.log.info("machines have changed", { others });
+    this.ports.log.info("peers changed", { others });
   }
 }

@@ -1,41 +1,41 @@
 import { ignoreErrorCodes } from "@flotilla/base";
-import { addressOf, type Place, placeOf } from "./ordinals.ts";
+import { addressOf, type NodeOrdinal, parseOrdinal } from "./ordinals.ts";
 
-/** Another machine, with the address that it always has, and that of its present pod. */
-export interface Neighbour {
+/** Another node, with its stable address and its current pod IP. */
+export interface Peer {
   lasting: string;
   pod: string;
-  role: Place["role"];
+  role: NodeOrdinal["role"];
 }
 
-/** The questions to DNS that are needed to find pods. */
+/** The DNS queries needed to find pods. */
 export interface Dns {
   resolveSrv(name: string): Promise<{ name: string }[]>;
   resolve4(name: string): Promise<string[]>;
 }
 
 /**
- * Finds the pods of all other machines. The headless Service that their StatefulSets name has a record for each of them.
- * @param service its full name, such as "flotilla-machines.lab.svc.cluster.local"
+ * Finds the pods of all other nodes through the SRV records of their StatefulSets' headless Service.
+ * @param service its FQDN, such as "flotilla-machines.lab.svc.cluster.local"
  * @param port the name of one of its ports
  * @param self the name of this pod
- * @throws Error if DNS doesn't answer
+ * @throws Error if the DNS query fails
  */
-export async function findOthers(dns: Dns, service: string, port: string, range: string, self: string): Promise<Neighbour[]> {
+export async function findPeers(dns: Dns, service: string, port: string, range: string, self: string): Promise<Peer[]> {
   const hosts = [...new Set((await dns.resolveSrv(`_${port}._tcp.${service}`)).map(({ name }) => name))].sort();
   const found = hosts.map(async (host) => {
     const pod = host.split(".")[0]!;
-    const place = placeOf(pod);
-    if (!place || pod === self) return [];
-    // A pod may have gone since the first answer.
+    const ordinal = parseOrdinal(pod);
+    if (!ordinal || pod === self) return [];
+    // A pod may have been deleted since the SRV query.
     const [address] = (await dns.resolve4(host).catch(ignoreErrorCodes("ENOTFOUND", "ENODATA"))) ?? [];
-    return address === undefined ? [] : [{ lasting: addressOf(range, place), pod: address, role: place.role }];
+    return address === undefined ? [] : [{ lasting: addressOf(range, ordinal), pod: address, role: ordinal.role }];
   });
   return (await Promise.all(found)).flat();
 }
 
 /** Returns the domain of this pod's namespace, such as "lab.svc.cluster.local", which the kubelet has put first in the search list. */
-export function ownDomain(resolvConf: string): string {
+export function namespaceDomain(resolvConf: string): string {
   const domain = /^search\s+(\S+)/m.exec(resolvConf)?.[1];
   if (!domain) throw new Error("/etc/resolv.conf has no search list: the pod needs the dnsPolicy ClusterFirst");
   return domain;

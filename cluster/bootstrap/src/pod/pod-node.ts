@@ -3,18 +3,18 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import type { LivePageOptions } from "@flotilla/dashboard-server";
 import type { Component, FlagSpecs, Flags } from "@flotilla/process";
-import type { HostPorts } from "../dependencies.ts";
+import type { HostDeps } from "../dependencies.ts";
 import { hostLayout } from "../layout.ts";
 import { installNode } from "../node-start.ts";
 import { createKeeper } from "../supervisor.ts";
 import { firstStart, isMember } from "./first-start.ts";
-import { keepInvitation, readInvitation } from "./join-credentials.ts";
-import { checkSurroundings, MachineNetwork, wayOut } from "./node-network.ts";
-import { addressOf, placeOf } from "./ordinals.ts";
-import { findOthers, ownDomain } from "./peers.ts";
-import { renewAccess } from "./renew-access.ts";
+import { readJoinCredentials, syncJoinCredentials } from "./join-credentials.ts";
+import { checkOuterConflicts, egressRoute, NodeNetwork } from "./node-network.ts";
+import { addressOf, parseOrdinal } from "./ordinals.ts";
+import { findPeers, namespaceDomain } from "./peers.ts";
+import { renewCredentials } from "./renew-credentials.ts";
 
-/** The name that the headless Service gives to the port of the kubelets. */
+/** The name of the kubelet port in the headless Service. */
 const PORT_NAME = "kubelet";
 
 export const POD_FLAGS = {
@@ -29,7 +29,7 @@ export const POD_FLAGS = {
     help: "a directory with the files `token` and `certificate-key`, with which nodes join",
   },
   "page-port": { type: "int", default: 7069, help: "the port of the dashboard, which each control plane has" },
-  "page-url": { type: "string", default: "", help: "where browsers find the dashboard if a proxy leads there" },
+  "page-url": { type: "string", default: "", help: "the dashboard's external URL, if it is behind a proxy" },
   "page-token-file": {
     type: "string",
     default: "",
@@ -39,60 +39,60 @@ export const POD_FLAGS = {
 } as const satisfies FlagSpecs;
 
 /**
- * Runs a machine of the cluster in this pod. The first start makes it a member of the cluster, and later ones go on with the data on its
- * volumes. Whoever ends the pod switches the machine off, as in a power failure.
+ * Runs a node in this pod. The first start joins the cluster, and later ones reuse the data on its volumes. Deleting the pod is like a
+ * power failure of the node.
  */
-export async function startPodMachine(ports: HostPorts, flags: Flags<typeof POD_FLAGS>): Promise<Component> {
+export async function startPodNode(ports: HostDeps, flags: Flags<typeof POD_FLAGS>): Promise<Component> {
   const name = hostname();
-  const place = placeOf(name);
-  if (!place) throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
+  const ordinal = parseOrdinal(name);
+  if (!ordinal) throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
   const layout = hostLayout(name);
   const range = flags["machine-cidr"];
-  const address = addressOf(range, place);
+  const address = addressOf(range, ordinal);
   const network = await startNetwork(ports, flags, { name, range, address });
   const running: Component[] = [];
-  const keep = () => void running.push(createKeeper(layout, name, ports, pageOptions(flags)));
+  const supervise = () => void running.push(createKeeper(layout, name, ports, dashboardOptions(flags)));
   const machine = {
-    ...{ name, address, place, ...readInvitation(flags["join-dir"]) },
+    ...{ name, address, place: ordinal, ...readJoinCredentials(flags["join-dir"]) },
     ...{ endpoint: flags.endpoint, podSubnet: flags["pod-cidr"], serviceSubnet: flags["service-cidr"] },
     certificateNames: ["localhost", "127.0.0.1"],
-    otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ lasting }) => lasting),
+    otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ lasting: stable }) => stable),
   };
   if (isMember()) {
-    await renewAccess(ports, layout, machine);
+    await renewCredentials(ports, layout, machine);
     // The pod may have a newer image than last time.
     await installNode(layout, ports.dist);
-    keep();
-  } else await firstStart({ ...ports, keep }, layout, machine);
-  const isFirst = place.role === "control-plane" && place.number === 0;
-  const withdraw = isFirst ? keepInvitation(ports, () => readInvitation(flags["join-dir"])) : () => {};
+    supervise();
+  } else await firstStart({ ...ports, keep: supervise }, layout, machine);
+  const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
+  const stopSync = isFirst ? syncJoinCredentials(ports, () => readJoinCredentials(flags["join-dir"])) : () => {};
   return {
     async stop() {
-      withdraw();
+      stopSync();
       network.close();
       await Promise.all(running.map((component) => component.stop()));
     },
   };
 }
 
-function pageOptions(flags: Flags<typeof POD_FLAGS>): LivePageOptions {
+function dashboardOptions(flags: Flags<typeof POD_FLAGS>): LivePageOptions {
   const { "page-port": port, "page-url": url, "page-token-file": tokenFile } = flags;
   const token = tokenFile ? readFileSync(tokenFile, "utf8").trim() : "";
-  // The Service of the page leads to the pod's own address.
+  // The dashboard's Service targets the pod IP.
   return { host: "0.0.0.0", port, ...(url && { url }), ...(token && { token }) };
 }
 
 async function startNetwork(
-  ports: HostPorts,
+  ports: HostDeps,
   flags: Flags<typeof POD_FLAGS>,
   { name, range, address }: { name: string; range: string; address: string },
-): Promise<MachineNetwork> {
+): Promise<NodeNetwork> {
   const dns = new Resolver();
-  const out = await wayOut(ports.path);
-  checkSurroundings({ machines: range, pods: flags["pod-cidr"], services: flags["service-cidr"] }, [out.prefsrc, ...dns.getServers()]);
-  const service = `${flags["machines-service"]}.${ownDomain(readFileSync("/etc/resolv.conf", "utf8"))}`;
-  const find = () => findOthers(dns, service, PORT_NAME, range, name);
-  const network = new MachineNetwork({ ...ports, find }, { range, own: { lasting: address, pod: out.prefsrc } });
-  await network.start(out);
+  const egress = await egressRoute(ports.path);
+  checkOuterConflicts({ machines: range, pods: flags["pod-cidr"], services: flags["service-cidr"] }, [egress.prefsrc, ...dns.getServers()]);
+  const service = `${flags["machines-service"]}.${namespaceDomain(readFileSync("/etc/resolv.conf", "utf8"))}`;
+  const find = () => findPeers(dns, service, PORT_NAME, range, name);
+  const network = new NodeNetwork({ ...ports, find }, { range, own: { lasting: address, pod: egress.prefsrc } });
+  await network.start(egress);
   return network;
 }
