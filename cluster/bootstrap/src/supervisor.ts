@@ -7,7 +7,7 @@ import type { LivePageOptions } from "@flotilla/dashboard-server";
 import { type BasePorts, type Component, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
-import { endProcess, readRecord, Supervised, writeRecord } from "@flotilla/supervisor";
+import { readRecord, Supervised, terminateProcess, writeRecord } from "@flotilla/supervisor";
 import { type HostActor, startControlServer } from "./control/index.ts";
 import { openHostDashboard } from "./dashboard/dashboard.ts";
 import { hostInstall } from "./install.ts";
@@ -89,7 +89,7 @@ export async function stopKubelet(layout: HostLayout, ports: BasePorts): Promise
     await run(["systemctl", "daemon-reload"]);
   }
   const keeper = readRecord(recordFile(layout));
-  if (keeper && isAlive(keeper)) await endProcess(ports.clock, keeper, GRACE_MS);
+  if (keeper && isAlive(keeper)) await terminateProcess(ports.clock, keeper, GRACE_MS);
   await stopProcess("kubelet", layout, ports);
 }
 
@@ -97,5 +97,5 @@ export const stopRuntime = (layout: HostLayout, ports: BasePorts): Promise<void>
 
 async function stopProcess(component: string, layout: HostLayout, { clock }: { clock: Clock }): Promise<void> {
   const running = readRecord(join(layout.run, `${component}.json`));
-  if (running && isAlive(running)) await endProcess(clock, running, GRACE_MS);
+  if (running && isAlive(running)) await terminateProcess(clock, running, GRACE_MS);
 }

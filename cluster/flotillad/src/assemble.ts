@@ -7,7 +7,7 @@ import { serveCluster } from "./control/index.ts";
 import { acquireSingletonLock, createWatchdog, removeCluster, singletonLockName } from "./daemon/index.ts";
 import { HostLink, UserModeNetwork } from "./egress/index.ts";
 import { createDocker, NetnsDriver } from "./nodes/index.ts";
-import { followSwitches } from "./switches/index.ts";
+import { watchSwitches } from "./switches/index.ts";
 
 export interface FlotilladConfig {
   /** Absolute path of the cluster's state directory. */
@@ -69,7 +69,7 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
     { ...deps, ...tools, driver, wayOut: uplink, watchdog },
     { host: bindAddress, port: config.pagePort, url: config.pageUrl, token: config.pageToken },
   );
-  const switches = config.switchesDir ? followSwitches(config.switchesDir, flotillad, deps) : undefined;
+  const switches = config.switchesDir ? watchSwitches(config.switchesDir, flotillad, deps) : undefined;
   return {
     async stop() {
       switches?.close();

@@ -2,33 +2,33 @@ import type { Node } from "@flotilla/api";
 import { type Clock, errorMessage, type Logger, type Timer } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 import type { Link } from "./link.ts";
-import { changesOf, hasOwnKubelet, type Peer, peerOf, peersOf } from "./peers.ts";
+import { diffPeers, hasFlotillaKubelet, type Peer, peerOf, peersOf } from "./peers.ts";
 
-/** A change that has failed is tried again after this time. */
+/** Delay before a failed sync is retried. */
 const RETRY_MS = 5_000;
 
-export interface OverlayPorts {
+export interface OverlayDeps {
   clock: Clock;
   log: Logger;
   nodes: Informer<Node>;
-  /** Runs commands of `ip`. If one of them fails, the others still run, and the promise rejects. */
+  /** Runs a batch of `ip` commands. If one fails, the others still run and the promise rejects. */
   ip(...lines: string[]): Promise<void>;
-  /** Creates the network card. */
+  /** Creates the overlay interface. */
   createLink(own: Peer): Promise<Link>;
-  /** Tells the container runtime to give pods addresses of this range. Flotilla's kubelet may do that itself. */
-  writeCniConfig(pods: string, isOwnKubelet: boolean): void;
-  /** The largest packet that the host's own network takes. */
+  /** Configures the CNI to allocate pod IPs from this CIDR. Flotilla's kubelet may do that itself. */
+  writeCniConfig(pods: string, isFlotillaKubelet: boolean): void;
+  /** Returns the MTU of the host's underlay interface. */
   mtuOf(host: string | undefined): number;
 }
 
 /**
- * Leads packets between the pods of different hosts through a network card of their own.
+ * Routes pod traffic between hosts through an overlay interface.
  *
- * Owns the card, the routes through it, and its table of neighbours. Only one change runs at a time. Changes that come meanwhile are made
- * together after it.
+ * Owns the interface, its routes and its neighbor table. Syncs are serialized, and events that arrive during one are coalesced into the
+ * next.
  */
 export class Overlay {
-  private readonly ports: OverlayPorts;
+  private readonly ports: OverlayDeps;
   private readonly config: { card: string; nodeName: string };
   private link: Link | undefined;
   /** Set once `link` is completely configured. */
@@ -38,11 +38,11 @@ export class Overlay {
   private running = false;
   private again = false;
 
-  constructor(ports: OverlayPorts, config: Overlay["config"]) {
-    this.ports = ports;
+  constructor(deps: OverlayDeps, config: Overlay["config"]) {
+    this.ports = deps;
     this.config = config;
-    const look = () => void this.look();
-    ports.nodes.subscribe({ add: look, update: look, delete: look });
+    const sync = () => void this.look();
+    deps.nodes.subscribe({ add: sync, update: sync, delete: sync });
   }
 
   close(): void {
@@ -50,7 +50,7 @@ export class Overlay {
     this.link?.close();
   }
 
-  /** Compares the nodes with what is set up, and changes what differs. */
+  /** Reconciles the interface and its routes with the nodes. */
   async look(): Promise<void> {
     this.again = true;
     if (this.running) return;
@@ -58,7 +58,7 @@ export class Overlay {
     while (this.again) {
       this.again = false;
       await this.follow().catch((error) => {
-        this.ports.log.error("could not change the overlay network", { error: (error as Error).message });
+        this.ports.log.error("could not sync the overlay network", { error: (error as Error).message });
         this.retry?.cancel();
         this.retry = this.ports.clock.setTimeout(() => void this.look(), RETRY_MS);
       });
@@ -70,55 +70,55 @@ export class Overlay {
     const { nodes } = this.ports;
     const self = nodes.lister.get(this.config.nodeName);
     const own = self && peerOf(self);
-    // The controller manager gives each node its range soon after the node has appeared.
+    // The controller manager assigns the pod CIDR shortly after the node registers.
     if (!own) return;
     if (!this.link || own.pods !== this.own?.pods || own.host !== this.own.host) {
-      this.ports.writeCniConfig(own.pods, hasOwnKubelet(self));
+      this.ports.writeCniConfig(own.pods, hasFlotillaKubelet(self));
       await this.open(own);
     }
     const after = peersOf(nodes.lister.list(), this.config.nodeName);
-    const { gone, fresh } = changesOf(this.peers, after);
-    if (gone.length + fresh.length === 0) return;
-    const { card } = this.config;
-    await this.link!.change(gone, fresh);
-    const removed = gone.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
+    const { gone: removedPeers, fresh: addedPeers } = diffPeers(this.peers, after);
+    if (removedPeers.length + addedPeers.length === 0) return;
+    const { card: device } = this.config;
+    await this.link!.change(removedPeers, addedPeers);
+    const removed = removedPeers.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
     await this.remove(
-      ...removed.flatMap(({ pods, gateway }) => [`route delete ${pods} dev ${card}`, `neighbor delete ${gateway} dev ${card}`]),
+      ...removed.flatMap(({ pods, gateway }) => [`route delete ${pods} dev ${device}`, `neighbor delete ${gateway} dev ${device}`]),
     );
     await this.ports.ip(
-      ...fresh.flatMap(({ pods, gateway, mac }) => [
-        `neighbor replace ${gateway} lladdr ${mac} dev ${card} nud permanent`,
-        `route replace ${pods} via ${gateway} dev ${card} onlink`,
+      ...addedPeers.flatMap(({ pods, gateway, mac }) => [
+        `neighbor replace ${gateway} lladdr ${mac} dev ${device} nud permanent`,
+        `route replace ${pods} via ${gateway} dev ${device} onlink`,
       ]),
     );
     this.peers = after;
     const names = (peers: readonly Peer[]) => peers.map(({ host, gateway }) => host ?? gateway);
-    this.ports.log.info("hosts have changed", { fresh: names(fresh), gone: names(gone) });
+    this.ports.log.info("hosts have changed", { fresh: names(addedPeers), gone: names(removedPeers) });
   }
 
-  /** Runs commands that fail if what they remove is gone already. */
+  /** Runs delete commands, ignoring errors because the target may already be gone. */
   private async remove(...lines: string[]): Promise<void> {
     if (lines.length === 0) return;
     await this.ports.ip(...lines).catch((error) => this.ports.log.debug("nothing was removed", { lines, error: errorMessage(error) }));
   }
 
   private async open(own: Peer): Promise<void> {
-    const { card } = this.config;
+    const { card: device } = this.config;
     this.link?.close();
     this.link = undefined;
     this.own = undefined;
     this.peers = [];
-    await this.remove(`link delete ${card}`);
+    await this.remove(`link delete ${device}`);
     const link = await this.ports.createLink(own);
     // If a step below fails, the retry closes this link, and with it the UDP port that the next one needs.
     this.link = link;
     const mtu = this.ports.mtuOf(own.host) - link.overhead_bytes;
     await this.ports.ip(
-      `link set ${card} address ${own.mac} mtu ${mtu}`,
-      `link set ${card} up`,
-      `address replace ${own.gateway}/32 dev ${card}`,
+      `link set ${device} address ${own.mac} mtu ${mtu}`,
+      `link set ${device} up`,
+      `address replace ${own.gateway}/32 dev ${device}`,
     );
     this.own = own;
-    this.ports.log.info("serving", { card, pods: own.pods, host: own.host, by: link.kind, mtu });
+    this.ports.log.info("serving", { card: device, pods: own.pods, host: own.host, by: link.kind, mtu });
   }
 }

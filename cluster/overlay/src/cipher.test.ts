@@ -6,7 +6,7 @@ import { CIPHER_BYTES, FrameCipher, KEY_BYTES } from "./cipher.ts";
 const frame = Buffer.from("0a580af402000a580af401000800 a packet", "latin1");
 const secret = Buffer.alloc(KEY_BYTES, 7);
 
-test("a frame arrives once, unless somebody has changed it or doesn't know the secret", () => {
+test("a frame is accepted once, unless it was modified or encrypted with another secret", () => {
   const [a, b] = [new FrameCipher(secret, seededRandom(1)), new FrameCipher(secret, seededRandom(2))];
   const sent = Buffer.concat(a.seal(frame));
   assert.equal(sent.length, frame.length + CIPHER_BYTES);
@@ -21,7 +21,7 @@ test("a frame arrives once, unless somebody has changed it or doesn't know the s
   assert.throws(() => new FrameCipher(Buffer.alloc(5), seededRandom(1)), /5 bytes instead of 32/);
 });
 
-test("frames may overtake each other, but old ones aren't taken", () => {
+test("reordered frames are accepted within the replay window", () => {
   const [a, b] = [new FrameCipher(secret, seededRandom(1)), new FrameCipher(secret, seededRandom(2))];
   const sent = Array.from({ length: 3_000 }, () => Buffer.concat(a.seal(frame)));
   assert.ok(b.open(sent[2_999]!));

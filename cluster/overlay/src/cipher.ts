@@ -6,27 +6,27 @@ const SESSION_BYTES = 16;
 const COUNTER_BYTES = 8;
 const TAG_BYTES = 16;
 const HEADER_BYTES = SESSION_BYTES + COUNTER_BYTES;
-/** What encryption adds to each frame. */
+/** Per-frame overhead of encryption. */
 export const CIPHER_BYTES = HEADER_BYTES + TAG_BYTES;
-/** How far a datagram may be behind the newest one. Networks change the order of packets a little. */
+/** Size of the replay window: how far a reordered datagram may lag behind the newest one. */
 const WINDOW = 2048;
-/** How many senders are remembered. Each host begins a new session when its program starts. */
+/** Maximum number of sessions to track. Each host starts a new session when its process starts. */
 const SESSIONS_MAX = 4096;
 
 interface Session {
   key: Buffer;
   newest: number;
-  /** The counters that were seen, at their remainder by WINDOW. */
+  /** The counters seen so far, indexed modulo WINDOW. */
   seen: Float64Array;
 }
 
 /**
- * Encrypts frames on their way between hosts, by AES-256-GCM. All hosts share one secret, and each start of a program derives a key of its
- * own from it, so that no key is ever used twice with the same counter.
+ * Encrypts frames between hosts with AES-256-GCM. All hosts share one secret, and each process derives its own session key from it, so a
+ * key and nonce pair is never reused.
  *
  *   datagram: [session 16 bytes][counter 8 bytes][encrypted frame][tag 16 bytes]
  *
- * A datagram that is repeated is dropped. But a host that has started again doesn't know what it received before.
+ * Replayed datagrams are dropped, but the replay window doesn't survive a restart.
  */
 export class FrameCipher {
   private readonly secret: Buffer;
@@ -35,7 +35,7 @@ export class FrameCipher {
   private readonly sessions = new Map<string, Session>();
   private counter = 0;
 
-  /** @throws Error if the secret is too short */
+  /** @throws Error if the secret isn't KEY_BYTES long */
   constructor(secret: Buffer, random: Random) {
     if (secret.length !== KEY_BYTES) throw new Error(`the key for the pod network has ${secret.length} bytes instead of ${KEY_BYTES}`);
     this.secret = secret;
@@ -50,7 +50,7 @@ export class FrameCipher {
     return [header, cipher.update(frame), cipher.final(), cipher.getAuthTag()];
   }
 
-  /** Returns the frame. Undefined if somebody without the secret has sent or changed the datagram, or it was here before. */
+  /** Decrypts a datagram. Returns undefined if authentication fails or it is a replay. */
   open(datagram: Buffer): Buffer | undefined {
     if (datagram.length <= CIPHER_BYTES) return undefined;
     const name = datagram.toString("latin1", 0, SESSION_BYTES);
@@ -66,7 +66,7 @@ export class FrameCipher {
     } catch {
       return undefined; // the tag is wrong, for which Node has no error code
     }
-    // The window is only allocated for a sender that has proven to know the secret.
+    // The window is only allocated for an authenticated sender.
     const session = known ?? { key, newest: 0, seen: new Float64Array(WINDOW) };
     session.seen[counter % WINDOW] = counter;
     session.newest = Math.max(session.newest, counter);
@@ -74,7 +74,7 @@ export class FrameCipher {
     return frame;
   }
 
-  /** Only sessions with a datagram that was right are remembered, and the oldest one is forgotten when there are too many. */
+  /** Stores an authenticated session, and evicts the oldest one when there are too many. */
   private remember(name: string, session: Session): void {
     if (this.sessions.has(name)) return;
     this.sessions.set(name, session);
@@ -86,5 +86,5 @@ export class FrameCipher {
   }
 }
 
-/** The counter, after four bytes that are always 0. */
+/** The nonce is four zero bytes followed by the counter. */
 const nonceOf = (header: Buffer): Buffer => Buffer.concat([Buffer.alloc(4), header.subarray(SESSION_BYTES, HEADER_BYTES)]);

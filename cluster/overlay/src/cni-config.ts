@@ -6,8 +6,8 @@ import { replaceFile } from "@flotilla/process";
 const FILE = "10-flotilla.conflist";
 
 /**
- * A bridge without NAT, on which each pod gets an address of the range. The plug-ins come from the package `kubernetes-cni`.
- * @param hostPorts whether pods can have ports of the host
+ * A bridge without NAT, with host-local IPAM on the pod CIDR. The plugins come from the `kubernetes-cni` package.
+ * @param hostPorts whether to add the portmap plugin for hostPort support
  */
 export const cniConfig = (pods: string, hostPorts: boolean): object => ({
   cniVersion: "0.4.0",
@@ -25,7 +25,7 @@ export const cniConfig = (pods: string, hostPorts: boolean): object => ({
   ],
 });
 
-/** Writes the configuration, if it isn't there already. */
+/** Writes the configuration unless it is up to date. */
 export function writeCniConfig(folder: string, config: object): void {
   const path = join(folder, FILE);
   const text = `${JSON.stringify(config, undefined, 2)}\n`;

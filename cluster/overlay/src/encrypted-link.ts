@@ -2,17 +2,17 @@ import { mkdirSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
 import { CIPHER_BYTES, type FrameCipher } from "./cipher.ts";
 import type { Link, LinkConfig } from "./link.ts";
-import { openSocket, openTapFor } from "./own-link.ts";
-import { digitsOf, OVERHEAD_BYTES, sourceOf, targetOf } from "./vxlan.ts";
-import { GREETING_MS, type Place, Whereabouts } from "./whereabouts.ts";
+import { type Endpoint, KEEPALIVE_INTERVAL_MS, PeerTable } from "./peer-table.ts";
+import { openSocket, openTapFor } from "./userspace-link.ts";
+import { destinationMac, macToHex, OVERHEAD_BYTES, sourceMac } from "./vxlan.ts";
 
-/** The type of frames that only say where a host is. IEEE 802 leaves it to local experiments. */
-const GREETING_TYPE = "88b5";
+/** The EtherType of keepalive frames. IEEE 802 reserves it for local experiments. */
+const KEEPALIVE_ETHERTYPE = "88b5";
 
 /**
- * Creates a card whose packets this process encrypts and carries. Only hosts of the cluster know the secret, so answers can go to where the
- * last packet came from. This also finds hosts behind a router with NAT.
- * @param workDir folder in which programs may be written and run
+ * Creates an interface whose packets this process encrypts and tunnels. Datagrams are authenticated, so replies can go to the source of the
+ * last one, which also reaches hosts behind NAT.
+ * @param workDir a writable directory from which binaries can be executed
  */
 export async function createEncryptedLink(
   { name, own, port }: LinkConfig,
@@ -21,45 +21,48 @@ export async function createEncryptedLink(
   clock: Clock,
 ): Promise<Link> {
   mkdirSync(workDir, { recursive: true });
-  const self = digitsOf(own.mac);
-  const hosts = new Whereabouts(own, port);
+  const self = macToHex(own.mac);
+  const hosts = new PeerTable(own, port);
   const socket = await openSocket(port);
-  const send = (datagram: Uint8Array | Uint8Array[], place: Place | undefined) => {
-    if (place) socket.send(datagram, place.port, place.address, () => {});
+  const send = (datagram: Uint8Array | Uint8Array[], endpoint: Endpoint | undefined) => {
+    if (endpoint) socket.send(datagram, endpoint.port, endpoint.address, () => {});
   };
-  const greet = (target: string, place: Place) => send(cipher.seal(Buffer.from(`${target}${self}${GREETING_TYPE}`, "hex")), place);
-  const card = openTapFor(socket, name, workDir, (write) => {
-    socket.on("message", (datagram, place) => {
-      if (place.port === 0) return; // forged: nothing can be sent there
+  const sendKeepalive = (target: string, endpoint: Endpoint) =>
+    send(cipher.seal(Buffer.from(`${target}${self}${KEEPALIVE_ETHERTYPE}`, "hex")), endpoint);
+  const device = openTapFor(socket, name, workDir, (write) => {
+    socket.on("message", (datagram, endpoint) => {
+      if (endpoint.port === 0) return; // spoofed: replying to port 0 is impossible
       const frame = cipher.open(datagram);
       if (!frame) return;
-      const [sender, target, now_ms] = [sourceOf(frame), targetOf(frame), clock.monotonic()];
-      const found = hosts.heard(sender, place, now_ms);
-      if (found === "stranger") return;
-      // The other one learns at once that this host answers, and not only by the next greeting.
-      if (found === "moved") greet(sender, place);
+      const sender = sourceMac(frame);
+      const target = destinationMac(frame);
+      const now_ms = clock.monotonic();
+      const found = hosts.heard(sender, endpoint, now_ms);
+      if (found === "unknown") return;
+      // Reply immediately, so that the peer doesn't have to wait for the next keepalive to learn that this host is reachable.
+      if (found === "moved") sendKeepalive(sender, endpoint);
       if (target !== self) send(datagram, hosts.placeOf(target, now_ms));
-      else if (frame.toString("hex", 12, 14) !== GREETING_TYPE) write(frame);
+      else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) write(frame);
     });
     return (frame) => {
-      const place = hosts.placeOf(targetOf(frame), clock.monotonic());
-      if (place) send(cipher.seal(frame), place);
+      const endpoint = hosts.placeOf(destinationMac(frame), clock.monotonic());
+      if (endpoint) send(cipher.seal(frame), endpoint);
     };
   });
-  const greetAll = () => {
-    for (const { target, place } of hosts.greetings(clock.monotonic())) greet(target, place);
+  const sendKeepalives = () => {
+    for (const { target, place: endpoint } of hosts.greetings(clock.monotonic())) sendKeepalive(target, endpoint);
   };
-  const timer = clock.setInterval(greetAll, GREETING_MS);
+  const timer = clock.setInterval(sendKeepalives, KEEPALIVE_INTERVAL_MS);
   return {
     kind: "a process, encrypted",
     overhead_bytes: OVERHEAD_BYTES + CIPHER_BYTES,
-    async change(gone, fresh) {
-      hosts.change(gone, fresh);
-      greetAll();
+    async change(removedPeers, addedPeers) {
+      hosts.change(removedPeers, addedPeers);
+      sendKeepalives();
     },
     close() {
       timer.cancel();
-      card.close();
+      device.close();
       socket.close();
     },
   };

@@ -2,28 +2,28 @@ import { ip } from "@flotilla/forwarding/kernel.ts";
 import { run } from "@flotilla/process/command.ts";
 import { hasAddress, type Link, type LinkConfig } from "./link.ts";
 import type { Peer } from "./peers.ts";
-import { NETWORK_ID, OVERHEAD_BYTES } from "./vxlan.ts";
+import { OVERHEAD_BYTES, VNI } from "./vxlan.ts";
 
-/** Creates the card by the kernel's VXLAN. @throws Error if this kernel has none */
+/** Creates a kernel VXLAN interface. @throws Error if the kernel lacks VXLAN */
 export async function createKernelLink({ name, own, port }: LinkConfig): Promise<Link> {
-  await run(["bridge", "-V"]); // without this program, the card could not learn where other hosts are
-  await ip("", `link add ${name} type vxlan id ${NETWORK_ID} local ${own.host} dstport ${port} nolearning`);
+  await run(["bridge", "-V"]); // fail early: FDB entries can't be added without this command
+  await ip("", `link add ${name} type vxlan id ${VNI} local ${own.host} dstport ${port} nolearning`);
   return {
     kind: "the kernel's VXLAN",
     overhead_bytes: OVERHEAD_BYTES,
-    async change(gone, fresh) {
-      // After a failure, the same hosts are removed again. They may be gone already. Other causes make the next command fail too.
-      await bridge(gone.filter(hasAddress).map((peer) => forget(name, peer))).catch(() => {});
-      await bridge(fresh.filter(hasAddress).map((peer) => learn(name, peer)));
+    async change(removedPeers, addedPeers) {
+      // A retry removes the same hosts again, and they may already be gone. Any other cause also fails the next command.
+      await bridge(removedPeers.filter(hasAddress).map((peer) => deleteFdbEntry(name, peer))).catch(() => {});
+      await bridge(addedPeers.filter(hasAddress).map((peer) => addFdbEntry(name, peer)));
     },
     close() {
-      // The card stays, so that pods reach each other while this program starts again.
+      // The interface is kept, so that pod traffic continues while this process restarts.
     },
   };
 }
 
-const learn = (name: string, { mac, host }: Peer): string => `fdb replace ${mac} dev ${name} dst ${host} self permanent`;
-const forget = (name: string, { mac, host }: Peer): string => `fdb delete ${mac} dev ${name} dst ${host} self`;
+const addFdbEntry = (name: string, { mac, host }: Peer): string => `fdb replace ${mac} dev ${name} dst ${host} self permanent`;
+const deleteFdbEntry = (name: string, { mac, host }: Peer): string => `fdb delete ${mac} dev ${name} dst ${host} self`;
 
 async function bridge(lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;

@@ -1,23 +1,23 @@
 import type { Peer } from "./peers.ts";
 
-/** The network card by which this host's pods reach those of other hosts. */
+/** The overlay interface, through which this host's pods reach pods on other hosts. */
 export interface Link {
-  /** For people: what carries the packets. */
+  /** A description of the implementation, for logs. */
   readonly kind: string;
-  /** What it adds to each packet. */
+  /** Encapsulation overhead per packet. */
   readonly overhead_bytes: number;
-  /** Changes which hosts there are. Packets for others are dropped. */
-  change(gone: readonly Peer[], fresh: readonly Peer[]): Promise<void>;
+  /** Updates the set of peers. Packets for unknown hosts are dropped. */
+  change(removedPeers: readonly Peer[], addedPeers: readonly Peer[]): Promise<void>;
   close(): void;
 }
 
-/** Whether others can call this host. Only the encrypted link finds those that are behind a router with NAT. */
+/** Whether a host is directly reachable. Only the encrypted link supports hosts behind NAT. */
 export const hasAddress = (peer: Peer): peer is Peer & { host: string } => peer.host !== undefined;
 
 export interface LinkConfig {
-  /** Name of the network card. */
+  /** The interface name. */
   name: string;
   own: Peer;
-  /** The UDP port at which hosts exchange packets. */
+  /** The UDP port of the tunnel. */
   port: number;
 }

@@ -9,7 +9,7 @@ import { type TestContext, test } from "node:test";
 const END = join(import.meta.dirname, "testing/end.ts");
 const inside = ({ pid }: ChildProcess): string[] => [`--net=/proc/${pid}/ns/net`];
 
-/** Whether this machine's kernel has VXLAN. */
+/** Whether the kernel supports VXLAN. */
 function hasVxlan(): boolean {
   try {
     execFileSync("unshare", ["--net", "ip", "link", "add", "x", "type", "vxlan", "id", "1", "dstport", "8472"], { stdio: "ignore" });
@@ -21,7 +21,7 @@ function hasVxlan(): boolean {
 
 const isRoot = process.getuid?.() === 0;
 
-/** Lets the second host send from another address, as a router with NAT does. Nothing gets to its own address. */
+/** Puts the second host behind NAT: it sends from another address, and its own is unreachable. */
 const NAT = `ip address add 10.62.0.77/24 dev eth0 && nft -f - <<END
 table ip nat {
   chain out { type nat hook postrouting priority 100; udp dport 8472 snat to 10.62.0.77:4000-5000; }
@@ -29,7 +29,7 @@ table ip nat {
 }
 END`;
 
-/** Hosts with networks of their own, which end with the test. */
+/** Fake hosts: network namespaces that are deleted after the test. */
 class TestHosts {
   private readonly workDir = mkdtempSync(join(tmpdir(), "flotilla-overlay-"));
   private readonly children: ChildProcess[] = [];
@@ -46,21 +46,21 @@ class TestHosts {
     this.hosts.push(await this.start("unshare", "--net", "sh", "-c", "ip link set lo up; echo ready; exec sleep infinity"));
   }
 
-  /** Runs a command on a host, whose number begins with 1. */
+  /** Runs a command on a host. Hosts are numbered from 1. */
   on(host: number, script: string): string {
     return execFileSync("nsenter", [...inside(this.hosts[host - 1]!), "sh", "-c", script], { encoding: "utf8" });
   }
 
-  /** Sends three small and three large packets, each of which must be answered. On a busy machine that may take long. */
+  /** Sends three small and three large packets, and expects a reply to each. This can be slow under load. */
   assertReaches(host: number, address: string): void {
     for (const size of [56, 56, 56, 1400, 1400, 1400]) {
       assert.match(this.on(host, `busybox ping -c 1 -W 180 -s ${size} ${address}`), / 0% packet loss/);
     }
   }
 
-  /** Leads a cable from one host to another. @param card its name on the first host; on the other it is eth0 */
-  connect(host: number, card: string, other: number): void {
-    this.on(host, `ip link add ${card} type veth peer name eth0 netns ${this.hosts[other - 1]!.pid} && ip link set ${card} up`);
+  /** Connects two hosts with a veth pair. @param device its name on the first host; on the other it is eth0 */
+  connect(host: number, device: string, other: number): void {
+    this.on(host, `ip link add ${device} type veth peer name eth0 netns ${this.hosts[other - 1]!.pid} && ip link set ${device} up`);
     this.on(other, "ip link set eth0 up");
   }
 
@@ -85,7 +85,7 @@ for (const [first, second, nat] of [
   ["encrypted", "encrypted", "NAT"],
 ] as const) {
   const skip = isRoot ? first === "kernel" && !hasVxlan() && "this kernel has no VXLAN" : "needs root";
-  test(`hosts understand each other: ${[first, second, nat ?? []].flat().join(" and ")}`, { skip }, async (t) => {
+  test(`hosts interoperate: ${[first, second, nat ?? []].flat().join(" and ")}`, { skip }, async (t) => {
     const hosts = new TestHosts(t);
     await hosts.add();
     await hosts.add();

@@ -13,72 +13,72 @@ import { createEncryptedLink } from "./encrypted-link.ts";
 import { mtuOf, runIp } from "./host-network.ts";
 import { createKernelLink } from "./kernel-link.ts";
 import { hasAddress, type LinkConfig } from "./link.ts";
-import { createOwnLink } from "./own-link.ts";
 import { acceptScript, rulesOf } from "./rules.ts";
+import { createUserspaceLink } from "./userspace-link.ts";
 import { DEFAULT_PORT } from "./vxlan.ts";
 
 const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
   "hostname-override": { type: "string", default: "", help: "the name of this node; default: the host name" },
-  "cluster-cidr": { type: "string", default: "10.244.0.0/16", help: "the range of pod addresses in the cluster" },
-  interface: { type: "string", default: "flotilla.1", help: "the name of the network card that leads to other hosts" },
-  port: { type: "int", default: DEFAULT_PORT, help: "the UDP port at which the hosts exchange packets" },
+  "cluster-cidr": { type: "string", default: "10.244.0.0/16", help: "the cluster's pod CIDR" },
+  interface: { type: "string", default: "flotilla.1", help: "the name of the overlay interface" },
+  port: { type: "int", default: DEFAULT_PORT, help: "the UDP port of the tunnel" },
   carrier: {
     type: "string",
     default: "auto",
     oneOf: ["auto", "kernel", "process"],
-    help: "what carries the packets: the kernel's VXLAN, or this process; auto: the kernel if it can",
+    help: "the VXLAN implementation: the kernel, or this process; auto: the kernel if it supports VXLAN",
   },
   "cni-conf-dir": {
     type: "string",
     default: "/etc/cni/net.d",
-    help: "the folder in which the container runtime looks for the network of pods",
+    help: "the container runtime's CNI configuration directory",
   },
   "cni-config": {
     type: "string",
     default: "auto",
     oneOf: ["auto", "always"],
-    help: "when to write to this folder; auto: only beside upstream's kubelets, because Flotilla's write there themselves in its own clusters",
+    help: "when to write the CNI configuration; auto: only for upstream kubelets, because Flotilla's write it themselves in its own clusters",
   },
   "encryption-key-file": {
     type: "string",
     default: "",
-    help: "a file with 32 bytes that all hosts share; packets are then encrypted, which this process does instead of the kernel",
+    help: "a file with a 32-byte key shared by all hosts; enables encryption, which runs in this process instead of the kernel",
   },
-  "work-dir": { type: "string", default: "/var/lib/flotilla/overlay", help: "a folder in which programs may be written and run" },
+  "work-dir": { type: "string", default: "/var/lib/flotilla/overlay", help: "a writable directory from which binaries can be executed" },
 } as const satisfies FlagSpecs;
 
-const SUMMARY = "Connects the pods of different hosts with each other, by VXLAN.";
+const SUMMARY = "Connects pods on different hosts over VXLAN.";
 
-await runMain("overlay", SUMMARY, FLAGS, async (flags, ports) => {
+await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
-  const client = createClient({ ...ports, readFile }, { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "overlay" });
-  const informers = createInformerFactory({ ...ports, client });
+  const client = createClient({ ...deps, readFile }, { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "overlay" });
+  const informers = createInformerFactory({ ...deps, client });
   const keyFile = flags["encryption-key-file"];
-  const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), ports.random) : undefined;
+  const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), deps.random) : undefined;
   if (cipher && flags.carrier === "kernel") throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
-  const own = (config: LinkConfig) => createOwnLink(config, flags["work-dir"]);
+  const createUserspace = (config: LinkConfig) => createUserspaceLink(config, flags["work-dir"]);
   const createLink = (config: LinkConfig) => {
-    if (cipher) return createEncryptedLink(config, flags["work-dir"], cipher, ports.clock);
-    if (!hasAddress(config.own)) throw new Error("this host is behind a router with NAT, which only encrypted packets can pass");
-    if (flags.carrier === "process") return own(config);
+    if (cipher) return createEncryptedLink(config, flags["work-dir"], cipher, deps.clock);
+    if (!hasAddress(config.own)) throw new Error("this host is behind NAT, which requires encryption");
+    if (flags.carrier === "process") return createUserspace(config);
     if (flags.carrier === "kernel") return createKernelLink(config);
     return createKernelLink(config).catch((error) => {
-      ports.log.info("the kernel's VXLAN is not available, so this process carries the packets", { error: errorMessage(error) });
-      return own(config);
+      deps.log.info("the kernel's VXLAN is not available, using the userspace implementation", { error: errorMessage(error) });
+      return createUserspace(config);
     });
   };
   await runNft(rulesOf(flags.interface, flags["cluster-cidr"]));
   await run(["sh", "-c", acceptScript(flags["cluster-cidr"])]);
   const overlay = new Overlay(
     {
-      ...ports,
+      ...deps,
       nodes: informers.informer(Nodes),
       ip: runIp,
       mtuOf,
-      writeCniConfig(pods, isOwnKubelet) {
-        // Flotilla's hosts may not have the plug-in for host ports.
-        if (!isOwnKubelet) writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, true));
+      writeCniConfig(pods, isFlotillaKubelet) {
+        // Flotilla's hosts may lack the portmap plugin.
+        if (!isFlotillaKubelet) writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, true));
         else if (flags["cni-config"] === "always") writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, false));
       },
       createLink: (peer) => createLink({ name: flags.interface, own: peer, port: flags.port }),

@@ -7,7 +7,7 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { Overlay } from "./assemble.ts";
 import { peerOf } from "./peers.ts";
-import { targetOf, unwrap, wrap } from "./vxlan.ts";
+import { decapsulate, destinationMac, encapsulate } from "./vxlan.ts";
 
 const node = (name: string, podCIDR: string | undefined, host: string): Node =>
   ({
@@ -16,25 +16,25 @@ const node = (name: string, podCIDR: string | undefined, host: string): Node =>
     status: { addresses: [{ type: "InternalIP", address: host }] },
   }) as Node;
 
-test("all that other hosts need to know follows from a node", () => {
+test("a peer is derived entirely from its Node", () => {
   const peer = { pods: "10.244.2.0/24", gateway: "10.244.2.0", mac: "0a:58:0a:f4:02:00", host: "192.168.0.2" };
   assert.deepEqual(peerOf(node("b", "10.244.2.0/24", "192.168.0.2")), peer);
   assert.equal(peerOf(node("b", undefined, "192.168.0.2")), undefined);
   assert.equal(peerOf(node("b", "fd00::/64", "192.168.0.2")), undefined);
 });
 
-test("a datagram has the form of RFC 7348, and others are dropped", () => {
+test("datagrams follow RFC 7348, and malformed ones are dropped", () => {
   const frame = Buffer.from("0a580af40200010203040506080045", "hex");
-  const datagram = Buffer.concat(wrap(frame));
+  const datagram = Buffer.concat(encapsulate(frame));
   assert.equal(datagram.toString("hex"), `0800000000000100${frame.toString("hex")}`);
-  assert.deepEqual(unwrap(datagram), frame);
-  assert.equal(targetOf(frame), "0a580af40200");
+  assert.deepEqual(decapsulate(datagram), frame);
+  assert.equal(destinationMac(frame), "0a580af40200");
   const otherNetwork = Buffer.from(datagram);
   otherNetwork[6] = 2;
-  for (const wrong of [otherNetwork, datagram.subarray(0, 20), Buffer.alloc(64)]) assert.equal(unwrap(wrong), undefined);
+  for (const wrong of [otherNetwork, datagram.subarray(0, 20), Buffer.alloc(64)]) assert.equal(decapsulate(wrong), undefined);
 });
 
-test("routes follow the nodes, and a failed change is tried again", async () => {
+test("routes are synced with the nodes, and a failed sync is retried", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const informers = createInformerFactory({ client: api, clock, random: seededRandom(1), log: silentLogger });
@@ -48,13 +48,14 @@ test("routes follow the nodes, and a failed change is tried again", async () => 
   const link = {
     kind: "test",
     overhead_bytes: 50,
-    change: async (gone: readonly unknown[], fresh: readonly unknown[]) => void commands.push(`-${gone.length} +${fresh.length}`),
+    change: async (removedPeers: readonly unknown[], addedPeers: readonly unknown[]) =>
+      void commands.push(`-${removedPeers.length} +${addedPeers.length}`),
     close() {},
   };
   const writeCniConfig = (pods: string) => void commands.push(`cni ${pods}`);
   const nodes = informers.informer(Nodes);
-  const ports = { clock, log: silentLogger, nodes, ip, createLink: async () => link, mtuOf: () => 1500, writeCniConfig };
-  new Overlay(ports, { card: "card", nodeName: "a" });
+  const deps = { clock, log: silentLogger, nodes, ip, createLink: async () => link, mtuOf: () => 1500, writeCniConfig };
+  new Overlay(deps, { card: "card", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
   await api.create(Nodes, node("a", undefined, "192.168.0.1"));
@@ -104,8 +105,8 @@ test("a link whose configuration has failed is closed before the retry opens its
   const ip = async (...lines: string[]) => {
     if (lines.includes("link set card up") && ++attempts === 1) throw new Error("no");
   };
-  const ports = { clock, log: silentLogger, nodes: informers.informer(Nodes), ip, createLink, mtuOf: () => 1500, writeCniConfig() {} };
-  const overlay = new Overlay(ports, { card: "card", nodeName: "a" });
+  const deps = { clock, log: silentLogger, nodes: informers.informer(Nodes), ip, createLink, mtuOf: () => 1500, writeCniConfig() {} };
+  const overlay = new Overlay(deps, { card: "card", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
   await clock.advanceAsync(20_000);

@@ -1,21 +1,21 @@
 import type { Node } from "@flotilla/api";
 import { familyOf, formatCidr, parseCidr } from "@flotilla/base";
 
-/** One end of the overlay network: a host, and the pods on it. */
+/** A tunnel endpoint of the overlay network: a host and its pods. */
 export interface Peer {
-  /** The range of the host's pods, such as 10.244.1.0/24. */
+  /** The host's pod CIDR, such as 10.244.1.0/24. */
   pods: string;
-  /** The first address of this range, which no pod gets. The host has it on its card of the overlay network. */
+  /** The first address of the pod CIDR, which is never given to a pod. It is assigned to the host's overlay interface. */
   gateway: string;
-  /** The address of this card. It follows from the gateway, so that hosts needn't tell it to each other. */
+  /** The overlay interface's MAC address. It is derived from the gateway, so hosts don't need to exchange it. */
   mac: string;
-  /** The address at which other hosts reach this one. Undefined if it is behind a router with NAT, so only the overlay network leads to it. */
+  /** The host's underlay address. Undefined if it is behind NAT and only reachable through the overlay. */
   host: string | undefined;
 }
 
 /**
- * Returns what a node is in the overlay network. Undefined if it has no addresses yet. Only IPv4 is supported. A host behind NAT says so by
- * giving its address in the overlay network as that of the node, which the kubelet's flag --node-ip-in-pod-network does.
+ * Derives a peer from a Node. Returns undefined if it has no addresses yet. Only IPv4 is supported. A host behind NAT reports its overlay
+ * address as its InternalIP, with the kubelet flag --node-ip-in-pod-network.
  */
 export function peerOf({ spec, status }: Node): Peer | undefined {
   const range = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find((cidr) => familyOf(cidr) === "IPv4");
@@ -28,23 +28,23 @@ export function peerOf({ spec, status }: Node): Peer | undefined {
 }
 
 /** Whether the node has Flotilla's kubelet, and not upstream's. */
-export const hasOwnKubelet = ({ status }: Node): boolean => status?.nodeInfo?.kubeletVersion?.includes("+flotilla.") === true;
+export const hasFlotillaKubelet = ({ status }: Node): boolean => status?.nodeInfo?.kubeletVersion?.includes("+flotilla.") === true;
 
-/** Returns the peers of a node: all others that have addresses, ordered by their ranges. */
+/** Returns a node's peers: all other nodes that have addresses, sorted by pod CIDR. */
 export const peersOf = (nodes: readonly Node[], self: string): Peer[] =>
   nodes
     .filter(({ metadata }) => metadata.name !== self && !metadata.deletionTimestamp)
     .flatMap((node) => peerOf(node) ?? [])
     .sort((a, b) => (a.pods < b.pods ? -1 : 1));
 
-/** The card's address has the digits of the IPv4 address behind 0a:58, as those of pods have. */
+/** The MAC address is 0a:58 followed by the IPv4 address, as for pods. */
 const macOf = (address: string): string =>
   ["0a", "58", ...address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"))].join(":");
 
 const same = (a: Peer, b: Peer): boolean => a.pods === b.pods && a.host === b.host;
 
-/** Compares two lists of peers. A peer whose host has another address is in both results. */
-export const changesOf = (before: readonly Peer[], after: readonly Peer[]): { gone: Peer[]; fresh: Peer[] } => ({
+/** Diffs two lists of peers. A peer whose host address changed is in both results. */
+export const diffPeers = (before: readonly Peer[], after: readonly Peer[]): { gone: Peer[]; fresh: Peer[] } => ({
   gone: before.filter((peer) => !after.some((other) => same(peer, other))),
   fresh: after.filter((peer) => !before.some((other) => same(peer, other))),
 });

@@ -1,34 +1,34 @@
-/** The port that the kernel's VXLAN uses by default, and flannel, too. The one of RFC 7348 is 4789. */
+/** The default port of Linux's VXLAN, which flannel also uses. RFC 7348 assigns 4789. */
 export const DEFAULT_PORT = 8472;
-/** Tells this overlay network apart from others that use the same port. */
-export const NETWORK_ID = 1;
-/** What VXLAN adds to each packet: the headers of Ethernet, IPv4, UDP and its own. */
+/** The VXLAN network identifier (VNI), which distinguishes this overlay from others on the same port. */
+export const VNI = 1;
+/** Encapsulation overhead: the Ethernet, IPv4, UDP and VXLAN headers. */
 export const OVERHEAD_BYTES = 50;
 
 const HEADER_BYTES = 8;
 const MAC_BYTES = 6;
-const HAS_ID = 0x08;
-/** The shortest frame: two addresses and the type of what it contains. */
+const VNI_FLAG = 0x08;
+/** An Ethernet header: two MAC addresses and the EtherType. */
 const FRAME_BYTES_MIN = 14;
 
 const HEADER = Buffer.alloc(HEADER_BYTES);
-HEADER[0] = HAS_ID;
-HEADER.writeUIntBE(NETWORK_ID, 4, 3);
+HEADER[0] = VNI_FLAG;
+HEADER.writeUIntBE(VNI, 4, 3);
 
-/** Wraps an Ethernet frame for its way to another host (RFC 7348, section 5). The kernel's VXLAN understands it. */
-export const wrap = (frame: Uint8Array): Uint8Array[] => [HEADER, frame];
+/** Encapsulates an Ethernet frame in VXLAN (RFC 7348, section 5). */
+export const encapsulate = (frame: Uint8Array): Uint8Array[] => [HEADER, frame];
 
-/** Returns the frame in a datagram. Undefined if it is damaged or belongs to another network. */
-export function unwrap(datagram: Buffer): Buffer | undefined {
-  if (datagram.length < HEADER_BYTES + FRAME_BYTES_MIN || (datagram[0]! & HAS_ID) === 0) return undefined;
-  return datagram.readUIntBE(4, 3) === NETWORK_ID ? datagram.subarray(HEADER_BYTES) : undefined;
+/** Decapsulates a datagram. Returns undefined if it is malformed or has another VNI. */
+export function decapsulate(datagram: Buffer): Buffer | undefined {
+  if (datagram.length < HEADER_BYTES + FRAME_BYTES_MIN || (datagram[0]! & VNI_FLAG) === 0) return undefined;
+  return datagram.readUIntBE(4, 3) === VNI ? datagram.subarray(HEADER_BYTES) : undefined;
 }
 
-/** The network card for which a frame is meant, as 12 hexadecimal digits. */
-export const targetOf = (frame: Buffer): string => frame.toString("hex", 0, MAC_BYTES);
+/** Returns a frame's destination MAC address, as 12 hexadecimal digits. */
+export const destinationMac = (frame: Buffer): string => frame.toString("hex", 0, MAC_BYTES);
 
-/** The network card that has sent a frame, in the same form. */
-export const sourceOf = (frame: Buffer): string => frame.toString("hex", MAC_BYTES, 2 * MAC_BYTES);
+/** Returns a frame's source MAC address, in the same format. */
+export const sourceMac = (frame: Buffer): string => frame.toString("hex", MAC_BYTES, 2 * MAC_BYTES);
 
-/** Converts an address such as 0a:58:0a:f4:01:00 to the form of `targetOf`. */
-export const digitsOf = (mac: string): string => mac.replaceAll(":", "");
+/** Converts a MAC address such as 0a:58:0a:f4:01:00 to the same format. */
+export const macToHex = (mac: string): string => mac.replaceAll(":", "");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { cgroupProcesses, joinDaemons } from "./cgroups.ts";
 
-test("the processes of a cgroup are found in all hierarchies and levels, and those that have ended are left out", () => {
+test("a cgroup's processes are found in all hierarchies and descendants, omitting those that have exited", () => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-cgroups-"));
   const group = (path: string, pids: string) => {
     mkdirSync(join(root, path), { recursive: true });
@@ -20,7 +20,7 @@ test("the processes of a cgroup are found in all hierarchies and levels, and tho
   assert.deepEqual(found, [process.pid]);
 });
 
-test("a machine's own process joins the cluster's cgroup, with a weight like that of an API server", () => {
+test("a node daemon joins the cluster's cgroup, with a weight similar to an API server's", () => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-cgroups-"));
   for (const controller of ["cpu", "memory"]) mkdirSync(join(root, controller));
   mkdirSync(join(root, "cpu/ours/daemons"), { recursive: true });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Clock, hasErrorCode } from "@flotilla/base";
 import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
-import { endProcess } from "./supervised.ts";
+import { terminateProcess } from "./supervised.ts";
 
 const ROOT = "/sys/fs/cgroup";
 
@@ -11,23 +11,23 @@ const ROOT = "/sys/fs/cgroup";
 const SHARES = 1024;
 const WEIGHT = 100;
 /**
- * How many ordinary processes a whole cluster weighs on a busy host. With a higher weight, a cluster that starts hundreds of containers
- * leaves little processor time to the user's own programs: `kubectl get` then takes twice as long with a weight of 2.
+ * The CPU weight of a whole cluster, relative to one regular process. With a higher weight, a cluster that starts hundreds of containers
+ * starves the user's own processes: with a weight of 2, `kubectl get` takes twice as long.
  */
 export const CLUSTER_WEIGHT = 1;
 /**
- * The weight of all containers that one machine's containerd runs, compared with the other cgroups of the cluster. It is about that of
- * an API server, so that users' pods can't starve the control plane.
+ * The CPU weight of all containers of one node's containerd, relative to the cluster's other cgroups. It is about that of an API server, so
+ * that user pods can't starve the control plane.
  */
-export const MACHINE_WEIGHT = 0.25;
+export const NODE_WEIGHT = 0.25;
 /**
- * The CPU shares of all kubelets and container runtimes together. An API server has about as many, so it still answers quickly while
- * hundreds of containers start.
+ * The CPU shares of all kubelets and container runtimes together. An API server has about as many, so it stays responsive while hundreds of
+ * containers start.
  */
 const DAEMONS_SHARES = 256;
 
-/** Creates a cgroup, and sets its weight on a busy host to that of `processes` ordinary processes. */
-export function weighCgroup(parent: string, processes: number, root = ROOT): void {
+/** Creates a cgroup with the CPU weight of `processes` regular processes. */
+export function setCgroupWeight(parent: string, processes: number, root = ROOT): void {
   try {
     if (existsSync(join(root, "cgroup.controllers"))) {
       mkdirSync(join(root, parent), { recursive: true });
@@ -41,34 +41,34 @@ export function weighCgroup(parent: string, processes: number, root = ROOT): voi
   }
 }
 
-/** Moves a kubelet or a container runtime into the cluster's cgroup, beside the containers. */
+/** Moves a kubelet or a container runtime into the cluster's cgroup, next to the containers. */
 export function joinDaemons(parent: string, pid: number, root?: string): void {
   try {
-    const folders = openCgroups(parent, root).create("daemons", { ...NO_LIMITS, cpuShares: DAEMONS_SHARES });
-    for (const folder of folders) writeFileSync(join(folder, "cgroup.procs"), String(pid));
+    const dirs = openCgroups(parent, root).create("daemons", { ...NO_LIMITS, cpuShares: DAEMONS_SHARES });
+    for (const dir of dirs) writeFileSync(join(dir, "cgroup.procs"), String(pid));
   } catch {
-    // The process stays where it is. It only gets another share of a busy host's CPU time.
+    // The process stays in its cgroup, which only affects its CPU share under contention.
   }
 }
 
-/** Folders of the cgroup `parent` in all hierarchies. */
-function foldersOf(parent: string, root: string): string[] {
+/** Returns the directories of the cgroup `parent` in all hierarchies. */
+function cgroupDirs(parent: string, root: string): string[] {
   if (!existsSync(root)) return [];
   const hierarchies = readdirSync(root, { withFileTypes: true }).flatMap((e) => (e.isDirectory() ? [join(root, e.name)] : []));
-  return [root, ...hierarchies].map((folder) => join(folder, parent)).filter((folder) => existsSync(folder));
+  return [root, ...hierarchies].map((dir) => join(dir, parent)).filter((dir) => existsSync(dir));
 }
 
-/** Returns the processes in a cgroup and in those inside of it. */
+/** Returns the processes in a cgroup and its descendants. */
 export function cgroupProcesses(parent: string, root = ROOT): ProcessId[] {
-  const pids = new Set(foldersOf(parent, root).flatMap(pidsBelow));
+  const pids = new Set(cgroupDirs(parent, root).flatMap(pidsBelow));
   return [...pids].flatMap((pid) => readStat(pid) ?? []);
 }
 
-function pidsBelow(folder: string): number[] {
+function pidsBelow(dir: string): number[] {
   try {
-    const inside = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    const own = readFileSync(join(folder, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
-    return [...own, ...inside.flatMap(({ name }) => pidsBelow(join(folder, name)))];
+    const inside = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    const own = readFileSync(join(dir, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
+    return [...own, ...inside.flatMap(({ name }) => pidsBelow(join(dir, name)))];
   } catch (error) {
     // The cgroup was removed in the meantime, belongs to another user, or is a threaded one, whose processes its parent lists.
     if (hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "ENOTSUP")) return [];
@@ -77,19 +77,19 @@ function pidsBelow(folder: string): number[] {
 }
 
 /**
- * Removes the cgroups that the container runtimes have left below `<hierarchy>/<parent>`, and ends the processes in them. There are some
- * if a container has outlived the process that held its pod's namespaces, since it can't be found by them.
+ * Kills the processes in the cgroups that container runtimes left below `<hierarchy>/<parent>`, and removes the cgroups. Such processes
+ * remain if a container outlived its pod's pause process, because it can't be found by namespace then.
  */
 export async function removeCgroups(clock: Clock, parent: string, root = ROOT): Promise<void> {
-  await Promise.all(cgroupProcesses(parent, root).map((id) => endProcess(clock, id, 0)));
-  for (const folder of foldersOf(parent, root)) removeTree(folder);
+  await Promise.all(cgroupProcesses(parent, root).map((id) => terminateProcess(clock, id, 0)));
+  for (const dir of cgroupDirs(parent, root)) removeTree(dir);
 }
 
-/** Removes a cgroup and those inside of it, innermost first. The kernel removes the files in a cgroup's folder by itself. */
-function removeTree(folder: string): void {
+/** Removes a cgroup and its descendants, depth first. The kernel removes the interface files itself. */
+function removeTree(dir: string): void {
   try {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) if (entry.isDirectory()) removeTree(join(folder, entry.name));
-    rmdirSync(folder);
+    for (const entry of readdirSync(dir, { withFileTypes: true })) if (entry.isDirectory()) removeTree(join(dir, entry.name));
+    rmdirSync(dir);
   } catch (error) {
     // The cgroup is gone already or belongs to another user, or a process is still in it.
     if (!hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "EPERM", "EROFS", "EBUSY", "ENOTEMPTY")) throw error;

@@ -7,30 +7,29 @@ import { loggedComponents } from "./logs.ts";
 /** A container with one of the cluster's own components, such as etcd. */
 export interface SystemContainer {
   component: string;
-  /** The number of times that the kubelet has started it again. */
+  /** The container's restart count. */
   attempt: number;
   state: "running" | "paused" | "exited";
   main: ProcessId | undefined;
 }
 
-type Known = Pick<SystemContainer, "component" | "attempt" | "main"> & { pod: string };
+type ContainerInfo = Pick<SystemContainer, "component" | "attempt" | "main"> & { pod: string };
 
-/** `flotilla status` and others wait for this answer, so they don't wait long for a runtime that hangs. */
+/** Short, because `flotilla status` and others must not block on a hung runtime. */
 const TIMEOUT_MS = 2000;
 
 /**
- * Finds the cluster's own components among a machine's containers, by asking its container runtime over CRI.
+ * Lists a node's system containers over CRI.
  *
- * The runtime may be paused or may have just been killed. Then the last answer is used. What it says about processes is checked
- * against /proc each time, so a component that has ended meanwhile isn't reported as running. If there has been no answer yet,
- * the components are those that have written logs.
+ * If the runtime is paused or was killed, the last response is used. Its pids are checked against /proc on every call, so a component that
+ * has since exited isn't reported as running. Before the first response, components are inferred from their log directories.
  */
 export class SystemContainers {
   private readonly channel: Channel;
   private readonly podLogs: string;
-  private last: Known[] | undefined;
-  /** Containers that have started, by their ids. Their process never changes, so the runtime is asked only once for each. */
-  private started = new Map<string, Known>();
+  private last: ContainerInfo[] | undefined;
+  /** Cache of started containers by ID. Their pid never changes, so each is only inspected once. */
+  private started = new Map<string, ContainerInfo>();
 
   constructor(socket: string, podLogs: string, clock: Clock) {
     this.channel = new Channel(`unix://${socket}`, { clock });
@@ -51,13 +50,13 @@ export class SystemContainers {
     this.channel.close();
   }
 
-  private async ask(): Promise<Known[]> {
+  private async ask(): Promise<ContainerInfo[]> {
     const labelSelector = { "io.kubernetes.pod.namespace": "kube-system" };
     const filter = { id: "", state: undefined, podSandboxId: "", labelSelector };
     const { containers } = await this.channel.call(Cri.listContainers, { filter }, { timeout_ms: TIMEOUT_MS });
     const all = await Promise.all(containers.map(async ({ id }) => ({ id, found: this.started.get(id) ?? (await this.describe(id)) })));
     this.started = new Map(all.flatMap(({ id, found }) => (found?.main ? [[id, found]] : [])));
-    const newest = new Map<string, Known>();
+    const newest = new Map<string, ContainerInfo>();
     for (const { found } of all) {
       if (!found) continue;
       const key = `${found.pod}/${found.component}`;
@@ -68,13 +67,13 @@ export class SystemContainers {
   }
 
   /** Returns undefined if the container isn't one of ours or has been removed. */
-  private async describe(containerId: string): Promise<Known | undefined> {
+  private async describe(containerId: string): Promise<ContainerInfo | undefined> {
     const request = { containerId, verbose: true };
-    // The container may be gone or the runtime may have just been killed. The next call asks again.
-    const answer = await this.channel.call(Cri.containerStatus, request, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
-    const status = answer?.status;
+    // The container may be gone or the runtime may have just been killed. The next call retries.
+    const response = await this.channel.call(Cri.containerStatus, request, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
+    const status = response?.status;
     if (!status?.image?.image.startsWith("flotilla/")) return undefined;
-    const { pid = 0 } = JSON.parse(answer?.info["info"] ?? "{}") as { pid?: number };
+    const { pid = 0 } = JSON.parse(response?.info["info"] ?? "{}") as { pid?: number };
     const stat = pid > 0 ? readStat(pid) : undefined;
     return {
       pod: status.labels["io.kubernetes.pod.uid"] ?? "",

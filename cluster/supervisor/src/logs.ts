@@ -2,7 +2,7 @@ import { closeSync, existsSync, fstatSync, openSync, readdirSync, readFileSync, 
 import { join } from "node:path";
 import { type Clock, sleep } from "@flotilla/base";
 
-/** Paths of the logs of a component's containers, newest first. @param podLogs the machine's folder with the logs of all pods */
+/** Returns the log files of a component's containers, newest first. @param podLogs the node's pod log directory */
 export function containerLogs(podLogs: string, component: string): string[] {
   if (!existsSync(podLogs)) return [];
   const files = readdirSync(podLogs)
@@ -19,7 +19,7 @@ export const previousContainerLog = (podLogs: string, component: string): string
   // Each container has a file "<restart count>.log". The others are its rotated logs.
   containerLogs(podLogs, component).filter((path) => /\/\d+\.log$/.test(path))[1];
 
-/** Returns the components that have ever written a log on a machine. @param podLogs the machine's folder with the logs of all pods */
+/** Returns the components that have logs on a node. @param podLogs the node's pod log directory */
 export function loggedComponents(podLogs: string): string[] {
   if (!existsSync(podLogs)) return [];
   const pods = readdirSync(podLogs).filter((name) => name.startsWith("kube-system_"));

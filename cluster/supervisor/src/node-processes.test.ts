@@ -6,20 +6,20 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { namespaceOf } from "@flotilla/process/proc.ts";
 import { eventually } from "@flotilla/testing";
-import { everyProcess } from "./node-processes.ts";
+import { nodeProcesses } from "./node-processes.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 
-test("the processes of a pod are found by the program that holds its namespaces, without the container runtime", { skip }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-everything-"));
-  const pause = join(folder, "pause");
+test("a pod's processes are found through its pause process, without the container runtime", { skip }, async () => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-everything-"));
+  const pause = join(dir, "pause");
   copyFileSync("/bin/sleep", pause);
   const pod = spawn("unshare", ["--net", "sh", "-c", `sleep 600 & exec ${pause} 600`], { detached: true, stdio: "ignore" });
   const byHand = spawn(pause, ["600"], { stdio: "ignore" });
   try {
     await eventually("the pod has its own network", async () => namespaceOf(pod.pid!, "net") !== namespaceOf("self", "net"));
     const found = await eventually("both processes", async () => {
-      const pids = everyProcess(undefined, folder).map(({ pid }) => pid);
+      const pids = nodeProcesses(undefined, dir).map(({ pid }) => pid);
       return pids.length === 2 && pids;
     });
     assert.ok(found.includes(pod.pid!));
@@ -27,6 +27,6 @@ test("the processes of a pod are found by the program that holds its namespaces,
   } finally {
     process.kill(-pod.pid!, "SIGKILL");
     byHand.kill("SIGKILL");
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });

@@ -7,7 +7,7 @@ const OWNER_VARIABLE = "FLOTILLA_PROCESS_RECORD";
 /** The environment that labels a process with the file of its record. `flotilla down` finds it by this label if the record is lost. */
 export const ownerLabel = (recordFile: string): Record<string, string> => ({ [OWNER_VARIABLE]: recordFile });
 
-/** The start of a command line that runs a program with that label. */
+/** The command prefix that runs a process with that label. */
 export const withOwnerLabel = (recordFile: string): string[] => ["env", `${OWNER_VARIABLE}=${recordFile}`];
 
 export const allPids = (): number[] =>
@@ -33,7 +33,7 @@ export function hasOtherRecord(pid: number, recordFile: string): boolean {
   return own !== undefined && existsSync(own) && !isSameFile(own, recordFile);
 }
 
-/** Whether `path` leads a process to our `directory`. A cluster in a container may have the same path as one on the host. */
+/** Whether `path` resolves to our `directory` for a process. A cluster in a container may have the same path as one on the host. */
 export const seesDirectory = (pid: number, path: string, directory: string): boolean => isSameFile(`/proc/${pid}/root${path}`, directory);
 
 /** Whether a process runs a binary inside of `directory`, and not one at the same path in a container. */

@@ -18,7 +18,7 @@ test("a record of an earlier boot identifies no process, even one with the same 
   assert.equal(readRecord(file)?.restarts, 3);
 });
 
-test("a damaged record counts as none", () => {
+test("a corrupt record is treated as missing", () => {
   for (const text of ["", "null", "[]", '{"pid":-1}', "\0\0"]) {
     writeFileSync(join(dir, "damaged.json"), text);
     assert.equal(readRecord(join(dir, "damaged.json")), undefined);

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readFileSync, writeSync } from "node:f
 import { unlessErrorCode } from "@flotilla/base";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
-/** Identifies a process in a file, so that the next flotillad finds it again and continues to count its restarts. */
+/** A pid file: it lets the next flotillad adopt the process and keep its restart count. */
 export interface ProcessRecord extends ProcessId {
   restarts: number;
 }
@@ -15,8 +15,8 @@ const bootId = (): string =>
 const NEVER = "";
 
 /**
- * Reads a record. Returns undefined if there is none, or if it is damaged.
- * @throws Node's system error if the file can't be read: nobody knows then whether the process runs, so don't start another
+ * Reads a record. Returns undefined if it is missing or corrupt.
+ * @throws Node's system error if the file can't be read: the process may be running, so don't start another
  */
 export function readRecord(file: string): ProcessRecord | undefined {
   try {
@@ -34,8 +34,8 @@ export function readRecord(file: string): ProcessRecord | undefined {
 const RECORD_BYTES = 128;
 
 /**
- * Writes the record of a running process. Returns undefined if the process has ended already. The new record replaces the
- * old one in the same file with the same length. That needs no free space, so processes can be restarted on a full disk.
+ * Writes the record of a running process. Returns undefined if the process has already exited. The record is overwritten in place with the
+ * same length, which needs no free space, so processes can be restarted on a full disk.
  */
 export function writeRecord(file: string, pid: number, restarts: number): ProcessRecord | undefined {
   const stat = readStat(pid);

@@ -1,14 +1,11 @@
 import { childrenOf, commandLine, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
-/**
- * Start of a command line that runs a program as the child of a shell. Only a child can be in another process namespace than the
- * process that flotillad started (setns(2)).
- */
-export const BELOW_SHELL = ["sh", "-c", '"$@"; exit $?', "sh"];
+/** The command prefix that runs a process as the child of a shell. setns(2) on a PID namespace only affects children. */
+export const SHELL_WRAPPER = ["sh", "-c", '"$@"; exit $?', "sh"];
 
-/** Returns the program's process if `started` is such a shell, or else `started` itself. */
-export function programOf(started: ProcessId): ProcessId {
-  if (!commandLine(started.pid).startsWith(`${BELOW_SHELL.join("\0")}\0`)) return started;
+/** Returns the wrapped process if `started` is such a shell, and otherwise `started` itself. */
+export function wrappedProcess(started: ProcessId): ProcessId {
+  if (!commandLine(started.pid).startsWith(`${SHELL_WRAPPER.join("\0")}\0`)) return started;
   const [child] = childrenOf(started.pid);
   return (child === undefined ? undefined : readStat(child)) ?? started;
 }

@@ -8,22 +8,22 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import { Supervised } from "./supervised.ts";
 
 function setUp() {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-supervised-"));
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-supervised-"));
   const make = () =>
     new Supervised(
       {
         component: "sleep",
         argv: () => ["sleep", "60"],
         env: { PATH: "/usr/bin:/bin" },
-        logFile: join(folder, "log"),
-        recordFile: join(folder, "record.json"),
+        logFile: join(dir, "log"),
+        recordFile: join(dir, "record.json"),
       },
       { clock: systemClock, random: systemRandom, log: silentLogger },
     );
-  return { make, clean: () => rmSync(folder, { recursive: true }) };
+  return { make, clean: () => rmSync(dir, { recursive: true }) };
 }
 
-test("a new flotillad knows the processes of the one before, and can end them, before it takes them over", async () => {
+test("a new flotillad can see and stop its predecessor's processes before adopting them", async () => {
   const { make, clean } = setUp();
   const [before, after] = [make(), make()];
   try {

@@ -4,19 +4,19 @@ import { Backoff, type Clock, type Logger, type Random, type Timer } from "@flot
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ownerLabel } from "./owner.ts";
 import { type ProcessRecord, readRecord, writeRecord } from "./record.ts";
-import { programOf } from "./shell-wrapper.ts";
+import { wrappedProcess } from "./shell-wrapper.ts";
 
 export interface ProcessSpec {
-  /** The program's name, for logs: "kubelet", "relay". */
+  /** The component's name, for logs: "kubelet", "relay". */
   component: string;
-  /** Returns the command line. It is called at every start, because the command that enters a machine may change. */
+  /** Returns the command line. Called on every start, because the prefix that enters a node may change. */
   argv: () => string[];
   env: Record<string, string>;
   logFile: string;
   recordFile: string;
-  /** Opens a file descriptor that the process gets as number 3. It is released here once the process has it. */
+  /** Opens a file descriptor that the process inherits as fd 3. It is released here after the spawn. */
   inherit?: () => Promise<InheritedDescriptor>;
-  /** Is called with the number of each new process as soon as it exists. */
+  /** Called with the pid of each new process. */
   started?: (pid: number) => void;
 }
 
@@ -26,7 +26,7 @@ export interface InheritedDescriptor {
 }
 
 type State =
-  /** This flotillad has neither started nor stopped it yet. It may run since an earlier one. */
+  /** Not yet started or stopped by this flotillad. A previous one may have left it running. */
   | { kind: "untouched" }
   | { kind: "stopped" }
   | { kind: "running"; record: ProcessRecord; since_ms: number; watch: Timer | undefined }
@@ -38,12 +38,12 @@ const STABLE_MS = 10_000;
 const EXIT_POLL_MS = 10;
 
 /**
- * Keeps one process running and restarts it when it ends. The process goes on if flotillad itself dies.
+ * Keeps one process running, restarting it with backoff when it exits. The process survives a crash of flotillad.
  *
  * Owns the process's record file. Invariants:
  * 1. At most one process runs per record file.
- * 2. The process is detached and writes to a log file of its own, so it doesn't notice the end of flotillad. The next
- *    flotillad finds it by the pid and start time in the record, and adopts it.
+ * 2. The process is detached and has its own log file, so it is unaffected when flotillad exits. The next flotillad finds it by the pid and
+ *   start time in the record, and adopts it.
  */
 export class Supervised {
   readonly spec: ProcessSpec;
@@ -53,14 +53,14 @@ export class Supervised {
   private readonly clock: Clock;
   private readonly log: Logger;
 
-  constructor(spec: ProcessSpec, ports: { clock: Clock; random: Random; log: Logger }) {
+  constructor(spec: ProcessSpec, deps: { clock: Clock; random: Random; log: Logger }) {
     this.spec = spec;
-    this.clock = ports.clock;
-    this.log = ports.log.with({ process: spec.component });
-    this.backoff = new Backoff({ initial_ms: 50, max_ms: 5000 }, ports.random);
+    this.clock = deps.clock;
+    this.log = deps.log.with({ process: spec.component });
+    this.backoff = new Backoff({ initial_ms: 50, max_ms: 5000 }, deps.random);
   }
 
-  /** Starts the process, or adopts it if it runs already. @throws Node's system error if nobody can tell whether it runs */
+  /** Starts the process, or adopts it if it is already running. @throws Node's system error if the record can't be read */
   start(): void {
     if (this.state.kind !== "stopped" && this.state.kind !== "untouched") return;
     const record = readRecord(this.spec.recordFile);
@@ -69,17 +69,17 @@ export class Supervised {
     else this.spawn();
   }
 
-  /** The program's process. */
+  /** The running process, without its shell wrapper. */
   get process(): ProcessId | undefined {
     if (this.state.kind === "untouched") {
       const record = readRecord(this.spec.recordFile);
       this.restarts = record?.restarts ?? 0;
-      return record && isAlive(record) ? programOf(record) : undefined;
+      return record && isAlive(record) ? wrappedProcess(record) : undefined;
     }
-    return this.state.kind === "running" && isAlive(this.state.record) ? programOf(this.state.record) : undefined;
+    return this.state.kind === "running" && isAlive(this.state.record) ? wrappedProcess(this.state.record) : undefined;
   }
 
-  /** Whether a process runs that an earlier flotillad has started. */
+  /** Whether a process started by a previous flotillad is running. */
   adoptable(): boolean {
     return isAlive(readRecord(this.spec.recordFile));
   }
@@ -88,21 +88,21 @@ export class Supervised {
     return this.restarts;
   }
 
-  /** Ends the process and doesn't restart it. It is killed if it hasn't ended `grace_ms` after it got the signal. */
-  async stop(grace_ms: number, by?: NodeJS.Signals): Promise<void> {
+  /** Stops the process without restarting it. It is killed if it hasn't exited `grace_ms` after the signal. */
+  async stop(grace_ms: number, stopSignal?: NodeJS.Signals): Promise<void> {
     if (this.state.kind === "untouched" && this.adoptable()) this.start();
     const state = this.state;
     this.state = { kind: "stopped" };
     if (state.kind === "waiting") state.timer.cancel();
     if (state.kind !== "running") return;
     state.watch?.cancel();
-    const program = programOf(state.record);
-    await endProcess(this.clock, program, grace_ms, by);
-    // The shell ends by itself after its program.
-    if (program !== state.record) await endProcess(this.clock, state.record, grace_ms);
+    const program = wrappedProcess(state.record);
+    await terminateProcess(this.clock, program, grace_ms, stopSignal);
+    // The shell wrapper exits after its child.
+    if (program !== state.record) await terminateProcess(this.clock, state.record, grace_ms);
   }
 
-  /** Ends the process and starts it again at once, without the usual delay. */
+  /** Restarts the process immediately, without backoff. */
   async restart(grace_ms: number): Promise<void> {
     const running = this.process;
     await this.stop(grace_ms);
@@ -132,7 +132,7 @@ export class Supervised {
         inherited.release();
       },
       (error) => {
-        this.log.error("could not open what it inherits", { error });
+        this.log.error("could not open the inherited file descriptor", { error });
         if (this.state === opening) this.again();
       },
     );
@@ -149,7 +149,7 @@ export class Supervised {
         this.ended(record, undefined);
       });
     } catch (error) {
-      // The host may lack memory, file descriptors, process numbers or disk space. That can pass, so try again later.
+      // The host may be out of memory, file descriptors, pids or disk space. That can be transient, so retry.
       this.log.error("could not start", { error });
       this.again();
     }
@@ -205,24 +205,24 @@ function openLog(file: string): number | "ignore" {
   try {
     return openSync(file, "a");
   } catch {
-    return "ignore"; // no problem with the log is a reason not to run
+    return "ignore"; // logging problems must not prevent startup
   }
 }
 
-/** Whether a process was stopped by a signal, and can go on. */
+/** Whether a process is stopped by a signal (state T). */
 export const isPaused = (id: ProcessId): boolean => readStat(id.pid)?.state === "T";
 
-/** Sends a signal, and SIGKILL after `grace_ms`. Resolves when the process has ended. */
-export async function endProcess(
+/** Sends a signal, then SIGKILL after `grace_ms`. Resolves when the process has exited. */
+export async function terminateProcess(
   clock: Clock,
   id: ProcessRecord | { pid: number; start_ticks: string },
   grace_ms: number,
-  by: NodeJS.Signals = "SIGTERM",
+  stopSignal: NodeJS.Signals = "SIGTERM",
 ): Promise<void> {
-  if (grace_ms > 0) signal(id, by);
-  const end_ms = clock.monotonic() + grace_ms;
+  if (grace_ms > 0) signal(id, stopSignal);
+  const deadline_ms = clock.monotonic() + grace_ms;
   while (isAlive(id)) {
-    if (clock.monotonic() >= end_ms) signal(id, "SIGKILL");
+    if (clock.monotonic() >= deadline_ms) signal(id, "SIGKILL");
     await new Promise<void>((resolve) => clock.setTimeout(resolve, EXIT_POLL_MS));
   }
 }

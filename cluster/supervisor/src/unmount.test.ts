@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { unmountAll, unmountForRemoval, unmountSecrets } from "./unmount.ts";
 
-test("Secrets can be unmounted without the other volumes, also if the folder is named by a link", async (t) => {
+test("Secrets can be unmounted without the other volumes, even through a symlink", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotillad-unmount-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const link = join(dir, "link");

@@ -11,8 +11,8 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { FakeClock } from "@flotilla/testing";
 import { ServiceForwards } from "./service-forwards.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-forwards-"));
-const socket = join(folder, "forward.sock");
+const dir = mkdtempSync(join(tmpdir(), "flotilla-forwards-"));
+const socket = join(dir, "forward.sock");
 /** A fake relay. It responds with the address that it was asked to connect to. */
 const relay = createServer((client) => {
   client.once("data", (line) => client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`));
@@ -25,7 +25,7 @@ const forwards = new ServiceForwards(socket, () => api, { log: silentLogger, clo
 after(() => {
   forwards.close();
   relay.close();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 const service = (name: string, spec: Service["spec"]) => api.seed(Services, { metadata: { namespace: "d", name }, spec });

@@ -33,7 +33,7 @@ import {
   type ProvisionerDeps,
   removeContainers,
 } from "../nodes/index.ts";
-import { ServicesPort } from "../service-proxy/index.ts";
+import { ServiceProxy } from "../service-proxy/index.ts";
 import { EtcdLeaderFinder } from "./leaders.ts";
 
 export interface ClusterDeps extends Omit<ProvisionerDeps, "hosts"> {
@@ -63,7 +63,7 @@ export class Cluster {
   readonly forwards: ServiceForwards;
   readonly inside: TunnelSockets;
   private readonly mappings: PortMappings;
-  readonly servicesPort: ServicesPort;
+  readonly servicesPort: ServiceProxy;
   /** The API's port on the host, held from the moment it is chosen until the relay listens on it. */
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
@@ -94,7 +94,7 @@ export class Cluster {
     this.inside = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
     this.mappings = new PortMappings(layout.forwardSocket);
     const { forwardSocket } = layout;
-    this.servicesPort = new ServicesPort({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
+    this.servicesPort = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
     for (const { name } of machinesOf(this.spec)) this.machines.set(name, this.maker.make(name));
   }

@@ -41,9 +41,9 @@ export class EtcdLeaderFinder {
     this.clock = clock;
   }
 
-  async open(machines: readonly MachineSpec[], folder: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
+  async open(machines: readonly MachineSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
     for (const machine of machines) {
-      const path = join(folder, `etcd-${machine.name}.sock`);
+      const path = join(dir, `etcd-${machine.name}.sock`);
       const server = forwardServer(forwardSocket, () => [`${machine.address}:2379`]);
       await listenUnix(server, path);
       const channel = new Channel(`unix://${path}`, { clock: this.clock, tls: { ...access, servername: machine.name } });

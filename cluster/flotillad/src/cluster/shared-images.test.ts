@@ -14,7 +14,7 @@ test("images, including those in Docker, are kept while another cluster may use 
   const layout = { state: join(home, "a"), imageStore: join(home, ".images") } as Layout;
   const pruned: string[] = [];
   const pruneImages = async (label: string) => void pruned.push(label);
-  for (const folder of ["a", "b"]) mkdirSync(join(home, folder));
+  for (const dir of ["a", "b"]) mkdirSync(join(home, dir));
   claimSharedImages(layout);
   writeFileSync(join(home, "b/cluster.json"), "{}");
 

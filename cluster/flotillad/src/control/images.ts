@@ -28,12 +28,12 @@ export class Images {
 
   /** Registers a directory or the contents of a tar archive as an image. @throws UsageError */
   async add({ image, path }: AddImageRequest): Promise<Image> {
-    const folder = this.layout.images;
+    const dir = this.layout.images;
     if (!image?.name) throw new UsageError("give the image a name, such as web:1");
     if (!path.startsWith("/") || !existsSync(path)) throw new UsageError(`--path ${path}: there is no such directory or archive`);
-    const stored = await addImage(folder, {
+    const stored = await addImage(dir, {
       name: image.name,
-      rootfs: statSync(path).isDirectory() ? path : await unpack(folder, image.name, path),
+      rootfs: statSync(path).isDirectory() ? path : await unpack(dir, image.name, path),
       entrypoint: image.entrypoint,
       cmd: image.cmd,
       env: Object.entries(image.env).map(([key, value]) => `${key}=${value}`),
@@ -75,8 +75,8 @@ export class Images {
   }
 }
 
-async function unpack(folder: string, name: string, archive: string): Promise<string> {
-  const target = await unpackFolder(folder, name);
+async function unpack(dir: string, name: string, archive: string): Promise<string> {
+  const target = await unpackFolder(dir, name);
   await run(["tar", "-xf", archive, "-C", target]).catch((error) => {
     rmSync(target, { recursive: true, force: true });
     throw new UsageError(`--path ${archive}: not an archive that tar can read (${(error as Error).message})`, { cause: error });

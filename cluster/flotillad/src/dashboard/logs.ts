@@ -45,13 +45,13 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
 function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
   const key: Key<"pod"> = `pod/${namespace}/${name}`;
   const machine = live.get(key)?.machine;
-  const folder = machine && daemon.cluster().layout.machine(machine).podLogs;
-  if (!folder || !existsSync(folder)) return undefined;
-  const pods = readdirSync(folder).filter((pod) => pod.startsWith(`${namespace}_${name}_`));
+  const dir = machine && daemon.cluster().layout.machine(machine).podLogs;
+  if (!dir || !existsSync(dir)) return undefined;
+  const pods = readdirSync(dir).filter((pod) => pod.startsWith(`${namespace}_${name}_`));
   const files = pods.flatMap((pod) =>
-    readdirSync(join(folder, pod))
+    readdirSync(join(dir, pod))
       .filter((one) => container === null || one === container)
-      .flatMap((one) => readdirSync(join(folder, pod, one)).map((run) => join(folder, pod, one, run))),
+      .flatMap((one) => readdirSync(join(dir, pod, one)).map((run) => join(dir, pod, one, run))),
   );
   const dated = files.flatMap((path) => {
     const mtime_ms = statSync(path, { throwIfNoEntry: false })?.mtimeMs;

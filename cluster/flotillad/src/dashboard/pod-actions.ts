@@ -3,7 +3,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { signal } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
 import { ActRequest_Action } from "@flotilla/rpc/control";
-import { endProcess } from "@flotilla/supervisor";
+import { terminateProcess } from "@flotilla/supervisor";
 import { podContainers, processesOf } from "../faults/index.ts";
 import type { Machine } from "../nodes/index.ts";
 
@@ -32,7 +32,7 @@ export async function actOnPod(
       for (const id of processes) signal(id, "SIGCONT");
       return `resumed ${name}`;
     case ActRequest_Action.RESTART:
-      await Promise.all(containers.map(({ main }) => endProcess(clock, main, GRACE_MS)));
+      await Promise.all(containers.map(({ main }) => terminateProcess(clock, main, GRACE_MS)));
       return `stopped the containers of ${name}, which will now restart`;
   }
 }

@@ -57,16 +57,16 @@ describe("the host's firewall", { skip }, () => {
   });
 
   test("iptables alone is enough", () => {
-    const folder = mkdtempSync(join(tmpdir(), "flotilla-tools-"));
+    const dir = mkdtempSync(join(tmpdir(), "flotilla-tools-"));
     try {
-      for (const tool of TOOLS) symlinkSync(inNamespace(`command -v ${tool}`).trim(), join(folder, tool));
-      const script = [`PATH=${folder}`, DOCKER, openFirewall(LINK), "iptables-save", "echo ===", closeFirewall(LINK), "iptables-save"];
+      for (const tool of TOOLS) symlinkSync(inNamespace(`command -v ${tool}`).trim(), join(dir, tool));
+      const script = [`PATH=${dir}`, DOCKER, openFirewall(LINK), "iptables-save", "echo ===", closeFirewall(LINK), "iptables-save"];
       const [open, after] = inNamespace(script.join("\n")).split("===\n");
       assert.match(open!, /-A POSTROUTING -s 172\.30\.7\.0\/24 ! -o flt-0a1b2c3d -j MASQUERADE/);
       assert.match(open!, /-A FORWARD ! -i flt-\+ -o flt-0a1b2c3d .*-j DROP/);
       assert.doesNotMatch(after!, /flt-/);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     }
   });
 

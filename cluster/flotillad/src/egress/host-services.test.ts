@@ -13,9 +13,9 @@ import type { RegistryAccess } from "../config/registry-access.ts";
 import { HostServices } from "./host-services.ts";
 
 test("the DNS and registry sockets accept connections until closed, and can be reopened", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-host-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const layout = clusterLayout(join(folder, "c"));
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-host-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const layout = clusterLayout(join(dir, "c"));
   mkdirSync(layout.run, { recursive: true });
   const registries = { proxies: {} } as RegistryAccess; // the test connects to no registry
   const services = new HostServices(layout, { clock: systemClock, random: systemRandom, log: silentLogger, registries });

@@ -2,7 +2,7 @@ import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, readStat, signal } from "@flotilla/process/proc.ts";
 import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
-import { endProcess } from "@flotilla/supervisor";
+import { terminateProcess } from "@flotilla/supervisor";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import type { ComponentStatus, Machine } from "../nodes/index.ts";
 
@@ -70,7 +70,7 @@ async function actOnComponent(cluster: Cluster, clock: Clock, component: Compone
       const supervised = cluster.machine(component.machine)?.find(component.component);
       if (supervised) return supervised.restart(RESTART_GRACE_MS);
       // The component runs in a pod, so the kubelet restarts it.
-      return endProcess(clock, id, RESTART_GRACE_MS);
+      return terminateProcess(clock, id, RESTART_GRACE_MS);
     }
   }
 }

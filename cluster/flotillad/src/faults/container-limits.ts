@@ -20,7 +20,7 @@ export function limitsOf(name: string, pid: number): StressedContainer {
   if (cgroups.length === 0)
     throw new UsageError(`${name} has no cgroup of its own, because cgroups can't be written here; run Flotilla as root`);
   const find = (...files: string[]) => {
-    const texts = cgroups.flatMap((folder) => files.flatMap((file) => readOptional(join(folder, file)) ?? []));
+    const texts = cgroups.flatMap((dir) => files.flatMap((file) => readOptional(join(dir, file)) ?? []));
     return Number(texts[0]); // "max" becomes NaN
   };
   const limit = find("memory.max", "memory.limit_in_bytes");

@@ -15,11 +15,11 @@ export const currentContainerId = (mounts: string): string | undefined => DOCKER
  * @param mounts the text of /proc/self/mountinfo
  * @param dir the cluster's state directory, which contains the volumes
  */
-export async function dockerProblem(docker: Docker, mounts: string, folder: string): Promise<string | undefined> {
+export async function dockerProblem(docker: Docker, mounts: string, dir: string): Promise<string | undefined> {
   const id = currentContainerId(mounts);
   if (!id) return undefined;
   const own = await docker.container(id);
-  const isSame = own?.Mounts.some(({ Source, Destination }) => Source === Destination && `${folder}/`.startsWith(`${Destination}/`));
+  const isSame = own?.Mounts.some(({ Source, Destination }) => Source === Destination && `${dir}/`.startsWith(`${Destination}/`));
   if (own?.HostConfig.PidMode === "host" && isSame) return undefined;
   return "flotillad is in a container that Docker's socket alone isn't enough for; start it with deploy/pods-in-docker.yml (docs/guides/docker.md)";
 }

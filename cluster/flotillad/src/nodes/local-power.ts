@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { type Clock, type Logger, parseDuration } from "@flotilla/base";
 import { machineFolders } from "@flotilla/cluster-spec";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
-import { cgroupProcesses, endProcess, everyProcess, type Supervised, type SystemContainers } from "@flotilla/supervisor";
+import { cgroupProcesses, nodeProcesses, type Supervised, type SystemContainers, terminateProcess } from "@flotilla/supervisor";
 import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
 import { type Docker, eachContainer } from "./docker.ts";
 import type { Power, PowerState } from "./power.ts";
@@ -44,7 +44,7 @@ export class LocalPower implements Power {
   async start(): Promise<void> {
     if (this.up) return;
     this.touched = true;
-    for (const folder of machineFolders(this.folder)) mkdirSync(folder, { recursive: true });
+    for (const dir of machineFolders(this.folder)) mkdirSync(dir, { recursive: true });
     this.up = true;
     await shareMounts(this.folder.kubelet, this.ports.log);
     if (!this.up) return; // it was powered off in the meantime
@@ -73,7 +73,7 @@ export class LocalPower implements Power {
     const kubelet = this.supervised.find(({ spec }) => spec.component === "kubelet");
     await kubelet?.stop(STOP_GRACE_MS + shutdownPeriod_ms(this.facts), "SIGPWR");
     const holders = (await this.containers.list()).filter(({ component }) => LEASE_HOLDERS.has(component));
-    await Promise.all(holders.flatMap(({ main }) => (main ? [endProcess(this.ports.clock, main, STOP_GRACE_MS)] : [])));
+    await Promise.all(holders.flatMap(({ main }) => (main ? [terminateProcess(this.ports.clock, main, STOP_GRACE_MS)] : [])));
   }
 
   async stop(): Promise<void> {
@@ -104,13 +104,13 @@ export class LocalPower implements Power {
     const own = this.supervised.flatMap((process) => process.process ?? []);
     const { spec, machine, layout, hosts } = this.facts;
     const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, machine.name)) : [];
-    const all = new Map([...own, ...everyProcess(hosts.network(machine), this.folder.cri), ...rest].map((id) => [id.pid, id]));
+    const all = new Map([...own, ...nodeProcesses(hosts.network(machine), this.folder.cri), ...rest].map((id) => [id.pid, id]));
     all.delete(process.pid);
     return [...all.values()];
   }
 
   private async endRest(grace_ms: number): Promise<void> {
-    await Promise.all(this.everything().map((id) => endProcess(this.ports.clock, id, grace_ms)));
+    await Promise.all(this.everything().map((id) => terminateProcess(this.ports.clock, id, grace_ms)));
   }
 
   private async eachContainer(act: (id: string) => Promise<void>): Promise<void> {

@@ -20,8 +20,8 @@ export class ManifestWriter {
   private readonly folder: string;
   private readonly record: string;
 
-  constructor(folder: string, record: string) {
-    this.folder = folder;
+  constructor(dir: string, record: string) {
+    this.folder = dir;
     this.record = record;
   }
 

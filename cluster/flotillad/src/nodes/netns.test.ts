@@ -15,15 +15,15 @@ const [CP1, WORKER1]: MachineSpec[] = [
 ];
 
 test("a partially created node network is recreated, and the others are kept", { skip }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
-  const driver = new NetnsDriver(folder, true, { log: silentLogger });
+  const dir = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
+  const driver = new NetnsDriver(dir, true, { log: silentLogger });
   const addresses = (machine: MachineSpec) => run([...driver.enter(machine), "ip", "-4", "-brief", "address"]);
   try {
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
     const untouched = driver.network(WORKER1!);
     // This is how a killed shell leaves the network of cp1 behind.
     await run([...driver.enter(CP1), "ip", "address", "flush", "dev", "eth0"]);
-    writeFileSync(join(folder, "cp1.making"), "");
+    writeFileSync(join(dir, "cp1.making"), "");
 
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
     assert.match(await addresses(CP1!), /eth0@\S+ +UP +172\.30\.0\.11\/24/);
@@ -32,6 +32,6 @@ test("a partially created node network is recreated, and the others are kept", {
     assert.equal(await run([...driver.enter(CP1), process.execPath, "-e", connect]), "ECONNREFUSED\n", "the other machine answers");
   } finally {
     await driver.destroy();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });

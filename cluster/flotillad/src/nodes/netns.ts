@@ -15,7 +15,7 @@ import { run } from "@flotilla/process/command.ts";
 import { mountPoints } from "@flotilla/process/mount-table.ts";
 import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
-import { BELOW_SHELL, readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
+import { readRecord, SHELL_WRAPPER, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
 import type { BridgePort, Driver, View } from "./driver.ts";
 import { masqueradePods } from "./nat.ts";
 import { ProcessNamespaces } from "./process-namespaces.ts";
@@ -52,11 +52,11 @@ export class NetnsDriver implements Driver {
   private readonly log: Logger;
   private readonly processNamespaces: ProcessNamespaces;
 
-  constructor(folder: string, isRoot: boolean, deps: { log: Logger }) {
-    this.folder = folder;
+  constructor(dir: string, isRoot: boolean, deps: { log: Logger }) {
+    this.folder = dir;
     this.isRoot = isRoot;
     this.log = deps.log;
-    this.processNamespaces = new ProcessNamespaces(join(folder, "processes"), () => this.enter(undefined));
+    this.processNamespaces = new ProcessNamespaces(join(dir, "processes"), () => this.enter(undefined));
   }
 
   async ensure(machines: readonly MachineSpec[], network: Network): Promise<void> {
@@ -115,7 +115,7 @@ export class NetnsDriver implements Driver {
     const network = [...this.privileged(), "nsenter", `--net=${this.file(machine.name, "net")}`, `--uts=${this.file(machine.name, "uts")}`];
     if (!view) return network;
     const inside = [...network, `--pid=${this.processes(machine)}`];
-    return view === "visitor" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...BELOW_SHELL];
+    return view === "visitor" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...SHELL_WRAPPER];
   }
 
   processes(machine: MachineSpec): string {

@@ -43,7 +43,7 @@ export interface Prepared {
 export function prepareMachine(preparation: Preparation): Prepared {
   const prepared: Prepared = { kept: [], written: [] };
   const { spec, machine, layout, authorities, env, restore, installFolders: installDirs } = preparation;
-  for (const folder of machineFolders(layout)) mkdirSync(folder, { recursive: true });
+  for (const dir of machineFolders(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, machine, layout, authorities, env });
   if (machine.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);

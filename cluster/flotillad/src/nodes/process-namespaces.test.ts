@@ -6,21 +6,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { commandLine, namespaceOf, readStat } from "@flotilla/process/proc.ts";
-import { BELOW_SHELL, programOf } from "@flotilla/supervisor";
+import { SHELL_WRAPPER, wrappedProcess } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { ProcessNamespaces } from "./process-namespaces.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 
 test("a process joins its node's PID namespace, is found by its host pid, and is killed with the node", { skip }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-processes-"));
-  const namespaces = new ProcessNamespaces(folder, () => []);
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-processes-"));
+  const namespaces = new ProcessNamespaces(dir, () => []);
   try {
     const file = namespaces.open("worker1");
-    assert.equal(new ProcessNamespaces(folder, () => []).open("worker1"), file, "the next flotillad finds the namespace");
-    const shell = spawn("nsenter", [`--pid=${file}`, "--no-fork", ...BELOW_SHELL, "sleep", "600"], { stdio: "ignore" });
+    assert.equal(new ProcessNamespaces(dir, () => []).open("worker1"), file, "the next flotillad finds the namespace");
+    const shell = spawn("nsenter", [`--pid=${file}`, "--no-fork", ...SHELL_WRAPPER, "sleep", "600"], { stdio: "ignore" });
     const program = await eventually("the program runs", async () => {
-      const { pid } = programOf(readStat(shell.pid!)!);
+      const { pid } = wrappedProcess(readStat(shell.pid!)!);
       return commandLine(pid).startsWith("sleep\0") && pid;
     });
     assert.equal(namespaceOf(program, "pid"), readlinkSync(file));
@@ -30,6 +30,6 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
     assert.deepEqual(await ended, [137, null]);
   } finally {
     namespaces.remove("worker1");
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });

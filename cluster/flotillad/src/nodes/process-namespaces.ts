@@ -18,8 +18,8 @@ export class ProcessNamespaces {
   private readonly enterNetwork: () => string[];
 
   /** @param enterNetwork returns the command prefix that runs a process in the node network */
-  constructor(folder: string, enterNetwork: () => string[]) {
-    this.folder = folder;
+  constructor(dir: string, enterNetwork: () => string[]) {
+    this.folder = dir;
     this.enterNetwork = enterNetwork;
   }
 

@@ -5,7 +5,7 @@ import { type ClusterSpec, foldersOf, type Install, type MachineSpec, machinesOf
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterAuthorities } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
-import { CLUSTER_WEIGHT, MACHINE_WEIGHT, removeCgroups, unmountForRemoval, weighCgroup } from "@flotilla/supervisor";
+import { CLUSTER_WEIGHT, NODE_WEIGHT, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
 import { loadAuthorities } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
@@ -43,8 +43,8 @@ export class NodeProvisioner {
   /** Writes the files that all nodes share: the component images and resolv.conf. */
   async prepareAll(): Promise<void> {
     const { run, logs, images, resolvConf, cgroup } = this.layout;
-    for (const folder of [run, logs, images]) mkdirSync(folder, { recursive: true });
-    weighCgroup(cgroup, CLUSTER_WEIGHT);
+    for (const dir of [run, logs, images]) mkdirSync(dir, { recursive: true });
+    setCgroupWeight(cgroup, CLUSTER_WEIGHT);
     replaceFile(resolvConf, machineResolvConf(this.spec().loadBalancer));
     await registerComponentImages(images, this.ports.install, this.spec());
   }
@@ -59,7 +59,7 @@ export class NodeProvisioner {
     const layout = this.layout.machine(name);
     if (spec.runtime === "containerd") {
       writeContainerdFiles(layout, install, cniBinDir, spec.network);
-      weighCgroup(containerdCgroup(this.layout, name), MACHINE_WEIGHT);
+      setCgroupWeight(containerdCgroup(this.layout, name), NODE_WEIGHT);
     }
     const authorities = this.authorities();
     const env = this.env();
@@ -83,12 +83,12 @@ export class NodeProvisioner {
   /** Deletes a node's data. Its processes must have exited. */
   async erase(name: string): Promise<void> {
     const { clock, log } = this.ports;
-    const folder = this.layout.machine(name);
+    const dir = this.layout.machine(name);
     await this.removeContainers(name);
-    await unmountForRemoval(folder.root, log);
-    removeContainerdLeftovers(folder);
+    await unmountForRemoval(dir.root, log);
+    removeContainerdLeftovers(dir);
     await removeCgroups(clock, containerdCgroup(this.layout, name));
-    await removeTree(folder.root);
+    await removeTree(dir.root);
   }
 
   /** Removes the Docker containers of a node's pods. */

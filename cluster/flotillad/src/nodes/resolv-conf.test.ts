@@ -6,9 +6,9 @@ import { test } from "node:test";
 import { machineResolvConf } from "./resolv-conf.ts";
 
 test("nodes use the relay as their nameserver, and keep the host's search domains", () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-resolv-"));
-  const file = join(folder, "resolv.conf");
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-resolv-"));
+  const file = join(dir, "resolv.conf");
   writeFileSync(file, "# comment\nnameserver 127.0.0.53\noptions edns0\nsearch example.com\n");
   assert.equal(machineResolvConf("172.30.0.1", file), "nameserver 172.30.0.1\noptions edns0\nsearch example.com\n");
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });

@@ -3,7 +3,7 @@ import { connect, createServer, type ListenOptions, type Server, type Socket } f
 import type { BasePorts, Component } from "@flotilla/process";
 import { Backends, parseBackend } from "./backends.ts";
 import { Balancer } from "./balancer.ts";
-import { serveDnsGate } from "./dns-gate.ts";
+import { serveDnsForwarder } from "./dns-forwarder.ts";
 import { handleForward } from "./forward.ts";
 import { Probe } from "./probe.ts";
 import { LoadBalancers } from "./services/load-balancers.ts";
@@ -16,23 +16,22 @@ export interface RelayConfig {
   listen: string[];
   /** Addresses (host:port) of the API servers. */
   backends: string[];
-  /** Path of the unix socket that takes `CONNECT host:port`. */
+  /** Path of the Unix socket that accepts `CONNECT host:port`. */
   forwardSocket?: string;
-  /** Address (host:port) on which to receive DNS questions, and the unix socket to which they are passed on. */
+  /** Address (host:port) on which to receive DNS queries, and the Unix socket to forward them to. */
   dns?: { listen: string; socket: string };
-  /** Address (host:port) on which container runtimes reach registries, and the unix socket to which their connections are passed on. */
+  /** Address (host:port) on which container runtimes reach registries, and the Unix socket to forward their connections to. */
   registries?: { listen: string; socket: string };
-  /** Path of the unix socket that takes the rules for Services of type LoadBalancer. */
+  /** Path of the Unix socket that receives the rules for LoadBalancer Services. */
   servicesSocket?: string;
 }
 
 /**
- * Connects the host with the cluster's network, also without root. It balances connections to the API servers,
- * connects flotillad to addresses inside of the cluster, passes DNS questions and connections to registries to the host, and is the
- * load balancer of Services.
+ * Connects the host to the cluster network, even when rootless. It load balances the API servers and LoadBalancer Services, forwards
+ * flotillad's connections into the cluster, and forwards DNS queries and registry connections to the host.
  */
-export async function createRelay(ports: BasePorts, config: RelayConfig): Promise<Component> {
-  const { clock, log } = ports;
+export async function createRelay(deps: BasePorts, config: RelayConfig): Promise<Component> {
+  const { clock, log } = deps;
   const servers: Server[] = [];
   const sockets = new Set<Socket>();
   const listen = (options: ListenOptions & { fd?: number }, handle: (socket: Socket) => Promise<void>) =>
@@ -69,14 +68,14 @@ export async function createRelay(ports: BasePorts, config: RelayConfig): Promis
   }
   const { registries } = config;
   if (registries) await listen(parseBackend(registries.listen), async (socket) => splice(socket, connect(registries.socket)));
-  const gate = config.dns && (await serveDnsGate(clock, log, parseBackend(config.dns.listen), config.dns.socket));
-  const services = config.servicesSocket ? new LoadBalancers(ports) : undefined;
+  const dnsForwarder = config.dns && (await serveDnsForwarder(clock, log, parseBackend(config.dns.listen), config.dns.socket));
+  const services = config.servicesSocket ? new LoadBalancers(deps) : undefined;
   await services?.serve(config.servicesSocket!);
   log.info("relaying", { listen: config.listen, backends: config.backends });
   return {
     async stop() {
       for (const probe of probes) probe.stop();
-      gate?.close();
+      dnsForwarder?.close();
       services?.stop();
       for (const server of servers) server.close();
       for (const socket of sockets) socket.destroy();

@@ -3,8 +3,8 @@ import { assert } from "@flotilla/base";
 /**
  * Decides in which order a new connection tries the API servers.
  *
- * Owns the health of each backend, as probes and connections last reported it. Invariant: `candidates` always contains every
- * backend once. A probe that is wrong can therefore make a connection slower, but never impossible.
+ * Owns each backend's health, as last reported by probes and connections. Invariant: `candidates` always contains every backend once, so a
+ * wrong probe result can delay a connection but never prevent it.
  */
 export type Health = "ready" | "unknown" | "down";
 
@@ -26,7 +26,7 @@ export class Backends {
     this.health = all.map(() => "unknown");
   }
 
-  /** Indexes of all backends, ready ones first. Each call begins with another one, which spreads the connections. */
+  /** Returns the indexes of all backends, ready ones first, round-robin. */
   candidates(): number[] {
     const start = this.turn++ % this.all.length;
     const rotated = this.all.map((_, i) => (start + i) % this.all.length);
@@ -45,7 +45,7 @@ export class Backends {
     return this.health[index]!;
   }
 
-  /** Whether clients of this backend could reach another one that is ready. */
+  /** Whether any other backend is ready. */
   hasReadyBeside(index: number): boolean {
     return this.health.some((health, other) => other !== index && health === "ready");
   }

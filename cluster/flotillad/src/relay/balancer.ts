@@ -4,30 +4,29 @@ import type { Backends } from "./backends.ts";
 import { dial, splice } from "./splice.ts";
 
 const DIAL_TIMEOUT_MS = 1000;
-/** How long a connection is kept waiting while no API server accepts it, for example because all of them restart. */
-const PATIENCE_MS = 3000;
-const RETRY_PAUSE_MS = 50;
+/** How long to keep retrying while no API server accepts the connection, for example because all of them are restarting. */
+const CONNECT_DEADLINE_MS = 3000;
+const RETRY_INTERVAL_MS = 50;
 /** The API counts as in use for this time after the last request, because more requests are likely to follow. */
 const IN_USE_MS = 10_000;
 /**
- * Clients that together send less than this only keep their connections and leases alive. Nobody waits for the answers, so this doesn't
- * count as requests.
+ * Below this total rate, clients are only sending keepalives and lease renewals. No user waits for those, so they don't count as requests.
  */
-const QUIET_BYTES_PER_S = 3_000;
-const LOOK_MS = 1_000;
+const IDLE_BYTES_PER_S = 3_000;
+const SAMPLE_INTERVAL_MS = 1_000;
 
 /**
- * Balances connections over the API servers. It only copies bytes, so TLS stays between the client and the API server.
+ * A layer 4 load balancer for the API servers. It only copies bytes, so TLS is end to end.
  *
- * Owns the open connections to each backend, so that they can be closed when the backend no longer answers.
+ * Owns the open connections to each backend, so that they can be closed when it becomes unresponsive.
  */
 export class Balancer {
   private readonly open: Set<Socket>[];
-  /** When a client last connected, or a check last found that clients had sent requests. */
+  /** When a client last connected, or a sample last showed request traffic. */
   private requested_ms = Number.NEGATIVE_INFINITY;
   private sent_bytes = 0;
   private looked_ms = 0;
-  /** Called for a new connection after a time without requests. */
+  /** Called for the first connection after an idle period. */
   onUse: () => void = () => {};
   private readonly backends: Backends;
   private readonly clock: Clock;
@@ -41,16 +40,16 @@ export class Balancer {
   }
 
   /**
-   * How soon anybody would notice an API server that falls silent: at once if somebody sends requests, later if all clients only
-   * watch, and never if nobody is connected.
+   * The current activity, which determines how soon an unresponsive API server would be noticed: immediately with requests, later with only
+   * watches, and never without connections.
    */
   get use(): "requests" | "watches" | "none" {
     const now_ms = this.clock.monotonic();
     const past_ms = now_ms - this.looked_ms;
-    if (past_ms >= LOOK_MS) {
+    if (past_ms >= SAMPLE_INTERVAL_MS) {
       let sent_bytes = 0;
       for (const sockets of this.open) for (const socket of sockets) sent_bytes += socket.bytesWritten;
-      if ((sent_bytes - this.sent_bytes) / past_ms >= QUIET_BYTES_PER_S / 1000) this.requested_ms = now_ms;
+      if ((sent_bytes - this.sent_bytes) / past_ms >= IDLE_BYTES_PER_S / 1000) this.requested_ms = now_ms;
       this.sent_bytes = sent_bytes;
       this.looked_ms = now_ms;
     }
@@ -64,7 +63,7 @@ export class Balancer {
     if (first) this.onUse();
     client.on("error", () => client.destroy());
     client.pause();
-    const end_ms = this.clock.monotonic() + PATIENCE_MS;
+    const deadline_ms = this.clock.monotonic() + CONNECT_DEADLINE_MS;
     while (!client.destroyed) {
       for (const index of this.backends.candidates()) {
         const upstream = await this.tryDial(index);
@@ -74,8 +73,8 @@ export class Balancer {
         upstream.on("close", () => this.open[index]!.delete(upstream));
         return splice(client, upstream);
       }
-      if (this.clock.monotonic() > end_ms) return void client.destroy();
-      await sleep(this.clock, RETRY_PAUSE_MS);
+      if (this.clock.monotonic() > deadline_ms) return void client.destroy();
+      await sleep(this.clock, RETRY_INTERVAL_MS);
     }
   }
 
@@ -89,7 +88,7 @@ export class Balancer {
     }
   }
 
-  /** Closes all connections to a backend that no longer answers. Their clients connect again and reach another one. */
+  /** Closes all connections to an unresponsive backend. Their clients reconnect to another one. */
   cut(index: number): void {
     for (const socket of this.open[index]!) socket.destroy();
   }

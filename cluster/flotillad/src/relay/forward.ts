@@ -27,7 +27,7 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
 
 function readLine(client: Socket): Promise<string | undefined> {
   return new Promise((resolve) => {
-    let seen = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     const done = (line?: string) => {
       client.off("readable", read);
       client.off("close", closed);
@@ -36,13 +36,13 @@ function readLine(client: Socket): Promise<string | undefined> {
     const closed = () => done();
     const read = () => {
       for (let chunk = client.read() as Buffer | null; chunk; chunk = client.read() as Buffer | null) {
-        seen = Buffer.concat([seen, chunk]);
-        const at = seen.indexOf(10);
+        received = Buffer.concat([received, chunk]);
+        const at = received.indexOf(10);
         if (at >= 0) {
-          if (at + 1 < seen.length) client.unshift(seen.subarray(at + 1));
-          return done(seen.subarray(0, at).toString("utf8"));
+          if (at + 1 < received.length) client.unshift(received.subarray(at + 1));
+          return done(received.subarray(0, at).toString("utf8"));
         }
-        if (seen.length > LINE_BYTES_MAX) return done();
+        if (received.length > LINE_BYTES_MAX) return done();
       }
     };
     client.on("readable", read);

@@ -11,14 +11,14 @@ await runMain(
     listen: { type: "list", default: [], help: "addresses to listen on for API connections, host:port" },
     backends: { type: "list", default: [], help: "API servers to balance over, host:port" },
     "forward-socket": { type: "string", help: "path of a unix socket that takes CONNECT host:port" },
-    "dns-listen": { type: "string", help: "address to take DNS questions at, host:port" },
-    "dns-socket": { type: "string", help: "path of the unix socket that answers them" },
+    "dns-listen": { type: "string", help: "address to receive DNS queries on, host:port" },
+    "dns-socket": { type: "string", help: "path of the unix socket to forward them to" },
     "registry-listen": { type: "string", help: "address at which container runtimes reach registries, host:port" },
     "registry-socket": { type: "string", help: "path of the unix socket that serves them" },
     "services-socket": { type: "string", help: "path of a unix socket that takes the rules for Services of type LoadBalancer" },
   },
-  (flags, ports) =>
-    createRelay(ports, {
+  (flags, deps) =>
+    createRelay(deps, {
       listenFd: flags["listen-fd"],
       listen: flags.listen,
       backends: flags.backends,

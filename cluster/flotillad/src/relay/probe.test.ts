@@ -10,8 +10,8 @@ import { Probe } from "./probe.ts";
 const LONG_MS = 10_000;
 
 /**
- * Asks an API server once. Returns whether its connections are closed then.
- * @param past_ms how much time passes while it doesn't answer
+ * Probes an API server once. Returns whether its connections were closed.
+ * @param past_ms how far the clock advances while it doesn't respond
  */
 async function isCut(t: TestContext, port: number, past_ms: number, other?: "ready" | "down"): Promise<boolean> {
   const clock = new FakeClock();
@@ -28,7 +28,7 @@ async function isCut(t: TestContext, port: number, past_ms: number, other?: "rea
   return cut;
 }
 
-test("a silent API server only loses its clients if they can reach another one", async (t) => {
+test("connections to an unresponsive API server are only closed if another one is ready", async (t) => {
   const server = createServer((socket) => void socket.on("error", () => {})).listen(0, "127.0.0.1");
   t.after(() => server.close());
   await eventually("it listens", () => server.listening);
@@ -38,6 +38,6 @@ test("a silent API server only loses its clients if they can reach another one",
   assert.equal(await isCut(t, port, LONG_MS, "ready"), true);
 });
 
-test("the connections to an API server that is gone are closed, even if it was the only one", async (t) => {
+test("connections to an unreachable API server are closed, even if it is the only one", async (t) => {
   assert.equal(await isCut(t, await freePort(), 0), true);
 });

@@ -4,20 +4,20 @@ import type { Backends } from "./backends.ts";
 import type { Balancer } from "./balancer.ts";
 
 /**
- * How often a ready API server is asked. An open watch is not urgent, and flotillad always has one. The first connection after a
- * quiet time asks at once.
+ * Probe interval for a ready API server, by activity. Watches aren't urgent, and flotillad always has one open. The first connection after
+ * an idle period triggers a probe immediately.
  */
 const PERIOD_MS = { requests: 300, watches: 2000, none: 5000 };
-/** How long an API server may leave /readyz unanswered. Garbage collection or a busy moment must not count as a failure. */
-const SILENCE_MS = 2500;
+/** Timeout for /readyz. A GC pause or a load spike must not count as a failure. */
+const PROBE_TIMEOUT_MS = 2500;
 
-type Answer = "ready" | "unready" | "broken" | "gone" | "silent";
-/** With these errors, nobody listens there any more. */
-const GONE = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
+type ProbeResult = "ready" | "unready" | "broken" | "gone" | "silent";
+/** These errors mean that nothing is listening at the address. */
+const UNREACHABLE_CODES = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
 
 /**
- * Asks one API server for /readyz at regular intervals. If it stays silent too long while another one is ready, or if it is gone, the
- * connections to it are closed. On a busy machine, the only API server may be silent for a while, and then its clients have to wait.
+ * Probes one API server's /readyz periodically. Its connections are closed if it is unreachable, or if it times out while another one is
+ * ready. On a loaded host the only API server may be slow for a while, and its clients then have to wait.
  */
 export class Probe {
   private readonly agent = new Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false });
@@ -37,9 +37,9 @@ export class Probe {
     this.log = log;
   }
 
-  /** Asks now instead of at the next regular time. */
+  /** Probes now instead of at the next interval. */
   hurry(): void {
-    if (!this.timer) return; // it is asking already
+    if (!this.timer) return; // a probe is already in flight
     this.timer.cancel();
     this.start();
   }
@@ -51,14 +51,14 @@ export class Probe {
       const { host, port } = this.backends.get(this.index);
       if (health === "gone" || (health === "silent" && this.backends.hasReadyBeside(this.index))) this.balancer.cut(this.index);
       if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
-        this.log.info("API server changed its health", { host, port, health });
+        this.log.info("API server health changed", { host, port, health });
       }
       const period_ms = PERIOD_MS[health === "ready" ? this.balancer.use : "requests"];
       this.timer = this.clock.setTimeout(() => this.start(), period_ms);
     });
   }
 
-  private ask(): Promise<Answer> {
+  private ask(): Promise<ProbeResult> {
     const { host, port } = this.backends.get(this.index);
     return new Promise((resolve) => {
       const req = request({ host, port, path: "/readyz", agent: this.agent }, (response) => {
@@ -69,12 +69,12 @@ export class Probe {
       const timer = this.clock.setTimeout(() => {
         done("silent");
         req.destroy();
-      }, SILENCE_MS);
-      const done = (health: Answer) => {
+      }, PROBE_TIMEOUT_MS);
+      const done = (health: ProbeResult) => {
         timer.cancel();
         resolve(health);
       };
-      req.on("error", ({ code = "" }: NodeJS.ErrnoException) => done(GONE.includes(code) ? "gone" : "broken"));
+      req.on("error", ({ code = "" }: NodeJS.ErrnoException) => done(UNREACHABLE_CODES.includes(code) ? "gone" : "broken"));
       req.end();
     });
   }

@@ -9,7 +9,7 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import { freePort } from "@flotilla/testing";
 import { createRelay } from "./assemble.ts";
 
-const ports = { clock: systemClock, random: systemRandom, log: silentLogger };
+const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
 const dir = mkdtempSync(join(tmpdir(), "flotilla-relay-"));
 after(() => rmSync(dir, { recursive: true }));
 
@@ -33,11 +33,11 @@ function talk(target: { path: string } | { host: string; port: number }, send: s
   });
 }
 
-test("connections reach a backend that lives, whichever is dead", async (t) => {
+test("connections reach a live backend, whichever one is dead", async (t) => {
   const dead = `127.0.0.1:${await freePort()}`;
   const live = await echo("live");
   const port = await freePort();
-  const relay = await createRelay(ports, { listen: [`127.0.0.1:${port}`], backends: [dead, live.address] });
+  const relay = await createRelay(deps, { listen: [`127.0.0.1:${port}`], backends: [dead, live.address] });
   t.after(async () => {
     await relay.stop();
     live.server.close();
@@ -45,10 +45,10 @@ test("connections reach a backend that lives, whichever is dead", async (t) => {
   for (let i = 0; i < 4; i++) assert.equal(await talk({ host: "127.0.0.1", port }, "hello"), "live\nhello");
 });
 
-test("CONNECT leads to any address, and says when it can't", async (t) => {
+test("CONNECT reaches any address, and reports failures", async (t) => {
   const target = await echo("target");
   const forwardSocket = join(dir, "forward.sock");
-  const relay = await createRelay(ports, { listen: [], backends: [], forwardSocket });
+  const relay = await createRelay(deps, { listen: [], backends: [], forwardSocket });
   t.after(async () => {
     await relay.stop();
     target.server.close();

@@ -17,7 +17,7 @@ export function splice(a: Socket, b: Socket): void {
 export function dial(clock: Clock, host: string, port: number, timeout_ms: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, allowHalfOpen: true });
-    const timer = clock.setTimeout(() => fail(new Error(`connect ${host}:${port}: no answer in ${timeout_ms} ms`)), timeout_ms);
+    const timer = clock.setTimeout(() => fail(new Error(`connect ${host}:${port}: no response in ${timeout_ms} ms`)), timeout_ms);
     const fail = (error: Error) => {
       timer.cancel();
       socket.destroy();

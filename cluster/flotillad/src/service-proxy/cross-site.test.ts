@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { askingSite } from "./cross-site.ts";
+import { initiatingSite } from "./cross-site.ts";
 
-const asks = (headers: Record<string, string>, method = "GET") => askingSite({ method, headers });
+const asks = (headers: Record<string, string>, method = "GET") => initiatingSite({ method, headers });
 const evil = { "sec-fetch-site": "cross-site", referer: "https://evil.example/a" };
 
-test("users, programs and links ask for themselves", () => {
+test("navigations and non-browser clients have no initiating site", () => {
   assert.equal(asks({}), undefined);
   assert.equal(asks({}, "POST"), undefined);
   assert.equal(asks({ ...evil, "sec-fetch-mode": "navigate", "sec-fetch-dest": "document" }), undefined);
 });
 
-test("scripts, forms, frames and WebSockets ask for their web site", () => {
+test("scripts, forms, frames and WebSockets report their initiating site", () => {
   const origin = "https://evil.example:8443";
   assert.equal(asks({ origin }), "evil.example");
   assert.equal(asks({ origin }, "POST"), "evil.example");

@@ -1,9 +1,9 @@
-/** Says why something in the cluster can't be opened, to the person who tried. */
-export class Unreachable extends Error {
-  override name = "Unreachable";
-  /** The status code for HTTP. */
+/** A request can't be proxied. The message is shown to the user. */
+export class ProxyError extends Error {
+  override name = "ProxyError";
+  /** The HTTP status code. */
   readonly code: number;
-  /** Commands that help. */
+  /** Suggested commands for troubleshooting. */
   readonly next: readonly string[];
 
   constructor(code: number, message: string, next: readonly string[] = [], options?: ErrorOptions) {
@@ -12,7 +12,7 @@ export class Unreachable extends Error {
     this.next = next;
   }
 
-  /** Whether it may pass by itself within seconds, so that browsers should try again. */
+  /** Whether the error may clear within seconds, so that browsers should retry. */
   get isPassing(): boolean {
     return this.code === 503;
   }

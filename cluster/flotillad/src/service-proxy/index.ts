@@ -1,5 +1,2 @@
-/**
- * One port of this machine that leads to everything in the cluster: `service-proxy.ts`. `resolver.ts` finds the backend for a
- * hostname.
- */
-export { ServicesPort } from "./service-proxy.ts";
+/** One host port that proxies to everything in the cluster: `service-proxy.ts`. `resolver.ts` finds the backend for a hostname. */
+export { ServiceProxy } from "./service-proxy.ts";

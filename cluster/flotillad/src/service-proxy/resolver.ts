@@ -16,53 +16,53 @@ import {
 } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { endpointsOf } from "../access/index.ts";
-import { Unreachable } from "./errors.ts";
-import { Recent } from "./lookup-cache.ts";
-import { type Front, findFront, frontsOf, Gateways, HttpRoutes } from "./routes.ts";
+import { ProxyError } from "./errors.ts";
+import { LookupCache } from "./lookup-cache.ts";
+import { findHostRoute, Gateways, type HostRoute, HttpRoutes, hostRoutesOf } from "./routes.ts";
 
-/** Leads to something in the cluster. */
-export interface Way {
-  /** The host whose certificate the other end shows, if it expects TLS. */
+/** A backend in the cluster. */
+export interface Backend {
+  /** The TLS server name, if the backend expects TLS. */
   tls?: string;
-  /** The host for which the other end must be asked, if that isn't the one in the visitor's address. */
+  /** The Host header to send, if it differs from the client's. */
   host?: string;
-  /** @throws Unreachable */
+  /** @throws ProxyError */
   connect(): Promise<Socket>;
-  /** Says why there was a connection, but no answer of HTTP. */
-  silence(): Promise<Unreachable>;
+  /** Returns the error for a connection that was accepted but gave no HTTP response. */
+  silence(): Promise<ProxyError>;
 }
 
-/** Finds out from the API where Services, Ingresses and Gateways answer. */
-export class Directory {
+/** Resolves Services, Ingresses and Gateways to backends through the API. */
+export class Resolver {
   private readonly forwardSocket: string;
   private readonly client: () => ApiClient;
-  private readonly recent: Recent;
+  private readonly recent: LookupCache;
 
   constructor(forwardSocket: string, client: () => ApiClient, clock: Clock) {
     this.forwardSocket = forwardSocket;
     this.client = client;
-    this.recent = new Recent(clock);
+    this.recent = new LookupCache(clock);
   }
 
-  /** @param secure whether the visitor speaks TLS @throws Unreachable */
-  async service(wanted: WantedService, secure: boolean): Promise<Way> {
+  /** @param secure whether the client uses TLS @throws ProxyError */
+  async service(wanted: WantedService, secure: boolean): Promise<Backend> {
     const service = await this.find(wanted);
     const all = tcpPorts(service);
     const ports = all.filter(({ port }) => wanted.port === undefined || port === wanted.port);
     const named = wanted.part === undefined ? undefined : findPort(ports, wanted.part);
     const port = named ?? mainPort(ports, secure);
     const names = all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
-    if (!port) throw new Unreachable(404, `Service "${wanted.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
+    if (!port) throw new ProxyError(404, `Service "${wanted.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
     if (named || wanted.part === undefined) return this.wayTo(service, port);
     const pods = await this.endpoints(service, port, wanted.part);
     if (pods.length > 0) return this.wayTo(service, port, wanted.part);
     const message = `Service "${wanted.name}" has no port and no ready pod "${wanted.part}". It has these ports: ${names}.`;
-    throw new Unreachable(404, message, [describe(service)]);
+    throw new ProxyError(404, message, [describe(service)]);
   }
 
-  /** An address of the cluster. */
-  address(address: string): Way {
-    const problem = (what: string) => new Unreachable(502, `${address} ${what}.`, ["kubectl get services,pods --all-namespaces -o wide"]);
+  /** Returns the backend for an address (host:port) in the cluster. */
+  address(address: string): Backend {
+    const problem = (what: string) => new ProxyError(502, `${address} ${what}.`, ["kubectl get services,pods --all-namespaces -o wide"]);
     return {
       connect: () =>
         connectInside(this.forwardSocket, address).catch(() => {
@@ -72,32 +72,32 @@ export class Directory {
     };
   }
 
-  /** Returns who serves a host, or undefined if no Ingress or Gateway has it. @throws Unreachable */
-  async front(host: string): Promise<Front | undefined> {
-    return findFront(await this.fronts(), host);
+  /** Returns the route for a host, or undefined if no Ingress or Gateway serves it. @throws ProxyError */
+  async front(host: string): Promise<HostRoute | undefined> {
+    return findHostRoute(await this.fronts(), host);
   }
 
   /**
-   * The way to the proxy that serves a host.
-   * @param visit.isRenamed whether the visitor knows the host by another name, so that the proxy must be asked for this one
+   * Returns the Ingress or Gateway proxy that serves a host.
+   * @param options.isRenamed whether the client used an alias, so that the Host header must be rewritten
    */
-  through(front: Front, { host, secure, isRenamed = false }: { host: string; secure: boolean; isRenamed?: boolean }): Way {
-    const [kind, key = ""] = front.by.split(" ");
+  through(route: HostRoute, { host, secure, isRenamed = false }: { host: string; secure: boolean; isRenamed?: boolean }): Backend {
+    const [kind, key = ""] = route.by.split(" ");
     const [namespace, name] = key.split("/");
-    const look = [`kubectl describe ${kind} ${name} -n ${namespace}`];
-    const isEncrypted = secure || !front.http || (isRenamed && front.isSecure);
-    const port = isEncrypted ? front.https : front.http;
-    const missing = new Unreachable(
+    const commands = [`kubectl describe ${kind} ${name} -n ${namespace}`];
+    const isEncrypted = secure || !route.http || (isRenamed && route.isSecure);
+    const port = isEncrypted ? route.https : route.http;
+    const missing = new ProxyError(
       503,
-      `The proxy for ${front.by} isn't responding yet. The first one takes a few seconds to start.`,
-      look,
+      `The proxy for ${route.by} isn't responding yet. The first one takes a few seconds to start.`,
+      commands,
     );
     return {
       ...(isEncrypted && { tls: isIP(host) ? "" : host }),
       ...(isRenamed && { host }),
       connect: async () => {
-        if (!front.address || !port) throw missing;
-        return connectInside(this.forwardSocket, joinHostPort(front.address, port)).catch(() => {
+        if (!route.address || !port) throw missing;
+        return connectInside(this.forwardSocket, joinHostPort(route.address, port)).catch(() => {
           throw missing;
         });
       },
@@ -105,28 +105,28 @@ export class Directory {
     };
   }
 
-  /** @throws Unreachable */
-  fronts(): Promise<Front[]> {
-    const answer = this.recent.get("fronts", async (signal) => {
+  /** @throws ProxyError */
+  fronts(): Promise<HostRoute[]> {
+    const result = this.recent.get("fronts", async (signal) => {
       const list = async <T>(type: ResourceType<T>): Promise<T[]> => {
         try {
           return (await this.client().list(type, { resourceVersion: "0", signal })).items;
         } catch (error) {
-          if (isNotFound(error)) return []; // somebody has removed the kinds of the Gateway API
+          if (isNotFound(error)) return []; // the Gateway API CRDs were removed
           throw error;
         }
       };
-      return frontsOf(...(await Promise.all([list(Ingresses), list(Gateways), list(HttpRoutes)])));
+      return hostRoutesOf(...(await Promise.all([list(Ingresses), list(Gateways), list(HttpRoutes)])));
     });
-    return answer.catch(noApi);
+    return result.catch(noApi);
   }
 
-  /** Lists everything that browsers can open. @throws Unreachable */
+  /** Lists the hosts that browsers can open. @throws ProxyError */
   async hosts(): Promise<{ name: string; host: string }[]> {
     const list = async (signal: AbortSignal) => (await this.client().list(Services, { resourceVersion: "0", signal })).items;
-    const [fronts, services] = await Promise.all([this.fronts(), this.recent.get("services", list).catch(noApi)]);
+    const [hostRoutes, services] = await Promise.all([this.fronts(), this.recent.get("services", list).catch(noApi)]);
     return [
-      ...fronts.map(({ host, by }) => ({ name: by, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
+      ...hostRoutes.map(({ host, by }) => ({ name: by, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
       ...services.flatMap((service) => {
         const { namespace, name } = service.metadata;
         return serviceHosts(service).map((host) => ({ name: `service ${namespace}/${name}`, host }));
@@ -134,12 +134,12 @@ export class Directory {
     ];
   }
 
-  /** @throws Unreachable */
+  /** @throws ProxyError */
   async find({ namespace, name }: WantedService): Promise<Service> {
-    const ask = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
-    const service = await this.recent.get(`service ${namespace}/${name}`, ask, isNotFound).catch((error) => {
+    const load = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
+    const service = await this.recent.get(`service ${namespace}/${name}`, load, isNotFound).catch((error) => {
       if (!isNotFound(error)) return noApi();
-      throw new Unreachable(
+      throw new ProxyError(
         404,
         `There is no Service "${name}" in the namespace "${namespace}".`,
         ["kubectl get services --all-namespaces", `kubectl expose deployment ${name} --port=80 -n ${namespace}`],
@@ -148,42 +148,42 @@ export class Directory {
     });
     const { externalName } = service.spec ?? {};
     if (service.spec?.type !== "ExternalName") return service;
-    throw new Unreachable(502, `Service "${name}" is an ExternalName for ${externalName}. It has no endpoints in this cluster.`);
+    throw new ProxyError(502, `Service "${name}" is an ExternalName for ${externalName}. It has no endpoints in this cluster.`);
   }
 
   /**
-   * Connections go to the Service's own address, so that its rules apply. If that doesn't answer, they go to the pods: the kube-proxy that
-   * leads there may be down, or the Service may only serve clients on the same node.
+   * Connects to the cluster IP, so that the Service's rules apply. If that fails, connects to the pods directly: kube-proxy may be down, or
+   * the Service may only serve node-local clients.
    * @param pod only this pod
    */
-  private wayTo(service: Service, port: PortOfService, pod?: string): Way {
+  private wayTo(service: Service, port: PortOfService, pod?: string): Backend {
     const { clusterIP } = service.spec ?? {};
-    const own = pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
+    const clusterAddresses = pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
     const { metadata } = service;
     const first = async (addresses: readonly string[]): Promise<Socket | undefined> => {
       for (const address of addresses) {
-        // Whatever is wrong with this address, the next one is tried.
+        // On any error, try the next address.
         const socket = await connectInside(this.forwardSocket, address).catch(() => undefined);
         if (socket) return socket;
       }
       return undefined;
     };
     const absent = () =>
-      new Unreachable(503, `Service "${metadata.name}" has no pod that is ready.`, [
+      new ProxyError(503, `Service "${metadata.name}" has no pod that is ready.`, [
         `kubectl get pods -n ${metadata.namespace}${selectorOf(service)}`,
         describe(service),
       ]);
     return {
       ...(isTls(port) && { tls: `${metadata.name}.${metadata.namespace}.svc` }),
       connect: async () => {
-        const direct = await first(own);
+        const direct = await first(clusterAddresses);
         if (direct) return direct;
         const pods = await this.endpoints(service, port, pod);
         if (pods.length === 0) throw absent();
         const socket = await first(pods);
         if (socket) return socket;
         const target = port.targetPort ?? port.port;
-        throw new Unreachable(
+        throw new ProxyError(
           502,
           `The pods of Service "${metadata.name}" refuse connections to port ${target}. Is the application listening on that port, and do NetworkPolicies allow it?`,
           [describe(service), `kubectl logs -n ${metadata.namespace}${selectorOf(service)}`],
@@ -192,7 +192,7 @@ export class Directory {
       silence: async () => {
         if ((await this.endpoints(service, port, pod)).length === 0) return absent();
         const why = isWeb(port) ? "Either the application has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
-        return new Unreachable(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
+        return new ProxyError(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
           portForward(service, [port.port]),
         ]);
       },
@@ -201,15 +201,15 @@ export class Directory {
 
   private endpoints({ metadata }: Service, port: PortOfService, hostname?: string): Promise<string[]> {
     const { namespace = "", name = "" } = metadata;
-    const asked = { namespace, name, port: port.name ?? "", ...(hostname && { hostname }) };
+    const selector = { namespace, name, port: port.name ?? "", ...(hostname && { hostname }) };
     return this.recent
-      .get(`endpoints ${Object.values(asked).join("/")}`, (signal) => endpointsOf(this.client(), asked, signal))
-      .catch(() => []); // while the API is down in any way, the visitor gets the page for a Service without ready pods
+      .get(`endpoints ${Object.values(selector).join("/")}`, (signal) => endpointsOf(this.client(), selector, signal))
+      .catch(() => []); // on any API error, the client gets the page for a Service without ready pods
   }
 }
 
 function noApi(): never {
-  throw new Unreachable(503, "No API server is reachable, so this request can't be routed.", ["kubectl get nodes"]);
+  throw new ProxyError(503, "No API server is reachable, so this request can't be routed.", ["kubectl get nodes"]);
 }
 
 const describe = ({ metadata }: { metadata: ObjectMeta }): string => `kubectl describe service ${metadata.name} -n ${metadata.namespace}`;

@@ -5,9 +5,9 @@ import { pipeline } from "node:stream/promises";
 import { hostOf } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 
-/** The other end closed the connection, or sent something else than HTTP. */
-export class NoAnswer extends Error {
-  override name = "NoAnswer";
+/** The backend closed the connection, or didn't respond with HTTP. */
+export class NoResponseError extends Error {
+  override name = "NoResponseError";
 }
 
 type Headers = [name: string, value: string][];
@@ -15,69 +15,69 @@ type Headers = [name: string, value: string][];
 const headersOf = ({ rawHeaders }: IncomingMessage): Headers =>
   rawHeaders.flatMap((name, at) => (at % 2 === 0 ? [[name, rawHeaders[at + 1]!] as [string, string]] : []));
 
-const lasting = (headers: Headers): Headers => headers.filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
+const withoutHopByHop = (headers: Headers): Headers => headers.filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
 
-/** Where a request goes on. */
-export interface Outward {
-  /** An open connection. Each request has its own, so that the pods of a Service take turns. */
+/** Where to forward a request. */
+export interface ProxyTarget {
+  /** An open connection. Each request gets its own, so that requests are balanced over a Service's pods. */
   socket: Duplex;
   path: string;
-  /** The host to ask for, in place of the one in the request. */
+  /** Overrides the request's Host header. */
   host?: string;
 }
 
-function begin({ method }: IncomingMessage, headers: Headers, { socket, path, host }: Outward): ClientRequest {
+function sendRequest({ method }: IncomingMessage, headers: Headers, { socket, path, host }: ProxyTarget): ClientRequest {
   const named = host ? headers.map(([name, value]): [string, string] => [name, name.toLowerCase() === "host" ? host : value]) : headers;
   const flat = named.flat() as unknown as Record<string, string>; // node:http also takes a flat list, which its types lack
   return request({ createConnection: () => socket as Socket, method: method!, path, headers: flat, setHost: false });
 }
 
-/** Passes a request and its answer on, while both are still on their way. @throws NoAnswer */
-export async function passRequest(incoming: IncomingMessage, outgoing: ServerResponse, outward: Outward): Promise<void> {
-  if (outgoing.destroyed) return void outward.socket.destroy();
+/** Proxies a request, streaming in both directions. @throws NoResponseError */
+export async function proxyRequest(incoming: IncomingMessage, outgoing: ServerResponse, target: ProxyTarget): Promise<void> {
+  if (outgoing.destroyed) return void target.socket.destroy();
   const { "content-length": length, "transfer-encoding": encoding } = incoming.headers;
-  // The client has already been told to continue.
-  const headers = lasting(headersOf(incoming)).filter(([name]) => name.toLowerCase() !== "expect");
+  // The client has already received 100 Continue.
+  const headers = withoutHopByHop(headersOf(incoming)).filter(([name]) => name.toLowerCase() !== "expect");
   if (encoding !== undefined && length === undefined) headers.push(["Transfer-Encoding", "chunked"]);
-  const upstream = begin(incoming, headers, outward);
+  const upstream = sendRequest(incoming, headers, target);
   outgoing.once("close", () => upstream.destroy());
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
     upstream.once("response", resolve);
-    // After the answer, an error only means that nobody reads the rest of the request.
+    // After the response, an error only means that the backend didn't read the rest of the request.
     upstream.on("error", (error) => {
       incoming.unpipe(upstream).resume();
-      reject(new NoAnswer(error.message));
+      reject(new NoResponseError(error.message));
     });
     incoming.pipe(upstream);
   });
-  const changed = lasting(headersOf(answer)).map(([name, value]): [string, string] =>
-    name.toLowerCase() === "location" ? [name, visibleUrl(value, incoming.headers.host, outward.host)] : [name, value],
+  const changed = withoutHopByHop(headersOf(response)).map(([name, value]): [string, string] =>
+    name.toLowerCase() === "location" ? [name, rewriteLocation(value, incoming.headers.host, target.host)] : [name, value],
   );
   outgoing.sendDate = false;
-  outgoing.writeHead(answer.statusCode!, answer.statusMessage, changed.flat());
+  outgoing.writeHead(response.statusCode!, response.statusMessage, changed.flat());
   outgoing.flushHeaders(); // the first event of a stream may come much later
-  await pipeline(answer, outgoing);
+  await pipeline(response, outgoing);
 }
 
-/** Passes on a request for another protocol, such as a WebSocket, and then everything in both directions. @throws NoAnswer */
-export async function passSocket(incoming: IncomingMessage, client: Duplex, head: Buffer, outward: Outward): Promise<void> {
-  const upstream = begin(incoming, headersOf(incoming), outward);
-  const gone = () => upstream.destroy();
-  client.once("close", gone);
+/** Proxies an upgrade request, such as a WebSocket, and then copies bytes in both directions. @throws NoResponseError */
+export async function proxyUpgrade(incoming: IncomingMessage, client: Duplex, head: Buffer, target: ProxyTarget): Promise<void> {
+  const upstream = sendRequest(incoming, headersOf(incoming), target);
+  const abort = () => upstream.destroy();
+  client.once("close", abort);
   await passUpgrade(upstream, client, head).catch((error) => {
-    throw new NoAnswer((error as Error).message, { cause: error });
+    throw new NoResponseError((error as Error).message, { cause: error });
   });
-  client.off("close", gone); // from now on, the connections end each other
+  client.off("close", abort); // from now on, each connection closes the other
 }
 
 /**
- * Redirects to the same host go on through this port, which serves both http and https. Proxies for Ingresses send them to port 443.
- * @param visited the Host header of the request
- * @param known the name by which the other end knows this host
+ * Rewrites same-host redirects to go through this port, which serves both http and https. Ingress proxies would redirect to port 443.
+ * @param visited the request's Host header
+ * @param known the hostname that the backend sees
  */
-export function visibleUrl(location: string, visited = "", known = hostOf(visited)): string {
+export function rewriteLocation(location: string, visited = "", known = hostOf(visited)): string {
   const [, scheme, host, rest] = /^(https?:\/\/)([^/?#:]+)([/?#].*)?$/i.exec(location) ?? [];
   if (!host || hostOf(host) !== known) return location;
-  // A renamed host has no certificate, so visitors stay at http.
+  // An alias has no certificate, so clients stay on http.
   return `${known === hostOf(visited) ? scheme : "http://"}${visited}${rest ?? "/"}`;
 }

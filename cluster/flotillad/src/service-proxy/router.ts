@@ -2,50 +2,50 @@ import { isIP } from "node:net";
 import { familyOf, joinHostPort, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import { allRangesOf, gatewayOf, hostAddressOf, type Network } from "@flotilla/cluster-spec";
 import { clusterService, isLocal, localService, renamedHost, shortService } from "@flotilla/cluster-spec/service-proxy/index.ts";
-import { Unreachable } from "./errors.ts";
-import type { Directory, Way } from "./resolver.ts";
+import { ProxyError } from "./errors.ts";
+import type { Backend, Resolver } from "./resolver.ts";
 
 const HTTPS = 443;
 
 /**
- * Decides where a name leads. Only names and addresses of the cluster lead anywhere: otherwise a web site could give its own name the
- * address 127.0.0.1, and then read what the cluster answers to that name (DNS rebinding).
+ * Routes hostnames to backends. Only the cluster's own names and addresses are routed: otherwise a website could point its name at
+ * 127.0.0.1 and read the cluster's responses (DNS rebinding).
  */
 export class Router {
-  private readonly directory: Directory;
+  private readonly directory: Resolver;
   private readonly network: () => Network;
 
-  constructor(directory: Directory, network: () => Network) {
-    this.directory = directory;
+  constructor(resolver: Resolver, network: () => Network) {
+    this.directory = resolver;
     this.network = network;
   }
 
-  /** For browsers: what the host in an address leads to. Undefined stands for the start page. @throws Unreachable */
-  async visit(host: string, secure: boolean): Promise<Way | undefined> {
+  /** Routes a reverse proxy request by its host. Returns undefined for the index page. @throws ProxyError */
+  async visit(host: string, secure: boolean): Promise<Backend | undefined> {
     const service = localService(host);
     if (service) return this.directory.service(service, secure);
     const renamed = renamedHost(host);
     const real = renamed ?? host;
-    const front = await this.directory.front(real);
-    if (front && renamed && secure) throw new Unreachable(404, `This host only has http. Its certificate is for "${real}".`);
-    if (front && (front.host !== "" || isLocal(host)))
-      return this.directory.through(front, { host: real, secure, isRenamed: real !== host });
+    const route = await this.directory.front(real);
+    if (route && renamed && secure) throw new ProxyError(404, `This host only has http. Its certificate is for "${real}".`);
+    if (route && (route.host !== "" || isLocal(host)))
+      return this.directory.through(route, { host: real, secure, isRenamed: real !== host });
     if (host === "localhost" || isIP(host)) return undefined;
     if (!isLocal(host)) {
-      throw new Unreachable(
+      throw new ProxyError(
         403,
         `This port doesn't serve "${host}". It serves hosts of Ingresses and Gateways, and Services by these names:`,
         ["http://SERVICE.NAMESPACE.svc.localhost", "http://PORT.SERVICE.NAMESPACE.svc.localhost"],
       );
     }
-    throw new Unreachable(404, `No Ingress or Gateway serves "${real}".`, [
+    throw new ProxyError(404, `No Ingress or Gateway serves "${real}".`, [
       `kubectl create ingress web --rule='${real}/*=SERVICE:80'`,
       "kubectl get ingress --all-namespaces",
     ]);
   }
 
-  /** For clients that use this port as a proxy: what an address in the cluster leads to. @throws Unreachable */
-  async reach(host: string, port: number): Promise<Way> {
+  /** Routes a forward proxy request to an address in the cluster. @throws ProxyError */
+  async reach(host: string, port: number): Promise<Backend> {
     const secure = port === HTTPS;
     if (isIP(host)) {
       if (this.isInside(host)) return this.directory.address(joinHostPort(host, port));
@@ -53,21 +53,21 @@ export class Router {
     }
     const service = clusterService(host);
     if (service) return this.directory.service({ ...service, port }, secure);
-    const front = await this.directory.front(host);
-    if (front && (front.host !== "" || isLocal(host))) return this.directory.through(front, { host, secure });
+    const route = await this.directory.front(host);
+    if (route && (route.host !== "" || isLocal(host))) return this.directory.through(route, { host, secure });
     const short = shortService(host);
     if (short) return this.directory.service({ ...short, port }, secure);
     throw outside(host);
   }
 
-  /** Whether a web site belongs to this machine or the cluster. Anybody can serve one at an IP address, unless it is a loopback address. */
+  /** Whether a site belongs to this host or the cluster. IP addresses aren't trusted, except for loopback. */
   async isOwn(site: string): Promise<boolean> {
     if (isIP(site)) return site === "::1" || (familyOf(site) === "IPv4" && site.startsWith("127."));
     if (isLocal(site) || clusterService(site)) return true;
     return site !== "" && Boolean((await this.directory.front(site))?.host);
   }
 
-  /** Whether an address belongs to a pod, a Service or a machine. The host has an address among the machines, too. */
+  /** Whether an address belongs to a pod, a Service or a node. The host's own addresses in the node subnet are excluded. */
   isInside(address: string): boolean {
     const network = this.network();
     const ip = parseIp(address);
@@ -76,5 +76,5 @@ export class Router {
   }
 }
 
-const outside = (host: string): Unreachable =>
-  new Unreachable(403, `"${host}" isn't in this cluster, and this port doesn't proxy to other hosts.`);
+const outside = (host: string): ProxyError =>
+  new ProxyError(403, `"${host}" isn't in this cluster, and this port doesn't proxy to other hosts.`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Ingress } from "@flotilla/api";
-import { findFront, frontsOf, type Gateway, type HttpRoute } from "./routes.ts";
+import { findHostRoute, type Gateway, type HttpRoute, hostRoutesOf } from "./routes.ts";
 
 const ingress = (name: string, host: string | undefined, ip?: string) =>
   ({
@@ -24,8 +24,8 @@ const route = (name: string, hostnames: string[] | undefined, sectionName?: stri
   spec: { ...(hostnames && { hostnames }), parentRefs: [{ namespace: "infra", name: "shared", ...(sectionName && { sectionName }) }] },
 });
 
-test("a host is served by the Ingress or Gateway that names it most exactly", () => {
-  const fronts = frontsOf(
+test("the Ingress or Gateway with the most specific host wins", () => {
+  const hostRoutes = hostRoutesOf(
     [
       ingress("exact", "web.localhost", "172.30.0.200"),
       ingress("wild", "*.localhost", "172.30.0.200"),
@@ -35,14 +35,14 @@ test("a host is served by the Ingress or Gateway that names it most exactly", ()
     [gateway],
     [route("shop", ["shop.localhost"]), route("sections", undefined, "tls")],
   );
-  const by = (host: string) => findFront(fronts, host)?.by;
+  const by = (host: string) => findHostRoute(hostRoutes, host)?.by;
   assert.equal(by("web.localhost"), "ingress default/exact");
   assert.equal(by("other.localhost"), "ingress default/wild");
   assert.equal(by("example.com"), "ingress default/all");
-  assert.deepEqual(findFront(fronts, "shop.localhost"), {
+  assert.deepEqual(findHostRoute(hostRoutes, "shop.localhost"), {
     ...{ host: "shop.localhost", by: "httproute default/shop", address: "172.30.0.202", http: 8080, https: 8443, isSecure: false },
   });
-  assert.deepEqual(findFront(fronts, "a.shop.localhost"), {
+  assert.deepEqual(findHostRoute(hostRoutes, "a.shop.localhost"), {
     ...{
       host: "*.shop.localhost",
       by: "httproute default/sections",
@@ -52,5 +52,5 @@ test("a host is served by the Ingress or Gateway that names it most exactly", ()
       isSecure: true,
     },
   });
-  assert.equal(findFront(frontsOf([], [gateway], []), "web.localhost"), undefined);
+  assert.equal(findHostRoute(hostRoutesOf([], [gateway], []), "web.localhost"), undefined);
 });

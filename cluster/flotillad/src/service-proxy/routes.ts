@@ -17,27 +17,27 @@ const GROUP = "gateway.networking.k8s.io";
 export const Gateways = resourceType<Gateway>(GROUP, "v1", "gateways", "Gateway");
 export const HttpRoutes = resourceType<HttpRoute>(GROUP, "v1", "httproutes", "HTTPRoute");
 
-/** A host name that an Ingress or a Gateway serves, and where. */
-export interface Front {
+/** A hostname that an Ingress or a Gateway serves, and its proxy. */
+export interface HostRoute {
   /** "web.example.com", "*.example.com", or "" for all hosts. */
   host: string;
-  /** The object that asks for it: "ingress default/web". */
+  /** The object that defines it: "ingress default/web". */
   by: string;
-  /** The IP address of the proxy that serves it. Undefined as long as the proxy has none. */
+  /** The proxy's IP address. Undefined until one is assigned. */
   address: string | undefined;
   /** The proxy's ports with and without TLS. */
   http: number | undefined;
   https: number | undefined;
-  /** Whether the proxy has a certificate for the host, and so sends visitors without TLS to `https`. */
+  /** Whether the proxy has a certificate for the host, and therefore redirects http to https. */
   isSecure: boolean;
 }
 
 /** Lists the hosts of all Ingresses and Gateways, whichever controller serves them. */
-export function frontsOf(ingresses: readonly Ingress[], gateways: readonly Gateway[], routes: readonly HttpRoute[]): Front[] {
+export function hostRoutesOf(ingresses: readonly Ingress[], gateways: readonly Gateway[], routes: readonly HttpRoute[]): HostRoute[] {
   return [...ingresses.flatMap(ofIngress), ...routes.flatMap((route) => ofRoute(route, gateways))];
 }
 
-function ofIngress({ metadata, spec, status }: Ingress): Front[] {
+function ofIngress({ metadata, spec, status }: Ingress): HostRoute[] {
   const hosts = new Set((spec?.rules ?? []).map(({ host }) => host ?? ""));
   if (spec?.defaultBackend) hosts.add("");
   const address = status?.loadBalancer?.ingress?.find(({ ip }) => ip)?.ip;
@@ -46,7 +46,7 @@ function ofIngress({ metadata, spec, status }: Ingress): Front[] {
   return [...hosts].map((host) => ({ host, by, address, http: 80, https: 443, isSecure: secure.has(host) }));
 }
 
-function ofRoute({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): Front[] {
+function ofRoute({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): HostRoute[] {
   return (spec.parentRefs ?? []).flatMap(({ kind = "Gateway", namespace = metadata.namespace, name, sectionName }) => {
     const gateway = gateways.find((one) => one.metadata.name === name && one.metadata.namespace === namespace);
     if (kind !== "Gateway" || !gateway) return [];
@@ -54,15 +54,17 @@ function ofRoute({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): F
     const hosts = spec.hostnames?.length ? spec.hostnames : [...new Set(listeners.map(({ hostname }) => hostname ?? ""))];
     const portFor = (protocol: string) => listeners.find((one) => one.protocol === protocol)?.port;
     const address = gateway.status?.addresses?.[0]?.value;
-    const [by, http, https] = [`httproute ${metadata.namespace}/${metadata.name}`, portFor("HTTP"), portFor("HTTPS")];
+    const by = `httproute ${metadata.namespace}/${metadata.name}`;
+    const http = portFor("HTTP");
+    const https = portFor("HTTPS");
     return hosts.map((host) => ({ host, by, address, http, https, isSecure: http === undefined }));
   });
 }
 
-/** Finds who serves a host. An exact name goes before a wildcard, and a proxy that has an address before others. */
-export function findFront(fronts: readonly Front[], host: string): Front | undefined {
-  const rank = (front: Front) => (front.host === host ? 2e3 : front.host.length) + (front.address ? 0.5 : 0);
-  return fronts.filter((front) => covers(front.host, host)).sort((a, b) => rank(b) - rank(a))[0];
+/** Finds the route for a host. An exact name wins over a wildcard, and a proxy with an address over one without. */
+export function findHostRoute(hostRoutes: readonly HostRoute[], host: string): HostRoute | undefined {
+  const rank = (route: HostRoute) => (route.host === host ? 2e3 : route.host.length) + (route.address ? 0.5 : 0);
+  return hostRoutes.filter((route) => covers(route.host, host)).sort((a, b) => rank(b) - rank(a))[0];
 }
 
 const covers = (pattern: string, host: string): boolean =>

@@ -16,9 +16,9 @@ import { createAuthority, issue } from "@flotilla/pki";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { FakeClock } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
-import { ServicesPort } from "./service-proxy.ts";
+import { ServiceProxy } from "./service-proxy.ts";
 
-/** A program in the cluster. It answers with what it was asked for. */
+/** A fake application in the cluster that echoes the request. */
 const program = http.createServer(async (request, response) => {
   if (request.url === "/slow") {
     response.writeHead(200, { "content-type": "text/event-stream" });
@@ -43,11 +43,11 @@ const portOf = async (server: net.Server): Promise<number> => {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return (server.address() as AddressInfo).port;
 };
-/** What answers at the addresses of the cluster. */
+/** Maps cluster addresses to local ports. */
 const inside: Record<string, number> = {};
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-services-port-"));
-const forwardSocket = join(folder, "forward.sock");
+const dir = mkdtempSync(join(tmpdir(), "flotilla-services-port-"));
+const forwardSocket = join(dir, "forward.sock");
 const relay = net.createServer((client) => {
   client.on("error", () => {});
   client.once("data", (line) => {
@@ -63,7 +63,7 @@ const relay = net.createServer((client) => {
 const clock = new FakeClock();
 const api = new FakeApiClient(clock);
 const spec = { name: "test", network: DEFAULT_NETWORK } as ClusterSpec;
-const door = new ServicesPort({ forwardSocket, spec: () => spec, client: () => api, clock, log: silentLogger });
+const proxy = new ServiceProxy({ forwardSocket, spec: () => spec, client: () => api, clock, log: silentLogger });
 let port: number;
 before(async () => {
   const [web, safe, db] = await Promise.all([program, secure, database].map(portOf));
@@ -71,13 +71,13 @@ before(async () => {
   for (const address of ["172.30.0.200:443", "10.96.0.8:443"]) inside[address] = safe!;
   inside["10.96.0.9:5432"] = db!;
   await listenUnix(relay, forwardSocket);
-  port = await door.open("127.0.0.1", 17_080);
+  port = await proxy.open("127.0.0.1", 17_080);
 });
 after(() => {
-  door.close();
+  proxy.close();
   for (const server of [program, secure]) server.close().closeAllConnections();
   for (const server of [database, relay]) server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 const service = (name: string, given: Service["spec"]) => api.seed(Services, { metadata: { namespace: "default", name }, spec: given });
@@ -104,8 +104,8 @@ interface Reply {
   headers: http.IncomingHttpHeaders;
   text: string;
 }
-/** fetch() can't set the header Host. */
-function ask(host: string, path = "/", options: http.RequestOptions & { body?: string | Buffer } = {}): Promise<Reply> {
+/** fetch() can't set the Host header. */
+function send(host: string, path = "/", options: http.RequestOptions & { body?: string | Buffer } = {}): Promise<Reply> {
   const headers = { host, ...(options.headers as object) };
   return new Promise((resolve, reject) => {
     const request = http.request({ port, path, ...options, headers }, async (response) => {
@@ -115,9 +115,9 @@ function ask(host: string, path = "/", options: http.RequestOptions & { body?: s
     request.on("error", reject).end(options.body);
   });
 }
-const seen = async (host: string, path?: string) => JSON.parse((await ask(host, path)).text);
+const seen = async (host: string, path?: string) => JSON.parse((await send(host, path)).text);
 
-test("host names lead to Services, their ports, their pods and Ingresses", async () => {
+test("hostnames route to Services, their ports, their pods and Ingresses", async () => {
   for (const host of [
     "web.default.svc.localhost",
     "web.default.svc.localhost:7080",
@@ -130,12 +130,12 @@ test("host names lead to Services, their ports, their pods and Ingresses", async
   assert.equal((await seen("sets-0.sets.default.svc.localhost")).method, "GET");
 });
 
-test("uploads, cookies and open connections pass", async () => {
+test("uploads, cookies and long-lived connections are proxied", async () => {
   const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
   const body = Buffer.alloc(5_000_000);
   const options = { method: "POST", agent, body, headers: { "x-a": "é", "transfer-encoding": "chunked" } };
   for (let i = 0; i < 2; i++) {
-    const { headers, text } = await ask("web.default.svc.localhost", "/", options);
+    const { headers, text } = await send("web.default.svc.localhost", "/", options);
     assert.equal(JSON.parse(text).size, body.length);
     assert.deepEqual(headers["set-cookie"], ["a=1", "b=2"]);
   }
@@ -143,14 +143,14 @@ test("uploads, cookies and open connections pass", async () => {
   agent.destroy();
 });
 
-test("the head of a stream arrives before its first event", async () => {
+test("a stream's headers arrive before its first event", async () => {
   const request = http.get({ port, path: "/slow", headers: { host: "web.default.svc.localhost" } });
   const [response] = await once(request, "response");
   assert.equal(response.headers["content-type"], "text/event-stream");
   request.on("error", () => {}).destroy();
 });
 
-test("WebSockets work, but not for other web sites", async () => {
+test("WebSockets work, but not cross-site", async () => {
   const open = (origin: string) => new WebSocket(`ws://127.0.0.1:${port}/`, { headers: { host: "web.default.svc.localhost" }, origin });
   const own = open("http://web.default.svc.localhost:7080");
   await once(own, "open");
@@ -162,7 +162,7 @@ test("WebSockets work, but not for other web sites", async () => {
   assert.equal(response.statusCode, 403);
 });
 
-test("TLS passes through to the program, and begins here for visitors without it", async () => {
+test("TLS is passed through to the application, and originated for plain HTTP clients", async () => {
   const get = (host: string) =>
     new Promise<string>((resolve, reject) => {
       const options = { port, servername: host, headers: { host }, rejectUnauthorized: false, agent: false };
@@ -171,11 +171,11 @@ test("TLS passes through to the program, and begins here for visitors without it
   assert.equal(await get("secure.default.svc.localhost"), "secure secure.default.svc.localhost");
   assert.equal(await get("web.localhost"), "secure web.localhost");
   await assert.rejects(get("evil.example"), /unrecognized name/);
-  assert.equal((await ask("secure.default.svc.localhost")).text, "secure secure.default.svc.localhost");
-  assert.equal((await ask("web.localhost:7080", "/login")).headers.location, "https://web.localhost:7080/login?a=1");
+  assert.equal((await send("secure.default.svc.localhost")).text, "secure secure.default.svc.localhost");
+  assert.equal((await send("web.localhost:7080", "/login")).headers.location, "https://web.localhost:7080/login?a=1");
 });
 
-test("clients that know HTTP proxies reach every port of the cluster, and nothing else", async () => {
+test("forward proxy clients reach every port in the cluster, and nothing else", async () => {
   const connect = async (path: string) => {
     const request = http.request({ port, method: "CONNECT", path }).end();
     const [{ statusCode }, socket] = (await once(request, "connect")) as [http.IncomingMessage, net.Socket];
@@ -203,26 +203,26 @@ test("clients that know HTTP proxies reach every port of the cluster, and nothin
     socket.destroy();
   }
   assert.equal((await seen("web.default", "http://web.default/a")).url, "/a");
-  assert.equal((await ask("www.example.com", "http://www.example.com/")).code, 403);
+  assert.equal((await send("www.example.com", "http://www.example.com/")).code, 403);
 });
 
-test("other hosts get nothing, whatever address their DNS server gives them", async () => {
+test("other hosts are rejected, whatever they resolve to", async () => {
   assert.equal((await seen("web.example.com")).method, "GET"); // an Ingress has this host
   const { host } = await seen("web.example.com.ingress.localhost:7080"); // so that it can be opened without changing the DNS
   assert.equal(host, "web.example.com");
-  const { code, text } = await ask("evil.example");
+  const { code, text } = await send("evil.example");
   assert.equal(code, 403);
   assert.match(text, /doesn't serve "evil\.example"/);
   const form = { method: "POST", headers: { origin: "https://evil.example" } };
-  assert.match((await ask("web.default.svc.localhost", "/", form)).text, /as evil\.example does/);
-  assert.equal((await ask("web.default.svc.localhost", "/", { ...form, headers: { origin: "http://localhost:3000" } })).code, 200);
+  assert.match((await send("web.default.svc.localhost", "/", form)).text, /as evil\.example does/);
+  assert.equal((await send("web.default.svc.localhost", "/", { ...form, headers: { origin: "http://localhost:3000" } })).code, 200);
   const origins = { "http://127.0.0.1:3000": 200, "http://[::1]:3000": 200, "http://198.51.100.2": 403, "http://[2001:db8::1]": 403 };
   for (const [origin, expected] of Object.entries(origins)) {
-    assert.equal((await ask("web.default.svc.localhost", "/", { headers: { origin } })).code, expected, origin);
+    assert.equal((await send("web.default.svc.localhost", "/", { headers: { origin } })).code, expected, origin);
   }
 });
 
-test("what can't be opened says why, and what to type next", async () => {
+test("error pages give the reason and suggested commands", async () => {
   const table: [string, number, RegExp][] = [
     ["none.default.svc.localhost", 404, /There is no Service "none"[\s\S]*kubectl get services/],
     ["empty.default.svc.localhost", 503, /no pod that is ready[\s\S]*kubectl get pods -n default -l app=empty/],
@@ -233,28 +233,28 @@ test("what can't be opened says why, and what to type next", async () => {
     ["localhost", 200, /service default\/web +http:\/\/web\.default\.svc\.localhost\//],
   ];
   for (const [host, code, told] of table) {
-    const reply = await ask(host);
+    const reply = await send(host);
     assert.match(reply.text, told);
     assert.equal(reply.code, code, host);
     assert.match(String(reply.headers["content-type"]), /^text\/plain/);
   }
-  const page = await ask("empty.default.svc.localhost", "/", { headers: { accept: "text/html,*/*" } });
+  const page = await send("empty.default.svc.localhost", "/", { headers: { accept: "text/html,*/*" } });
   assert.match(page.text, /<h1>Service &#34;empty&#34; has no pod that is ready/);
   assert.equal(page.headers["refresh"], "2"); // so the page appears as soon as there is a pod
 });
 
-test("what was opened once stays open while no API server answers", async () => {
+test("cached routes keep working while the API is down", async () => {
   await seen("web.default.svc.localhost");
   clock.advance(2000);
   const repair = api.react("get", "services", () => {
     throw new Error("no API server answers");
   });
   assert.equal((await seen("web.default.svc.localhost")).method, "GET");
-  assert.equal((await ask("other.default.svc.localhost")).code, 503);
+  assert.equal((await send("other.default.svc.localhost")).code, 503);
   repair();
 });
 
-test("an incomplete or broken greeting of TLS harms nobody", async () => {
+test("a truncated or malformed ClientHello is handled safely", async () => {
   const socket = net.connect(port, "127.0.0.1");
   socket.write(Buffer.from([22, 3, 1, 0, 4, 1]));
   socket.write(Buffer.from([0, 0, 200]));

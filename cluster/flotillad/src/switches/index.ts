@@ -1,5 +1,5 @@
 /**
- * For docker-compose.yml: each machine has a container that is its power switch. `switch.ts` decides what a container means, and `watch.ts`
- * does it.
+ * For docker-compose.yml: each node has a container that acts as its power switch. `switch.ts` is the state machine, and `watch.ts`
+ * executes its commands.
  */
-export { followSwitches } from "./watch.ts";
+export { watchSwitches } from "./watch.ts";

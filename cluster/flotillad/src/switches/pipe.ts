@@ -2,7 +2,7 @@ import { closeSync, constants, openSync, readSync, rmSync } from "node:fs";
 
 const CHUNK_BYTES = 4096;
 
-/** A named pipe into which a container writes while it runs. The kernel closes the container's end of it when the container ends. */
+/** A named pipe that a container writes to while it runs. The kernel closes the write end when the container exits. */
 export class Pipe {
   private readonly path: string;
   private readonly fd: number;
@@ -12,7 +12,7 @@ export class Pipe {
     this.fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   }
 
-  /** Returns what was written since the last call, or undefined if nobody has the other end open. */
+  /** Returns what was written since the last call, or undefined if there is no writer. */
   read(): string | undefined {
     const chunk = Buffer.alloc(CHUNK_BYTES);
     try {
@@ -28,7 +28,7 @@ export class Pipe {
     closeSync(this.fd);
   }
 
-  /** Tells the container that everything is done for which it waits. */
+  /** Signals to the container that the shutdown is complete. */
   remove(): void {
     rmSync(this.path, { force: true });
   }

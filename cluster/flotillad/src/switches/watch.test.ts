@@ -7,10 +7,10 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { ActRequest_Action } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing";
-import { LOOK_MS } from "./switch.ts";
-import { followSwitches, type Switched } from "./watch.ts";
+import { POLL_INTERVAL_MS } from "./switch.ts";
+import { type SwitchTarget, watchSwitches } from "./watch.ts";
 
-/** A cluster with the machine cp2, which notes what is done to it. */
+/** A fake cluster with the node cp2, which records the actions on it. */
 function setUp() {
   const done: string[] = [];
   const state = { down: [] as string[] };
@@ -24,16 +24,16 @@ function setUp() {
         setDown(name, action === ActRequest_Action.KILL);
       },
     },
-  } as unknown as Switched;
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-switches-"));
+  } as unknown as SwitchTarget;
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-switches-"));
   const clock = new FakeClock();
-  const switches = followSwitches(folder, flotillad, { clock, log: silentLogger });
-  const look = async () => {
-    clock.advance(LOOK_MS);
+  const switches = watchSwitches(dir, flotillad, { clock, log: silentLogger });
+  const poll = async () => {
+    clock.advance(POLL_INTERVAL_MS);
     for (let turn = 0; turn < 10; turn++) await Promise.resolve();
   };
   const start = (name: string) => {
-    const pipe = join(folder, name);
+    const pipe = join(dir, name);
     if (!existsSync(pipe)) execFileSync("mkfifo", [pipe]);
     const fd = openSync(pipe, constants.O_RDWR);
     writeSync(fd, "1");
@@ -41,22 +41,22 @@ function setUp() {
   };
   const close = () => {
     switches.close();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   };
-  return { done, folder, look, start, close };
+  return { done, folder: dir, look: poll, start, close };
 }
 
-test("a machine is killed with its container, and starts with it", async () => {
-  const { done, look, start, close } = setUp();
+test("a node is killed and started with its container", async () => {
+  const { done, look: poll, start, close } = setUp();
   try {
     const first = start("cp2");
-    await look();
+    await poll();
     assert.deepEqual(done, [], "flotilla up has started the machine already");
     closeSync(first);
-    await look();
+    await poll();
     const second = start("cp2");
-    await look();
-    await look();
+    await poll();
+    await poll();
     assert.deepEqual(done, ["kill cp2", "resume cp2"]);
     closeSync(second);
   } finally {
@@ -64,18 +64,18 @@ test("a machine is killed with its container, and starts with it", async () => {
   }
 });
 
-test("Docker's stop shuts the machine down, and the container learns when that is done", async () => {
-  const { done, folder, look, start, close } = setUp();
+test("docker stop shuts the node down, and the container is notified when that is done", async () => {
+  const { done, folder: dir, look: poll, start, close } = setUp();
   try {
     const fd = start("cp2");
-    await look();
+    await poll();
     writeSync(fd, "0");
-    await look();
+    await poll();
     assert.deepEqual(done, ["shut down"]);
-    assert.equal(existsSync(join(folder, "cp2")), false);
+    assert.equal(existsSync(join(dir, "cp2")), false);
     closeSync(fd);
     const next = start("cp2");
-    await look();
+    await poll();
     assert.deepEqual(done, ["shut down", "resume cp2"]);
     closeSync(next);
   } finally {
@@ -83,13 +83,13 @@ test("Docker's stop shuts the machine down, and the container learns when that i
   }
 });
 
-test("a container for a machine that the cluster doesn't have changes nothing", async () => {
-  const { done, look, start, close } = setUp();
+test("a container for an unknown node is ignored", async () => {
+  const { done, look: poll, start, close } = setUp();
   try {
     const fd = start("worker9");
-    await look();
+    await poll();
     closeSync(fd);
-    await look();
+    await poll();
     assert.deepEqual(done, []);
   } finally {
     close();

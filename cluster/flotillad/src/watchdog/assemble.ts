@@ -5,7 +5,7 @@ import { Backoff, sleep } from "@flotilla/base";
 import type { BasePorts, Component } from "@flotilla/process";
 
 export interface WatchdogConfig {
-  /** Name of the abstract unix socket (unix(7)) on which flotillad listens as long as it lives. */
+  /** Name of the abstract Unix socket (unix(7)) on which flotillad listens while it runs. */
   name: string;
   command: readonly string[];
   logFile: string;
@@ -14,15 +14,15 @@ export interface WatchdogConfig {
 const RETRY = { initial_ms: 100, max_ms: 5000 };
 
 /**
- * Starts flotillad again whenever it has died. flotillad does the same for its watchdog, so the cluster is without both only
- * if they are killed at the same moment. The next command of the CLI starts them again then.
+ * Restarts flotillad whenever it exits. flotillad does the same for the watchdog, so both are only gone if they are killed at the same
+ * time. The next CLI command then restarts them.
  *
- * The watchdog learns of the death because it is connected to flotillad's abstract unix socket: the kernel closes the
- * connection when the process ends. Such a socket has no file, so this works on a full disk too.
+ * The watchdog detects the exit through its connection to flotillad's abstract Unix socket, which the kernel closes. Such a socket has no
+ * file, so this also works on a full disk.
  */
-export function createWatchdog(ports: BasePorts, config: WatchdogConfig): Component {
+export function createWatchdog(deps: BasePorts, config: WatchdogConfig): Component {
   const stopped = new AbortController();
-  void watch(ports, config, stopped.signal);
+  void watch(deps, config, stopped.signal);
   return { stop: async () => stopped.abort() };
 }
 
@@ -30,8 +30,8 @@ async function watch({ clock, random, log }: BasePorts, config: WatchdogConfig, 
   const backoff = new Backoff(RETRY, random);
   let child: ChildProcess | undefined;
   while (!signal.aborted) {
-    if (await outlived(config.name, signal)) backoff.reset("");
-    else if (!signal.aborted && (child === undefined || hasEnded(child))) {
+    if (await waitForExit(config.name, signal)) backoff.reset("");
+    else if (!signal.aborted && (child === undefined || hasExited(child))) {
       try {
         child = start(config);
         child.on("error", (error) => log.error("could not start flotillad", { error }));
@@ -44,13 +44,13 @@ async function watch({ clock, random, log }: BasePorts, config: WatchdogConfig, 
   }
 }
 
-/** Waits until the process that holds the name has ended. Resolves to false if no process held it. */
-function outlived(name: string, signal: AbortSignal): Promise<boolean> {
+/** Waits until the process that holds the socket name exits. Resolves to false if no process held it. */
+function waitForExit(name: string, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path: `\0${name}` });
     const abort = () => socket.destroy();
     signal.addEventListener("abort", abort);
-    // Other errors, such as too many open files, don't mean that flotillad has died.
+    // Other errors, such as EMFILE, don't mean that flotillad has exited.
     let refused = false;
     socket.on("error", (error: NodeJS.ErrnoException) => {
       refused = error.code === "ECONNREFUSED";
@@ -63,7 +63,7 @@ function outlived(name: string, signal: AbortSignal): Promise<boolean> {
   });
 }
 
-const hasEnded = (child: ChildProcess): boolean => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
+const hasExited = (child: ChildProcess): boolean => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
 
 function start({ command, logFile }: WatchdogConfig): ChildProcess {
   const log = openSync(logFile, "a");

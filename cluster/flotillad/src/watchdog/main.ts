@@ -3,11 +3,11 @@ import { createWatchdog } from "./assemble.ts";
 
 await runMain(
   "flotilla-watchdog",
-  "Starts flotillad again whenever it has died.",
+  "Restarts flotillad whenever it exits.",
   {
     name: { type: "string", default: "", help: "the name that a running flotillad holds: an abstract unix socket" },
-    command: { type: "string", default: "[]", help: "what starts flotillad: a JSON array of the program and its arguments" },
-    "log-file": { type: "string", default: "/dev/null", help: "where its output is added" },
+    command: { type: "string", default: "[]", help: "the command that starts flotillad, as a JSON array" },
+    "log-file": { type: "string", default: "/dev/null", help: "the file to which its output is appended" },
   },
-  async (flags, ports) => createWatchdog(ports, { name: flags.name, command: JSON.parse(flags.command), logFile: flags["log-file"] }),
+  async (flags, deps) => createWatchdog(deps, { name: flags.name, command: JSON.parse(flags.command), logFile: flags["log-file"] }),
 );

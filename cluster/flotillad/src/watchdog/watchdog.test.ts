@@ -11,13 +11,13 @@ import { createWatchdog } from "./assemble.ts";
 const dir = mkdtempSync(join(tmpdir(), "flotilla-watchdog-"));
 after(() => rmSync(dir, { recursive: true }));
 
-/** Stands in for flotillad: holds the name and writes its process number. */
+/** A fake flotillad that holds the socket name and writes its pid. */
 const HOLDER = `
   const { appendFileSync } = require("node:fs");
   require("node:net").createServer((socket) => socket.on("error", () => {}))
     .listen("\\0" + process.argv[1], () => appendFileSync(process.argv[2], process.pid + "\\n"));`;
 
-test("what has died is started again, each time once", async () => {
+test("the process is restarted exactly once after each exit", async () => {
   const name = `flotilla watchdog test ${process.pid}`;
   const file = join(dir, "pids");
   writeFileSync(file, "");

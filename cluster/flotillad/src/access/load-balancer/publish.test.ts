@@ -15,8 +15,8 @@ import { publishLoadBalancers } from "./publish.ts";
 
 /** A fake relay that records the lines it receives. */
 async function relay(t: TestContext) {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-balancers-"));
-  const path = join(folder, "services.sock");
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-balancers-"));
+  const path = join(dir, "services.sock");
   const lines: string[] = [];
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -31,7 +31,7 @@ async function relay(t: TestContext) {
   t.after(() => {
     disconnect();
     server.close();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
   return { path, lines, disconnect };
 }

@@ -6,10 +6,10 @@ import { isAlive, namespaceOf, type ProcessId, readStat, signal } from "@flotill
 import {
   allPids,
   cgroupProcesses,
-  everyProcess,
   hasOtherRecord,
   inspect,
   isLabeled,
+  nodeProcesses,
   readRecord,
   runsBinaryIn,
   seesDirectory,
@@ -85,7 +85,7 @@ function recorded(files: readonly string[], log: Logger): ProcessId[] {
  * is killed, because a pod's namespace can only be identified while its pause process runs. The result finds them again later.
  */
 export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[]): () => ProcessId[] {
-  const pods = machineNames(layout).flatMap((name) => everyProcess(undefined, layout.machine(name).cri));
+  const pods = machineNames(layout).flatMap((name) => nodeProcesses(undefined, layout.machine(name).cri));
   // Without root, the namespaces are only mounted in the mount namespace of the cluster's own processes.
   const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
   const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
@@ -96,7 +96,7 @@ export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[
   const found = [...pods, ...inNetworks()];
   return () => [
     ...found,
-    ...machineNames(layout).flatMap((name) => everyProcess(networkAt(join(layout.namespaces, `${name}.net`)), layout.machine(name).cri)),
+    ...machineNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.machine(name).cri)),
     ...cgroupProcesses(layout.cgroup),
   ];
 }

@@ -5,17 +5,17 @@ import { ClientAliases, createSockets, Listeners, type LoadBalancerRule, newCoun
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { parseBackend } from "../backends.ts";
-import { askByHttp, NodeHealth } from "./node-health.ts";
+import { httpHealthCheck, NodeHealth } from "./node-health.ts";
 
-interface Ports {
+interface LoadBalancersDeps {
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
 /**
- * Forwards connections for Services of type LoadBalancer: it listens on their external addresses, and connects to their node ports.
- * The rules come through a unix socket. Each line holds all of them as JSON and replaces those before it; the answer is a line, too.
+ * Implements LoadBalancer Services: listens on their external addresses and forwards to their node ports. The rules arrive on a Unix
+ * socket. Each line is the full set as JSON and replaces the previous one; the response is one line too.
  */
 export class LoadBalancers {
   private readonly listeners: Listeners;
@@ -25,11 +25,11 @@ export class LoadBalancers {
   private rules: readonly LoadBalancerRule[] = [];
   private server: Server | undefined;
 
-  constructor(ports: Ports) {
-    this.log = ports.log;
-    const sourceAddresses = new ClientAliases({ ...ports, nft: runNft, makeLocal });
-    this.listeners = new Listeners(createSockets(ports.clock, newCounts()), { ...ports, sourceAddresses });
-    this.health = new NodeHealth(ports.clock, () => this.sync(), askByHttp(ports.clock));
+  constructor(deps: LoadBalancersDeps) {
+    this.log = deps.log;
+    const sourceAddresses = new ClientAliases({ ...deps, nft: runNft, makeLocal });
+    this.listeners = new Listeners(createSockets(deps.clock, newCounts()), { ...deps, sourceAddresses });
+    this.health = new NodeHealth(deps.clock, () => this.sync(), httpHealthCheck(deps.clock));
   }
 
   async serve(path: string): Promise<void> {
@@ -38,7 +38,7 @@ export class LoadBalancers {
       socket.on("close", () => this.open.delete(socket));
       createInterface({ input: socket })
         .on("line", (line) => socket.write(`${this.take(line)}\n`))
-        .on("error", () => socket.destroy()); // passes on the socket's errors
+        .on("error", () => socket.destroy()); // readline re-emits the socket's errors
     });
     this.server = server;
     await listenUnix(server, path);
@@ -71,8 +71,8 @@ export class LoadBalancers {
 const healthAddress = ({ healthPort }: LoadBalancerRule, backend: string): string => joinHostPort(parseBackend(backend).host, healthPort);
 
 /**
- * Leaves out the nodes that fail their health check. If all of them fail, all are tried: a node without endpoints refuses
- * connections anyway, and one with terminating endpoints may still answer.
+ * Omits the nodes that fail their health check. If all fail, all are used (fail open): a node without endpoints refuses connections anyway,
+ * and one with terminating endpoints may still serve.
  */
 export function planRules(rules: readonly LoadBalancerRule[], isHealthy: (address: string) => boolean): Map<string, Rule> {
   return new Map(

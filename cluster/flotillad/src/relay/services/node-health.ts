@@ -1,32 +1,32 @@
 import { Agent, request } from "node:http";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** The time between two checks. It is shorter after the first failure of a node, so that the node is soon left out. */
+/** Health check interval. It is shorter after a node's first failure, so that the node is removed soon. */
 const PERIOD_MS = { decided: 5_000, suspicious: 1_000 };
 const TIMEOUT_MS = 1_000;
-/** A node is left out after this many failed checks in a row, so that one slow answer on a busy machine has no effect. */
+/** A node is removed after this many consecutive failures, so that one slow response has no effect. */
 const FAILURES_MAX = 2;
 
-/** Asks for the status code of an address (host:port). Rejects if there is no answer in time. */
-export type Ask = (address: string) => Promise<number>;
+/** Returns the HTTP status code of an address (host:port). Rejects on timeout. */
+export type HealthCheck = (address: string) => Promise<number>;
 
 /**
- * Checks regularly whether nodes want connections, as the load balancers of cloud providers do.
+ * Health checks nodes periodically, as cloud load balancers do.
  *
- * Owns the number of failures in a row for each address (host:port) that is checked. An address counts as healthy until it fails.
+ * Owns the number of consecutive failures of each address (host:port). An address is healthy until it fails.
  */
 export class NodeHealth {
   private readonly failures = new Map<string, number>();
   private readonly clock: Clock;
-  private readonly ask: Ask;
+  private readonly ask: HealthCheck;
   private readonly changed: () => void;
   private timer: Timer | undefined;
 
   /** @param changed called after a node has become healthy or unhealthy */
-  constructor(clock: Clock, changed: () => void, ask: Ask) {
+  constructor(clock: Clock, changed: () => void, probe: HealthCheck) {
     this.clock = clock;
     this.changed = changed;
-    this.ask = ask;
+    this.ask = probe;
   }
 
   /** Sets the addresses to check. Without any, no timer runs. */
@@ -53,11 +53,11 @@ export class NodeHealth {
 
   private async check(): Promise<void> {
     const { timer } = this;
-    const asked = [...this.failures.keys()];
-    // A check fails for any reason that keeps the node from answering.
-    const codes = await Promise.all(asked.map((address) => this.ask(address).catch(() => 0)));
+    const addresses = [...this.failures.keys()];
+    // Any error counts as a failed check.
+    const codes = await Promise.all(addresses.map((address) => this.ask(address).catch(() => 0)));
     let changed = false;
-    asked.forEach((address, index) => {
+    addresses.forEach((address, index) => {
       const before = this.failures.get(address);
       if (before === undefined) return; // no longer watched
       const healthy = this.isHealthy(address);
@@ -65,27 +65,27 @@ export class NodeHealth {
       changed ||= healthy !== this.isHealthy(address);
     });
     if (changed) this.changed();
-    // If the checks were stopped in the meantime, they don't go on.
+    // Don't reschedule if the checks were stopped in the meantime.
     if (this.timer === timer && timer) this.arm();
   }
 }
 
-/** Asks with HTTP over connections that stay open. */
-export function askByHttp(clock: Clock): Ask {
+/** Returns a check that calls /healthz over keep-alive connections. */
+export function httpHealthCheck(clock: Clock): HealthCheck {
   const agent = new Agent({ keepAlive: true });
   return (address) =>
     new Promise((resolve, reject) => {
-      const asking = request(`http://${address}/healthz`, { agent }, (response) => {
+      const req = request(`http://${address}/healthz`, { agent }, (response) => {
         response.resume();
         response.on("end", () => done(resolve, response.statusCode ?? 0));
         response.on("error", (error) => done(reject, error));
       });
-      const timer = clock.setTimeout(() => asking.destroy(new Error("no answer in time")), TIMEOUT_MS);
+      const timer = clock.setTimeout(() => req.destroy(new Error("timed out")), TIMEOUT_MS);
       const done = <T>(settle: (value: T) => void, value: T) => {
         timer.cancel();
         settle(value);
       };
-      asking.on("error", (error) => done(reject, error));
-      asking.end();
+      req.on("error", (error) => done(reject, error));
+      req.end();
     });
 }

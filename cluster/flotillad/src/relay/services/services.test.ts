@@ -23,8 +23,8 @@ const rule = (port: number, ...backends: string[]): LoadBalancerRule => ({
 });
 
 test("nodes that fail their health check get no connections, unless all of them fail it", () => {
-  const backends = (...sick: string[]) => {
-    const rules = planRules([rule(80, "10.0.0.1:30080", "10.0.0.2:30080")], (address) => !sick.includes(address));
+  const backends = (...unhealthy: string[]) => {
+    const rules = planRules([rule(80, "10.0.0.1:30080", "10.0.0.2:30080")], (address) => !unhealthy.includes(address));
     return rules.get("TCP 127.0.0.1:80")!.backends;
   };
   assert.deepEqual(backends(), ["10.0.0.1:30080", "10.0.0.2:30080"]);
@@ -57,18 +57,18 @@ test("a node is unhealthy after two failed checks, and healthy after one that su
   assert.deepEqual(codes, [], "without addresses nothing is checked");
 });
 
-test("the relay listens for a Service as soon as it gets its rules, and no longer after they are gone", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-services-"));
+test("the relay listens for a Service when it gets the rule, and stops when the rule is removed", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-services-"));
   const backend = createServer((socket) => socket.on("error", () => {}).end("hello")).listen(0, "127.0.0.1");
   await new Promise((resolve) => backend.once("listening", resolve));
   const balancers = new LoadBalancers({ clock: systemClock, random: systemRandom, log: silentLogger });
-  await balancers.serve(join(folder, "services.sock"));
-  const control = connect(join(folder, "services.sock"));
+  await balancers.serve(join(dir, "services.sock"));
+  const control = connect(join(dir, "services.sock"));
   t.after(() => {
     control.destroy();
     balancers.stop();
     backend.close();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
   const answers = createInterface({ input: control })[Symbol.asyncIterator]();
   const send = async (text: string) => {
@@ -93,14 +93,14 @@ test("the relay listens for a Service as soon as it gets its rules, and no longe
   await is("ECONNREFUSED");
 });
 
-test("a flotillad that dies before it gets its answer doesn't end the relay", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-services-"));
-  const path = join(folder, "services.sock");
+test("the relay survives a flotillad that disconnects before reading the response", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-services-"));
+  const path = join(dir, "services.sock");
   const balancers = new LoadBalancers({ clock: systemClock, random: systemRandom, log: silentLogger });
   await balancers.serve(path);
   t.after(() => {
     balancers.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
   const dying = connect(path);
   await new Promise((resolve) => dying.write("[]\n".repeat(100), resolve));

@@ -1,5 +1,5 @@
-// Runs one end of an overlay network, for tests. Arguments: the host's number, the addresses of all hosts (one that is behind a router with
-// NAT has the address of its card), kernel, process or encrypted, a folder.
+// Runs the overlay on one test host. Arguments: the host's number; the addresses of all hosts (the overlay address for a host behind NAT);
+// kernel, process or encrypted; a work directory.
 import type { Node } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
@@ -9,8 +9,8 @@ import { FrameCipher } from "../cipher.ts";
 import { createEncryptedLink } from "../encrypted-link.ts";
 import { mtuOf, runIp } from "../host-network.ts";
 import { createKernelLink } from "../kernel-link.ts";
-import { createOwnLink } from "../own-link.ts";
 import type { Peer } from "../peers.ts";
+import { createUserspaceLink } from "../userspace-link.ts";
 
 const [nodeName = "", addresses = "", carrier, workDir = ""] = process.argv.slice(2);
 const nodes = addresses.split(",").map((address, i) => ({
@@ -27,11 +27,11 @@ const createLink = (own: Peer) => {
   if (carrier === "encrypted") {
     return createEncryptedLink(config, workDir, new FrameCipher(Buffer.alloc(32, 1), systemRandom), systemClock);
   }
-  return carrier === "kernel" ? createKernelLink(config) : createOwnLink(config, workDir);
+  return carrier === "kernel" ? createKernelLink(config) : createUserspaceLink(config, workDir);
 };
-const ports = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
+const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
 // The overlay only uses these parts of an informer.
-await new Overlay({ ...ports, nodes: informer as unknown as Informer<Node> }, { card: "overlay", nodeName }).look();
+await new Overlay({ ...deps, nodes: informer as unknown as Informer<Node> }, { card: "overlay", nodeName }).look();
 process.stdout.write("ready\n");
 
 function fail(message: string, details?: object): void {

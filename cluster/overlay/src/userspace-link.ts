@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { openTap } from "@flotilla/linux/netns/tap.ts";
 import { hasAddress, type Link, type LinkConfig } from "./link.ts";
-import { digitsOf, OVERHEAD_BYTES, targetOf, unwrap, wrap } from "./vxlan.ts";
+import { decapsulate, destinationMac, encapsulate, macToHex, OVERHEAD_BYTES } from "./vxlan.ts";
 
-/** Room for packets that arrive while this process is busy. */
+/** Socket buffer size, for packets that arrive while this process is busy. */
 const BUFFER_BYTES = 4 * 1024 * 1024;
 
-/** Opens the port at which hosts exchange packets. */
+/** Binds the tunnel's UDP port. */
 export async function openSocket(port: number): Promise<Socket> {
   const socket = createSocket("udp4");
   try {
@@ -20,7 +20,7 @@ export async function openSocket(port: number): Promise<Socket> {
     socket.close();
     throw error;
   }
-  // A host that can't be reached now may come back, and the pods' own protocols repeat what was lost.
+  // Ignore errors: an unreachable host may come back, and the pods' own protocols retransmit.
   socket.on("error", () => {});
   return socket;
 }
@@ -41,36 +41,36 @@ export function openTapFor(
 }
 
 /**
- * Creates a card whose packets this process carries, for kernels without VXLAN. The datagrams are the same, so a host with this card and
- * one with the kernel's understand each other. The card is gone when this process ends.
- * @param workDir folder in which programs may be written and run
+ * Creates a userspace VXLAN interface, for kernels without VXLAN. It is wire-compatible with the kernel's. The interface disappears when
+ * this process exits.
+ * @param workDir a writable directory from which binaries can be executed
  */
-export async function createOwnLink({ name, port }: LinkConfig, workDir: string): Promise<Link> {
+export async function createUserspaceLink({ name, port }: LinkConfig, workDir: string): Promise<Link> {
   mkdirSync(workDir, { recursive: true });
   const hosts = new Map<string, string>();
   const socket = await openSocket(port);
   const known = new Set<string>();
-  const card = openTapFor(socket, name, workDir, (write) => {
+  const device = openTapFor(socket, name, workDir, (write) => {
     socket.on("message", (datagram, { address }) => {
-      const frame = known.has(address) ? unwrap(datagram) : undefined;
+      const frame = known.has(address) ? decapsulate(datagram) : undefined;
       if (frame) write(frame);
     });
     return (frame) => {
-      const host = hosts.get(targetOf(frame));
-      if (host) socket.send(wrap(frame), port, host, () => {});
+      const host = hosts.get(destinationMac(frame));
+      if (host) socket.send(encapsulate(frame), port, host, () => {});
     };
   });
   return {
     kind: "a process, because this kernel has no VXLAN",
     overhead_bytes: OVERHEAD_BYTES,
-    async change(gone, fresh) {
-      for (const { mac } of gone) hosts.delete(digitsOf(mac));
-      for (const { mac, host } of fresh.filter(hasAddress)) hosts.set(digitsOf(mac), host);
+    async change(removedPeers, addedPeers) {
+      for (const { mac } of removedPeers) hosts.delete(macToHex(mac));
+      for (const { mac, host } of addedPeers.filter(hasAddress)) hosts.set(macToHex(mac), host);
       known.clear();
       for (const host of hosts.values()) known.add(host);
     },
     close() {
-      card.close();
+      device.close();
       socket.close();
     },
   };

@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { PeerTable } from "./peer-table.ts";
+import type { Peer } from "./peers.ts";
+import { macToHex } from "./vxlan.ts";
+
+const PORT = 8472;
+const peer = (n: number, host?: string): Peer => ({
+  pods: `10.244.${n}.0/24`,
+  gateway: `10.244.${n}.0`,
+  mac: `0a:58:0a:f4:0${n}:00`,
+  host,
+});
+const [berlin, paris, home, cabin] = [peer(0, "1.0.0.1"), peer(1, "1.0.0.2"), peer(2), peer(3)];
+const at = (address: string, port = PORT) => ({ address, port });
+
+/** Builds one host's peer table after it has received datagrams from others. */
+function knownBy(
+  own: Peer,
+  heard: [Peer, ReturnType<typeof at>][],
+): { whereabouts: PeerTable; placeOf(peer: Peer, now_ms?: number): unknown } {
+  const table = new PeerTable(own, PORT);
+  table.change(
+    [],
+    [berlin, paris, home, cabin].filter((other) => other !== own),
+  );
+  for (const [{ mac }, endpoint] of heard) table.heard(macToHex(mac), endpoint, 0);
+  return { whereabouts: table, placeOf: ({ mac }, now_ms = 1_000) => table.placeOf(macToHex(mac), now_ms) };
+}
+
+test("replies to a host behind NAT go to the source of its datagrams", () => {
+  const { placeOf } = knownBy(berlin, [[home, at("2.0.0.1", 4711)]]);
+  assert.deepEqual(placeOf(paris), at("1.0.0.2"));
+  assert.deepEqual(placeOf(home), at("2.0.0.1", 4711));
+  assert.equal(placeOf(cabin), undefined, "it hasn't said anything yet");
+});
+
+test("two hosts behind different NATs use a forwarder that both reach, and fail over when it goes silent", () => {
+  const { whereabouts: table, placeOf } = knownBy(home, [
+    [berlin, at("1.0.0.1")],
+    [paris, at("1.0.0.2")],
+    [cabin, at("1.0.0.1")],
+  ]);
+  assert.deepEqual(placeOf(cabin), at("1.0.0.1"));
+  table.heard(macToHex(paris.mac), at("1.0.0.2"), 30_000);
+  assert.deepEqual(placeOf(cabin, 40_000), at("1.0.0.2"));
+});
+
+test("a host behind NAT reaches an unresponsive host through a responsive one", () => {
+  const { whereabouts: table, placeOf } = knownBy(home, [[berlin, at("1.0.0.1")]]);
+  assert.deepEqual(placeOf(paris), at("1.0.0.1"));
+  const keepalives = table.greetings(1_000).filter(({ target }) => target === macToHex(paris.mac));
+  assert.deepEqual(
+    keepalives.map(({ place: endpoint }) => endpoint),
+    [at("1.0.0.2"), at("1.0.0.1")],
+    "it is still tried directly",
+  );
+});
+
+test("endpoint changes and unknown senders are detected", () => {
+  const { whereabouts: table } = knownBy(berlin, []);
+  const heard = (sender: string, address: string) => table.heard(sender, at(address), 0);
+  assert.equal(heard("000000000000", "6.6.6.6"), "unknown");
+  assert.deepEqual(
+    ["2.0.0.1", "2.0.0.1", "2.0.0.2"].map((address) => heard(macToHex(home.mac), address)),
+    ["moved", "known", "moved"],
+  );
+});

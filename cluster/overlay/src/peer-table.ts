@@ -1,0 +1,89 @@
+import type { Peer } from "./peers.ts";
+import { macToHex } from "./vxlan.ts";
+
+/** Keepalive interval. NAT mappings expire after 30 seconds or more of inactivity. */
+export const KEEPALIVE_INTERVAL_MS = 10_000;
+/** A host that has missed three keepalives is considered unreachable. */
+const PEER_TIMEOUT_MS = 3.5 * KEEPALIVE_INTERVAL_MS;
+
+/** The UDP address to which a host's datagrams are sent. */
+export interface Endpoint {
+  address: string;
+  port: number;
+}
+
+interface PeerEntry {
+  /** Its advertised address. Undefined if it is behind NAT. */
+  address: string | undefined;
+  /** The source of its last datagram, or its advertised address until one arrives. */
+  place: Endpoint | undefined;
+  heard_ms: number;
+}
+
+/**
+ * Tracks each peer's UDP endpoint. Peers are keyed by the MAC address of their overlay interface (`macToHex`).
+ *
+ * A host behind NAT can only be reached at the source of its datagrams. Two such hosts can't reach each other directly, so a host that both
+ * can reach forwards their traffic:
+ *
+ *   [host] ── NAT ──▶ [forwarder] ◀── NAT ── [host]
+ *
+ * A host behind NAT also uses a forwarder for peers that don't respond, such as those in a cloud's private network. The cipher drops
+ * replays, which prevents forwarding loops.
+ */
+export class PeerTable {
+  private readonly hosts = new Map<string, PeerEntry>();
+  private readonly isHidden: boolean;
+  private readonly port: number;
+
+  /** @param port the UDP port of the tunnel */
+  constructor(own: Peer, port: number) {
+    this.isHidden = own.host === undefined;
+    this.port = port;
+  }
+
+  change(removedPeers: readonly Peer[], addedPeers: readonly Peer[]): void {
+    for (const { mac } of removedPeers) this.hosts.delete(macToHex(mac));
+    for (const { mac, host: address } of addedPeers) {
+      const endpoint = address === undefined ? undefined : { address, port: this.port };
+      this.hosts.set(macToHex(mac), { address, place: endpoint, heard_ms: Number.NEGATIVE_INFINITY });
+    }
+  }
+
+  /** Records a datagram's source. Returns whether the sender's endpoint changed, or whether it isn't a peer. */
+  heard(sender: string, { address, port }: Endpoint, now_ms: number): "unknown" | "known" | "moved" {
+    const host = this.hosts.get(sender);
+    if (!host) return "unknown";
+    // Between two hosts behind NAT, the source is the forwarder, which may change.
+    if (this.isHidden && host.address === undefined) return "known";
+    const isKnown = host.place?.address === address && host.place.port === port;
+    Object.assign(host, { place: { address, port }, heard_ms: now_ms });
+    return isKnown ? "known" : "moved";
+  }
+
+  /** Returns where to send a peer's datagrams, or undefined if there is no path yet. */
+  placeOf(target: string, now_ms: number): Endpoint | undefined {
+    const host = this.hosts.get(target);
+    if (!host || !this.isHidden || this.answers(host, now_ms)) return host?.place;
+    return this.forwarder(now_ms) ?? host.place;
+  }
+
+  /** Returns the keepalives to send. They announce this host's endpoint to each peer and keep NAT mappings open. */
+  greetings(now_ms: number): { target: string; place: Endpoint }[] {
+    return [...this.hosts].flatMap(([target, { address }]) => {
+      const own = this.isHidden && address !== undefined ? { address, port: this.port } : undefined;
+      const endpoint = this.placeOf(target, now_ms);
+      const endpoints = [own, endpoint?.address === own?.address ? undefined : endpoint];
+      return endpoints.flatMap((endpoint) => (endpoint ? [{ target, place: endpoint }] : []));
+    });
+  }
+
+  private answers({ address, heard_ms }: PeerEntry, now_ms: number): boolean {
+    return address !== undefined && now_ms - heard_ms < PEER_TIMEOUT_MS;
+  }
+
+  /** Picks the oldest reachable peer, which is usually a control plane node. */
+  private forwarder(now_ms: number): Endpoint | undefined {
+    return [...this.hosts.values()].find((host) => this.answers(host, now_ms))?.place;
+  }
+}
