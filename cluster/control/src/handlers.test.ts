@@ -32,9 +32,9 @@ async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
     clock,
     random: seededRandom(1),
     log: silentLogger,
-    settle: async (fault) => fault,
+    pinTarget: async (fault) => fault,
     prepare: async () => ({
-      strike: async () => void events.push("injected"),
+      apply: async () => void events.push("injected"),
       heal: async () => void events.push("healed"),
       effect: async () => ({ struck: 1, text: "1 packet lost" }),
       since_ms: 1,

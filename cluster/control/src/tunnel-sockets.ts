@@ -12,13 +12,13 @@ interface TunnelSocket {
 
 /** Unix sockets on the host that forward to addresses in the cluster network, one per address. */
 export class TunnelSockets {
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly serverTo: (address: string) => Server;
   private readonly sockets = new Map<string, TunnelSocket>();
 
   /** @param serverTo creates a server that forwards its connections to an address */
   constructor(dir: string, serverTo: (address: string) => Server) {
-    this.folder = dir;
+    this.dir = dir;
     this.serverTo = serverTo;
   }
 
@@ -42,7 +42,7 @@ export class TunnelSockets {
   }
 
   private listen(address: string): TunnelSocket {
-    const path = join(this.folder, `to-${address.replaceAll(":", "-")}.sock`);
+    const path = join(this.dir, `to-${address.replaceAll(":", "-")}.sock`);
     const server = this.serverTo(address);
     const socket = { server, path, listening: listenUnix(server, path) };
     this.sockets.set(address, socket);

@@ -21,11 +21,11 @@ export interface FlotilladConfig {
   /** The address on which the API and the dashboard listen. */
   bindAddress: string;
   /** 0: the first free port. */
-  pagePort: number;
+  dashboardPort: number;
   /** The dashboard's external URL behind a proxy, such as "https://cluster.example.com". Empty: there is no proxy. */
-  pageUrl: string;
+  dashboardUrl: string;
   /** The dashboard's access token. Empty: a random token. */
-  pageToken: string;
+  dashboardToken: string;
   /** The directory with the named pipes through which containers power nodes on and off. Empty: disabled. */
   switchesDir: string;
   isRoot: boolean;
@@ -66,8 +66,8 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
   const tools = { install, cniBinDir, docker: createDocker(config.dockerEndpoint), registries: config, bindAddress };
   const flotillad = await serveCluster(
     layout,
-    { ...deps, ...tools, driver, wayOut: uplink, watchdog },
-    { host: bindAddress, port: config.pagePort, url: config.pageUrl, token: config.pageToken },
+    { ...deps, ...tools, driver, uplink, watchdog },
+    { host: bindAddress, port: config.dashboardPort, url: config.dashboardUrl, token: config.dashboardToken },
   );
   const switches = config.switchesDir ? watchSwitches(config.switchesDir, flotillad, deps) : undefined;
   return {

@@ -28,20 +28,20 @@ export interface OverlayDeps {
  * next.
  */
 export class Overlay {
-  private readonly ports: OverlayDeps;
-  private readonly config: { card: string; nodeName: string };
+  private readonly deps: OverlayDeps;
+  private readonly config: { device: string; nodeName: string };
   private link: Link | undefined;
   /** Set once `link` is completely configured. */
   private own: Peer | undefined;
   private peers: readonly Peer[] = [];
   private retry: Timer | undefined;
   private running = false;
-  private again = false;
+  private dirty = false;
 
   constructor(deps: OverlayDeps, config: Overlay["config"]) {
-    this.ports = deps;
+    this.deps = deps;
     this.config = config;
-    const sync = () => void this.look();
+    const sync = () => void this.sync();
     deps.nodes.subscribe({ add: sync, update: sync, delete: sync });
   }
 
@@ -51,41 +51,41 @@ export class Overlay {
   }
 
   /** Reconciles the interface and its routes with the nodes. */
-  async look(): Promise<void> {
-    this.again = true;
+  async sync(): Promise<void> {
+    this.dirty = true;
     if (this.running) return;
     this.running = true;
-    while (this.again) {
-      this.again = false;
-      await this.follow().catch((error) => {
-        this.ports.log.error("could not sync the overlay network", { error: (error as Error).message });
+    while (this.dirty) {
+      this.dirty = false;
+      await this.reconcile().catch((error) => {
+        this.deps.log.error("could not sync the overlay network", { error: (error as Error).message });
         this.retry?.cancel();
-        this.retry = this.ports.clock.setTimeout(() => void this.look(), RETRY_MS);
+        this.retry = this.deps.clock.setTimeout(() => void this.sync(), RETRY_MS);
       });
     }
     this.running = false;
   }
 
-  private async follow(): Promise<void> {
-    const { nodes } = this.ports;
+  private async reconcile(): Promise<void> {
+    const { nodes } = this.deps;
     const self = nodes.lister.get(this.config.nodeName);
     const own = self && peerOf(self);
     // The controller manager assigns the pod CIDR shortly after the node registers.
     if (!own) return;
     if (!this.link || own.pods !== this.own?.pods || own.host !== this.own.host) {
-      this.ports.writeCniConfig(own.pods, hasFlotillaKubelet(self));
+      this.deps.writeCniConfig(own.pods, hasFlotillaKubelet(self));
       await this.open(own);
     }
     const after = peersOf(nodes.lister.list(), this.config.nodeName);
-    const { gone: removedPeers, fresh: addedPeers } = diffPeers(this.peers, after);
+    const { removed: removedPeers, added: addedPeers } = diffPeers(this.peers, after);
     if (removedPeers.length + addedPeers.length === 0) return;
-    const { card: device } = this.config;
+    const { device } = this.config;
     await this.link!.change(removedPeers, addedPeers);
     const removed = removedPeers.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
     await this.remove(
       ...removed.flatMap(({ pods, gateway }) => [`route delete ${pods} dev ${device}`, `neighbor delete ${gateway} dev ${device}`]),
     );
-    await this.ports.ip(
+    await this.deps.ip(
       ...addedPeers.flatMap(({ pods, gateway, mac }) => [
         `neighbor replace ${gateway} lladdr ${mac} dev ${device} nud permanent`,
         `route replace ${pods} via ${gateway} dev ${device} onlink`,
@@ -93,32 +93,32 @@ export class Overlay {
     );
     this.peers = after;
     const names = (peers: readonly Peer[]) => peers.map(({ host, gateway }) => host ?? gateway);
-    this.ports.log.info("hosts have changed", { fresh: names(addedPeers), gone: names(removedPeers) });
+    this.deps.log.info("hosts have changed", { fresh: names(addedPeers), gone: names(removedPeers) });
   }
 
   /** Runs delete commands, ignoring errors because the target may already be gone. */
   private async remove(...lines: string[]): Promise<void> {
     if (lines.length === 0) return;
-    await this.ports.ip(...lines).catch((error) => this.ports.log.debug("nothing was removed", { lines, error: errorMessage(error) }));
+    await this.deps.ip(...lines).catch((error) => this.deps.log.debug("nothing was removed", { lines, error: errorMessage(error) }));
   }
 
   private async open(own: Peer): Promise<void> {
-    const { card: device } = this.config;
+    const { device } = this.config;
     this.link?.close();
     this.link = undefined;
     this.own = undefined;
     this.peers = [];
     await this.remove(`link delete ${device}`);
-    const link = await this.ports.createLink(own);
+    const link = await this.deps.createLink(own);
     // If a step below fails, the retry closes this link, and with it the UDP port that the next one needs.
     this.link = link;
-    const mtu = this.ports.mtuOf(own.host) - link.overhead_bytes;
-    await this.ports.ip(
+    const mtu = this.deps.mtuOf(own.host) - link.overhead_bytes;
+    await this.deps.ip(
       `link set ${device} address ${own.mac} mtu ${mtu}`,
       `link set ${device} up`,
       `address replace ${own.gateway}/32 dev ${device}`,
     );
     this.own = own;
-    this.ports.log.info("serving", { card: device, pods: own.pods, host: own.host, by: link.kind, mtu });
+    this.deps.log.info("serving", { card: device, pods: own.pods, host: own.host, by: link.kind, mtu });
   }
 }

@@ -37,20 +37,20 @@ export async function createEncryptedLink(
       const sender = sourceMac(frame);
       const target = destinationMac(frame);
       const now_ms = clock.monotonic();
-      const found = hosts.heard(sender, endpoint, now_ms);
+      const found = hosts.observe(sender, endpoint, now_ms);
       if (found === "unknown") return;
       // Reply immediately, so that the peer doesn't have to wait for the next keepalive to learn that this host is reachable.
       if (found === "moved") sendKeepalive(sender, endpoint);
-      if (target !== self) send(datagram, hosts.placeOf(target, now_ms));
+      if (target !== self) send(datagram, hosts.endpointOf(target, now_ms));
       else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) write(frame);
     });
     return (frame) => {
-      const endpoint = hosts.placeOf(destinationMac(frame), clock.monotonic());
+      const endpoint = hosts.endpointOf(destinationMac(frame), clock.monotonic());
       if (endpoint) send(cipher.seal(frame), endpoint);
     };
   });
   const sendKeepalives = () => {
-    for (const { target, place: endpoint } of hosts.greetings(clock.monotonic())) sendKeepalive(target, endpoint);
+    for (const { target, endpoint } of hosts.keepalives(clock.monotonic())) sendKeepalive(target, endpoint);
   };
   const timer = clock.setInterval(sendKeepalives, KEEPALIVE_INTERVAL_MS);
   return {

@@ -83,7 +83,7 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       },
       createLink: (peer) => createLink({ name: flags.interface, own: peer, port: flags.port }),
     },
-    { card: flags.interface, nodeName: flags["hostname-override"] || os.hostname() },
+    { device: flags.interface, nodeName: flags["hostname-override"] || os.hostname() },
   );
   const stopped = new AbortController();
   informers.start(stopped.signal);

@@ -55,7 +55,7 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   const writeCniConfig = (pods: string) => void commands.push(`cni ${pods}`);
   const nodes = informers.informer(Nodes);
   const deps = { clock, log: silentLogger, nodes, ip, createLink: async () => link, mtuOf: () => 1500, writeCniConfig };
-  new Overlay(deps, { card: "card", nodeName: "a" });
+  new Overlay(deps, { device: "card", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
   await api.create(Nodes, node("a", undefined, "192.168.0.1"));
@@ -106,7 +106,7 @@ test("a link whose configuration has failed is closed before the retry opens its
     if (lines.includes("link set card up") && ++attempts === 1) throw new Error("no");
   };
   const deps = { clock, log: silentLogger, nodes: informers.informer(Nodes), ip, createLink, mtuOf: () => 1500, writeCniConfig() {} };
-  const overlay = new Overlay(deps, { card: "card", nodeName: "a" });
+  const overlay = new Overlay(deps, { device: "card", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
   await clock.advanceAsync(20_000);

@@ -24,8 +24,8 @@ function knownBy(
     [],
     [berlin, paris, home, cabin].filter((other) => other !== own),
   );
-  for (const [{ mac }, endpoint] of heard) table.heard(macToHex(mac), endpoint, 0);
-  return { whereabouts: table, placeOf: ({ mac }, now_ms = 1_000) => table.placeOf(macToHex(mac), now_ms) };
+  for (const [{ mac }, endpoint] of heard) table.observe(macToHex(mac), endpoint, 0);
+  return { whereabouts: table, placeOf: ({ mac }, now_ms = 1_000) => table.endpointOf(macToHex(mac), now_ms) };
 }
 
 test("replies to a host behind NAT go to the source of its datagrams", () => {
@@ -42,16 +42,16 @@ test("two hosts behind different NATs use a forwarder that both reach, and fail 
     [cabin, at("1.0.0.1")],
   ]);
   assert.deepEqual(placeOf(cabin), at("1.0.0.1"));
-  table.heard(macToHex(paris.mac), at("1.0.0.2"), 30_000);
+  table.observe(macToHex(paris.mac), at("1.0.0.2"), 30_000);
   assert.deepEqual(placeOf(cabin, 40_000), at("1.0.0.2"));
 });
 
 test("a host behind NAT reaches an unresponsive host through a responsive one", () => {
   const { whereabouts: table, placeOf } = knownBy(home, [[berlin, at("1.0.0.1")]]);
   assert.deepEqual(placeOf(paris), at("1.0.0.1"));
-  const keepalives = table.greetings(1_000).filter(({ target }) => target === macToHex(paris.mac));
+  const keepalives = table.keepalives(1_000).filter(({ target }) => target === macToHex(paris.mac));
   assert.deepEqual(
-    keepalives.map(({ place: endpoint }) => endpoint),
+    keepalives.map(({ endpoint }) => endpoint),
     [at("1.0.0.2"), at("1.0.0.1")],
     "it is still tried directly",
   );
@@ -59,7 +59,7 @@ test("a host behind NAT reaches an unresponsive host through a responsive one", 
 
 test("endpoint changes and unknown senders are detected", () => {
   const { whereabouts: table } = knownBy(berlin, []);
-  const heard = (sender: string, address: string) => table.heard(sender, at(address), 0);
+  const heard = (sender: string, address: string) => table.observe(sender, at(address), 0);
   assert.equal(heard("000000000000", "6.6.6.6"), "unknown");
   assert.deepEqual(
     ["2.0.0.1", "2.0.0.1", "2.0.0.2"].map((address) => heard(macToHex(home.mac), address)),

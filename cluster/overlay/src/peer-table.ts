@@ -16,8 +16,8 @@ interface PeerEntry {
   /** Its advertised address. Undefined if it is behind NAT. */
   address: string | undefined;
   /** The source of its last datagram, or its advertised address until one arrives. */
-  place: Endpoint | undefined;
-  heard_ms: number;
+  endpoint: Endpoint | undefined;
+  lastSeen_ms: number;
 }
 
 /**
@@ -33,12 +33,12 @@ interface PeerEntry {
  */
 export class PeerTable {
   private readonly hosts = new Map<string, PeerEntry>();
-  private readonly isHidden: boolean;
+  private readonly isBehindNat: boolean;
   private readonly port: number;
 
   /** @param port the UDP port of the tunnel */
   constructor(own: Peer, port: number) {
-    this.isHidden = own.host === undefined;
+    this.isBehindNat = own.host === undefined;
     this.port = port;
   }
 
@@ -46,44 +46,44 @@ export class PeerTable {
     for (const { mac } of removedPeers) this.hosts.delete(macToHex(mac));
     for (const { mac, host: address } of addedPeers) {
       const endpoint = address === undefined ? undefined : { address, port: this.port };
-      this.hosts.set(macToHex(mac), { address, place: endpoint, heard_ms: Number.NEGATIVE_INFINITY });
+      this.hosts.set(macToHex(mac), { address, endpoint, lastSeen_ms: Number.NEGATIVE_INFINITY });
     }
   }
 
   /** Records a datagram's source. Returns whether the sender's endpoint changed, or whether it isn't a peer. */
-  heard(sender: string, { address, port }: Endpoint, now_ms: number): "unknown" | "known" | "moved" {
+  observe(sender: string, { address, port }: Endpoint, now_ms: number): "unknown" | "known" | "moved" {
     const host = this.hosts.get(sender);
     if (!host) return "unknown";
     // Between two hosts behind NAT, the source is the forwarder, which may change.
-    if (this.isHidden && host.address === undefined) return "known";
-    const isKnown = host.place?.address === address && host.place.port === port;
+    if (this.isBehindNat && host.address === undefined) return "known";
+    const isKnown = host.endpoint?.address === address && host.endpoint.port === port;
     Object.assign(host, { place: { address, port }, heard_ms: now_ms });
     return isKnown ? "known" : "moved";
   }
 
   /** Returns where to send a peer's datagrams, or undefined if there is no path yet. */
-  placeOf(target: string, now_ms: number): Endpoint | undefined {
+  endpointOf(target: string, now_ms: number): Endpoint | undefined {
     const host = this.hosts.get(target);
-    if (!host || !this.isHidden || this.answers(host, now_ms)) return host?.place;
-    return this.forwarder(now_ms) ?? host.place;
+    if (!host || !this.isBehindNat || this.isReachable(host, now_ms)) return host?.endpoint;
+    return this.forwarder(now_ms) ?? host.endpoint;
   }
 
   /** Returns the keepalives to send. They announce this host's endpoint to each peer and keep NAT mappings open. */
-  greetings(now_ms: number): { target: string; place: Endpoint }[] {
+  keepalives(now_ms: number): { target: string; endpoint: Endpoint }[] {
     return [...this.hosts].flatMap(([target, { address }]) => {
-      const own = this.isHidden && address !== undefined ? { address, port: this.port } : undefined;
-      const endpoint = this.placeOf(target, now_ms);
+      const own = this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
+      const endpoint = this.endpointOf(target, now_ms);
       const endpoints = [own, endpoint?.address === own?.address ? undefined : endpoint];
       return endpoints.flatMap((endpoint) => (endpoint ? [{ target, place: endpoint }] : []));
     });
   }
 
-  private answers({ address, heard_ms }: PeerEntry, now_ms: number): boolean {
+  private isReachable({ address, lastSeen_ms: heard_ms }: PeerEntry, now_ms: number): boolean {
     return address !== undefined && now_ms - heard_ms < PEER_TIMEOUT_MS;
   }
 
   /** Picks the oldest reachable peer, which is usually a control plane node. */
   private forwarder(now_ms: number): Endpoint | undefined {
-    return [...this.hosts.values()].find((host) => this.answers(host, now_ms))?.place;
+    return [...this.hosts.values()].find((host) => this.isReachable(host, now_ms))?.endpoint;
   }
 }

@@ -44,7 +44,7 @@ const macOf = (address: string): string =>
 const same = (a: Peer, b: Peer): boolean => a.pods === b.pods && a.host === b.host;
 
 /** Diffs two lists of peers. A peer whose host address changed is in both results. */
-export const diffPeers = (before: readonly Peer[], after: readonly Peer[]): { gone: Peer[]; fresh: Peer[] } => ({
-  gone: before.filter((peer) => !after.some((other) => same(peer, other))),
-  fresh: after.filter((peer) => !before.some((other) => same(peer, other))),
+export const diffPeers = (before: readonly Peer[], after: readonly Peer[]): { removed: Peer[]; added: Peer[] } => ({
+  removed: before.filter((peer) => !after.some((other) => same(peer, other))),
+  added: after.filter((peer) => !before.some((other) => same(peer, other))),
 });

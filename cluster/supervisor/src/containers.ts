@@ -38,7 +38,7 @@ export class SystemContainers {
 
   async list(): Promise<SystemContainer[]> {
     // A paused or killed runtime fails in many ways, and is a normal state here; see above.
-    this.last = await this.ask().catch(() => this.last);
+    this.last = await this.fetch().catch(() => this.last);
     const known = this.last ?? loggedComponents(this.podLogs).map((component) => ({ component, attempt: 0, main: undefined }));
     return known.map(({ component, attempt, main }) => {
       const state = !isAlive(main) ? "exited" : readStat(main!.pid)?.state === "T" ? "paused" : "running";
@@ -50,7 +50,7 @@ export class SystemContainers {
     this.channel.close();
   }
 
-  private async ask(): Promise<ContainerInfo[]> {
+  private async fetch(): Promise<ContainerInfo[]> {
     const labelSelector = { "io.kubernetes.pod.namespace": "kube-system" };
     const filter = { id: "", state: undefined, podSandboxId: "", labelSelector };
     const { containers } = await this.channel.call(Cri.listContainers, { filter }, { timeout_ms: TIMEOUT_MS });

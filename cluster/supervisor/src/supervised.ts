@@ -114,7 +114,7 @@ export class Supervised {
   private adopt(record: ProcessRecord): void {
     this.log.info("adopted", { pid: record.pid });
     const watch = this.clock.setInterval(() => {
-      if (!isAlive(record)) this.ended(record, watch);
+      if (!isAlive(record)) this.onExit(record, watch);
     }, ADOPTED_POLL_MS);
     this.state = { kind: "running", record, since_ms: this.clock.monotonic(), watch };
   }
@@ -133,7 +133,7 @@ export class Supervised {
       },
       (error) => {
         this.log.error("could not open the inherited file descriptor", { error });
-        if (this.state === opening) this.again();
+        if (this.state === opening) this.scheduleRestart();
       },
     );
   }
@@ -141,17 +141,17 @@ export class Supervised {
   private launch(inherited?: number): void {
     try {
       const child = this.startProcess(inherited);
-      const record = child.pid === undefined ? undefined : this.note(child.pid);
-      if (!record) return this.again();
+      const record = child.pid === undefined ? undefined : this.record(child.pid);
+      if (!record) return this.scheduleRestart();
       this.state = { kind: "running", record, since_ms: this.clock.monotonic(), watch: undefined };
       child.once("exit", (code, why) => {
         this.log.debug("exited", { pid: record.pid, code, signal: why });
-        this.ended(record, undefined);
+        this.onExit(record, undefined);
       });
     } catch (error) {
       // The host may be out of memory, file descriptors, pids or disk space. That can be transient, so retry.
       this.log.error("could not start", { error });
-      this.again();
+      this.scheduleRestart();
     }
   }
 
@@ -175,7 +175,7 @@ export class Supervised {
   }
 
   /** Records a new process, or kills it if that fails: without a record the next flotillad wouldn't find it and start a second one. */
-  private note(pid: number): ProcessRecord | undefined {
+  private record(pid: number): ProcessRecord | undefined {
     let record: ProcessRecord | undefined;
     try {
       record = writeRecord(this.spec.recordFile, pid, this.restarts);
@@ -185,14 +185,14 @@ export class Supervised {
     }
   }
 
-  private ended(record: ProcessRecord, watch: Timer | undefined): void {
+  private onExit(record: ProcessRecord, watch: Timer | undefined): void {
     watch?.cancel();
     if (this.state.kind !== "running" || this.state.record !== record) return;
     if (this.clock.monotonic() - this.state.since_ms > STABLE_MS) this.backoff.reset(this.spec.component);
-    this.again();
+    this.scheduleRestart();
   }
 
-  private again(): void {
+  private scheduleRestart(): void {
     const delay_ms = this.backoff.next(this.spec.component);
     this.restarts++;
     this.log.info("restarting", { delay_ms, restarts: this.restarts });

@@ -116,6 +116,6 @@ test("a fault stays active although its process prints a terminal warning", asyn
   const hosts = { start: async () => program } as unknown as Hosts;
   const effect = async () => ({ struck: 0, text: "" });
   const faultCommand = { host: "madrid", command: ["nft", "-i"], input: "table", hasBegun: (output: string) => output === "begun", effect };
-  await new RemoteFault({ clock: new FakeClock(), hosts }, faultCommand).strike();
+  await new RemoteFault({ clock: new FakeClock(), hosts }, faultCommand).apply();
   assert.deepEqual(calls, []);
 });

@@ -29,7 +29,7 @@ export class RemoteFault implements InjectedFault {
     this.holding = faultCommand;
   }
 
-  async strike(): Promise<void> {
+  async apply(): Promise<void> {
     if (this.program) return;
     const { host, command } = this.holding;
     const program = await this.ports.hosts.start(host, command);
@@ -86,8 +86,8 @@ export class RemoteFaultGroup implements InjectedFault {
     return Number.isNaN(Math.max(...times)) ? undefined : Math.max(...times);
   }
 
-  async strike(): Promise<void> {
-    await Promise.all(this.faults.map(({ fault }) => fault.strike()));
+  async apply(): Promise<void> {
+    await Promise.all(this.faults.map(({ fault }) => fault.apply()));
   }
 
   async effect(): Promise<Effect> {

@@ -44,7 +44,7 @@ export async function startControlServer(
   const view = new ClusterView(ports, api, hosts);
   const faults = new FaultLeases({
     ...ports,
-    settle: (fault) => pinTarget(fault, view.find),
+    pinTarget: (fault) => pinTarget(fault, view.find),
     prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: ports.clock, hosts }, await view.hold(id, kind)),
     // All faults end when this process exits, so there is nothing to persist.
     save: () => {},

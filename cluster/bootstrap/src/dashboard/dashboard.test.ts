@@ -25,12 +25,12 @@ function fakeActor(done: string[]) {
   const leases = new FaultLeases({
     ...ports,
     prepare: async () => ({
-      strike: async () => void done.push("struck"),
+      apply: async () => void done.push("struck"),
       heal: async () => void done.push("healed"),
       effect,
       since_ms: 1,
     }),
-    settle: async (fault) => fault,
+    pinTarget: async (fault) => fault,
     save() {},
   });
   const actor = {

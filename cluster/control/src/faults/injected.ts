@@ -16,7 +16,7 @@ export interface InjectedFault {
    */
   readonly exclusive?: readonly string[];
   /** Applies the fault. Called periodically while the fault is active, so that it also affects targets that have restarted. */
-  strike(): Promise<void>;
+  apply(): Promise<void>;
   effect(): Promise<Effect>;
   /** Reverts the fault. Idempotent. */
   heal(): Promise<void>;

@@ -13,7 +13,7 @@ const FAULT: Fault = { kind: { $case: "process", value: { target: "worker1", sta
 function target(heals: boolean[] = []) {
   const seen = { strikes: 0, healed: false };
   const injected: InjectedFault = {
-    async strike() {
+    async apply() {
       seen.strikes += 1;
     },
     effect: async () => ({ struck: seen.strikes, text: `${seen.strikes} strikes` }),
@@ -89,7 +89,7 @@ test("a fault that can't be healed stays in the list until it is", async () => {
 test("a new flotillad heals the faults orphaned by the previous one", async () => {
   const { seen, injected } = target();
   const { disk, leases } = setup(injected, [{ id: "abcde", fault: FAULT }]);
-  await leases.healLeftovers();
+  await leases.healOrphans();
   assert.equal(seen.healed, true);
   assert.equal(seen.strikes, 0);
   assert.deepEqual(disk.faults, []);
@@ -104,7 +104,7 @@ test("an orphaned fault stays on disk and in the list until it is healed", async
     disk.faults.map((saved) => saved.id),
     ["abcde", id],
   );
-  await leases.healLeftovers();
+  await leases.healOrphans();
   assert.match((await leases.list())[0]!.effect, /earlier flotillad/);
   assert.match(leases.problems().join(), /^the fault abcde .*: the target does not answer$/);
   assert.equal(disk.faults.length, 2);

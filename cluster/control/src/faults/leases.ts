@@ -23,7 +23,7 @@ export interface FaultLeasesDeps {
   /** Resolves the fault's targets. @throws UsageError if there are none, or if this cluster doesn't support the fault */
   prepare: (id: string, fault: Fault) => Promise<InjectedFault>;
   /** Replaces an alias that can change over time, such as the leader, with a fixed target. @throws UsageError if there is none */
-  settle: (fault: Fault) => Promise<Fault>;
+  pinTarget: (fault: Fault) => Promise<Fault>;
   /** Persists the faults for the next flotillad. */
   save: (faults: readonly SavedFault[]) => void;
 }
@@ -39,16 +39,16 @@ interface Entry extends SavedFault {
   /** On the monotonic clock. */
   expires_ms: number;
   /** Number of the owner's requests in flight. The lease can't expire meanwhile, since the owner only renews after the response. */
-  answers: number;
+  requestsInFlight: number;
   /** The effect that `list` has cached. */
-  listed: { effect: Effect; at_ms: number } | undefined;
+  cached: { effect: Effect; at_ms: number } | undefined;
   injected: InjectedFault;
   /** The `apply` call in flight. Calls are serialized, and healing waits for them. */
-  striking: Promise<void> | undefined;
+  applying: Promise<void> | undefined;
   /** Set while the fault is being healed. */
-  ending: Promise<ActiveFault> | undefined;
+  healing: Promise<ActiveFault> | undefined;
   /** The last heal error, and the monotonic time of the next retry. */
-  failure: { why: string; again_ms: number } | undefined;
+  failure: { why: string; retryAt_ms: number } | undefined;
 }
 
 /**
@@ -58,7 +58,7 @@ interface Entry extends SavedFault {
  * 3. A fault is healed when its lease expires, so a crashed experiment leaves nothing behind.
  */
 export class FaultLeases {
-  private readonly ports: FaultLeasesDeps;
+  private readonly deps: FaultLeasesDeps;
   private readonly entries = new Map<string, Entry>();
   /** IDs of the faults most recently healed on request, so that their owners don't reinject them. */
   private readonly healed = new Set<string>();
@@ -67,7 +67,7 @@ export class FaultLeases {
 
   /** @param orphans the faults of a flotillad that crashed. They stay until `healOrphans` */
   constructor(deps: FaultLeasesDeps, orphans: readonly SavedFault[] = []) {
-    this.ports = deps;
+    this.deps = deps;
     this.backoff = new Backoff(RETRY, deps.random);
     for (const { id, fault } of orphans) {
       this.entries.set(id, {
@@ -76,22 +76,22 @@ export class FaultLeases {
         owner: "an earlier flotillad",
         since_ms: deps.clock.now(),
         expires_ms: Number.POSITIVE_INFINITY,
-        answers: 0,
-        listed: undefined,
+        requestsInFlight: 0,
+        cached: undefined,
         injected: new OrphanedFault(() => deps.prepare(id, fault)),
-        striking: undefined,
-        ending: undefined,
+        applying: undefined,
+        healing: undefined,
         failure: undefined,
       });
     }
   }
 
   async inject(wanted: Fault, owner: string, lease_ms: number): Promise<ActiveFault> {
-    const { clock, random, log } = this.ports;
+    const { clock, random, log } = this.deps;
     const id = randomName(random);
-    const fault = await this.ports.settle(wanted);
-    const injected = await this.ports.prepare(id, fault);
-    this.refuseOverlap(injected);
+    const fault = await this.deps.pinTarget(wanted);
+    const injected = await this.deps.prepare(id, fault);
+    this.rejectConflicts(injected);
     const since_ms = clock.now();
     const expires_ms = this.expiry(lease_ms);
     const entry: Entry = {
@@ -100,31 +100,31 @@ export class FaultLeases {
       owner,
       since_ms,
       expires_ms,
-      answers: 0,
-      listed: undefined,
+      requestsInFlight: 0,
+      cached: undefined,
       injected,
-      striking: undefined,
-      ending: undefined,
+      applying: undefined,
+      healing: undefined,
       failure: undefined,
     };
     this.entries.set(id, entry);
-    this.watch();
+    this.startTimer();
     try {
       this.save();
-      entry.striking = injected.strike();
-      await entry.striking;
+      entry.applying = injected.apply();
+      await entry.applying;
     } catch (error) {
-      entry.striking = undefined;
-      await Promise.allSettled([this.end(entry)]); // a failure is logged and retried, and must not hide why the fault failed
+      entry.applying = undefined;
+      await Promise.allSettled([this.startHealing(entry)]); // a failure is logged and retried, and must not hide why the fault failed
       throw error;
     }
-    entry.striking = undefined;
+    entry.applying = undefined;
     entry.since_ms = injected.since_ms ?? since_ms;
     log.warn("injected a fault", { id, owner, fault });
-    return this.answer(entry, lease_ms);
+    return this.respond(entry, lease_ms);
   }
 
-  private refuseOverlap({ exclusive = [] }: InjectedFault): void {
+  private rejectConflicts({ exclusive = [] }: InjectedFault): void {
     for (const { id, owner, injected } of this.entries.values()) {
       const taken = exclusive.find((name) => injected.exclusive?.includes(name));
       if (taken) throw new UsageError(`${taken} already has the fault ${id} of ${owner}, and can't have both at once`);
@@ -134,7 +134,7 @@ export class FaultLeases {
   /** Renews leases. @throws HealedFaultError if a fault was healed on request, NoSuchFaultError if it is unknown or expired */
   async renew(ids: readonly string[], lease_ms: number): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
-    return Promise.all(entries.map((entry) => this.answer(entry, lease_ms)));
+    return Promise.all(entries.map((entry) => this.respond(entry, lease_ms)));
   }
 
   /** Heals these faults. @throws NoSuchFaultError if one of them is no longer active */
@@ -142,7 +142,7 @@ export class FaultLeases {
     const entries = ids.map((id) => this.find(id));
     for (const { id } of entries) this.healed.add(id);
     for (const id of [...this.healed].slice(0, -HEALED_MAX)) this.healed.delete(id);
-    return Promise.all(entries.map((entry) => this.end(entry)));
+    return Promise.all(entries.map((entry) => this.startHealing(entry)));
   }
 
   /** Heals all faults. One that fails to heal doesn't block the others, and stays in the list until a retry succeeds. */
@@ -171,33 +171,33 @@ export class FaultLeases {
   }
 
   private async recentEffect(entry: Entry): Promise<Effect> {
-    const now_ms = this.ports.clock.monotonic();
-    if (!entry.listed || now_ms - entry.listed.at_ms > EFFECT_CACHE_MS)
-      entry.listed = { effect: await entry.injected.effect(), at_ms: now_ms };
-    return entry.listed.effect;
+    const now_ms = this.deps.clock.monotonic();
+    if (!entry.cached || now_ms - entry.cached.at_ms > EFFECT_CACHE_MS)
+      entry.cached = { effect: await entry.injected.effect(), at_ms: now_ms };
+    return entry.cached.effect;
   }
 
   /** Heals the faults of a flotillad that crashed. Failures are retried indefinitely. */
-  async healLeftovers(): Promise<void> {
+  async healOrphans(): Promise<void> {
     const orphans = [...this.entries.values()].filter(({ injected }) => injected instanceof OrphanedFault);
-    if (orphans.length > 0) this.watch();
-    await Promise.allSettled(orphans.map((entry) => this.end(entry)));
+    if (orphans.length > 0) this.startTimer();
+    await Promise.allSettled(orphans.map((entry) => this.startHealing(entry)));
   }
 
   /** Builds the response to the owner, and only then starts the lease: reading the effect can take seconds on a loaded host. */
-  private async answer(entry: Entry, lease_ms: number): Promise<ActiveFault> {
-    entry.answers += 1;
+  private async respond(entry: Entry, lease_ms: number): Promise<ActiveFault> {
+    entry.requestsInFlight += 1;
     try {
       const effect = await entry.injected.effect();
       return this.describe(entry, effect, this.expiry(lease_ms));
     } finally {
-      entry.answers -= 1;
+      entry.requestsInFlight -= 1;
       if (entry.expires_ms !== HEALING) entry.expires_ms = this.expiry(lease_ms);
     }
   }
 
   private expiry(lease_ms: number): number {
-    return this.ports.clock.monotonic() + Math.min(lease_ms, LEASE_MAX_MS);
+    return this.deps.clock.monotonic() + Math.min(lease_ms, LEASE_MAX_MS);
   }
 
   private find(id: string): Entry {
@@ -207,47 +207,47 @@ export class FaultLeases {
     throw new NoSuchFaultError(`there is no fault "${id}", or its lease expired`);
   }
 
-  private keep(): void {
-    const { clock, log } = this.ports;
+  private reconcile(): void {
+    const { clock, log } = this.deps;
     for (const entry of this.entries.values()) {
       const { id, owner } = entry;
-      if (entry.ending || entry.striking) continue;
-      if (clock.monotonic() >= entry.expires_ms && entry.answers === 0) {
-        if (entry.failure && clock.monotonic() < entry.failure.again_ms) continue;
+      if (entry.healing || entry.applying) continue;
+      if (clock.monotonic() >= entry.expires_ms && entry.requestsInFlight === 0) {
+        if (entry.failure && clock.monotonic() < entry.failure.retryAt_ms) continue;
         if (entry.expires_ms !== HEALING) log.warn("fault lease expired", { id, owner });
-        this.end(entry).catch(() => {}); // already logged, and will be retried
+        this.startHealing(entry).catch(() => {}); // already logged, and will be retried
         continue;
       }
-      entry.striking = entry.injected
-        .strike()
+      entry.applying = entry.injected
+        .apply()
         .catch((error) => log.warn("could not reapply a fault", { id, error }))
         .finally(() => {
-          entry.striking = undefined;
+          entry.applying = undefined;
         });
     }
   }
 
   /** Heals a fault. If that fails, the lease counts as expired, so `reconcile` retries. */
-  private end(entry: Entry): Promise<ActiveFault> {
+  private startHealing(entry: Entry): Promise<ActiveFault> {
     entry.expires_ms = HEALING;
-    entry.ending ??= this.healNow(entry)
+    entry.healing ??= this.healNow(entry)
       .catch((error) => {
-        entry.failure = { why: (error as Error).message, again_ms: this.ports.clock.monotonic() + this.backoff.next(entry.id) };
-        this.ports.log.error("could not heal a fault, will retry", { id: entry.id, error });
+        entry.failure = { why: (error as Error).message, retryAt_ms: this.deps.clock.monotonic() + this.backoff.next(entry.id) };
+        this.deps.log.error("could not heal a fault, will retry", { id: entry.id, error });
         throw error;
       })
       .finally(() => {
-        entry.ending = undefined;
+        entry.healing = undefined;
       });
-    return entry.ending;
+    return entry.healing;
   }
 
-  private watch(): void {
-    this.timer ??= this.ports.clock.setInterval(() => this.keep(), PERIOD_MS);
+  private startTimer(): void {
+    this.timer ??= this.deps.clock.setInterval(() => this.reconcile(), PERIOD_MS);
   }
 
   private async healNow(entry: Entry): Promise<ActiveFault> {
-    await entry.striking;
+    await entry.applying;
     const effect = await entry.injected.effect();
     await entry.injected.heal();
     this.entries.delete(entry.id);
@@ -257,16 +257,16 @@ export class FaultLeases {
       this.timer?.cancel();
       this.timer = undefined;
     }
-    this.ports.log.info("healed a fault", { id: entry.id, effect: effect.text });
+    this.deps.log.info("healed a fault", { id: entry.id, effect: effect.text });
     return this.describe(entry, effect, entry.expires_ms);
   }
 
   private save(): void {
-    this.ports.save([...this.entries.values()].map(({ id, fault }) => ({ id, fault })));
+    this.deps.save([...this.entries.values()].map(({ id, fault }) => ({ id, fault })));
   }
 
   private describe({ id, fault, owner, since_ms }: Entry, { struck, text }: Effect, expires_ms: number): ActiveFault {
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     const left_ms = Math.max(0, expires_ms - clock.monotonic());
     return { id, fault, owner, sinceMs: since_ms, expiresMs: clock.now() + left_ms, struck, effect: text };
   }

@@ -11,7 +11,7 @@ export class OrphanedFault implements InjectedFault {
     this.prepare = prepare;
   }
 
-  async strike(): Promise<void> {}
+  async apply(): Promise<void> {}
 
   async effect(): Promise<Effect> {
     return { struck: 0, text: "left by an earlier flotillad, and not healed yet" };

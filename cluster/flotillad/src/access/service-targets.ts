@@ -12,8 +12,8 @@ export class ServiceTargets {
   private readonly service: ServicePort;
   private readonly client: () => ApiClient;
   private readonly clock: Clock;
-  private known: readonly string[] = [];
-  private asked_ms = Number.NEGATIVE_INFINITY;
+  private cached: readonly string[] = [];
+  private resolved_ms = Number.NEGATIVE_INFINITY;
 
   constructor(service: ServicePort, client: () => ApiClient, clock: Clock) {
     this.service = service;
@@ -23,13 +23,13 @@ export class ServiceTargets {
 
   /** Returns the last known addresses if the API is unavailable. */
   async list(): Promise<readonly string[]> {
-    if (this.clock.monotonic() - this.asked_ms < CACHE_TTL_MS) return this.known;
-    this.known = await this.ask().catch(() => this.known);
-    this.asked_ms = this.clock.monotonic();
-    return this.known;
+    if (this.clock.monotonic() - this.resolved_ms < CACHE_TTL_MS) return this.cached;
+    this.cached = await this.resolve().catch(() => this.cached);
+    this.resolved_ms = this.clock.monotonic();
+    return this.cached;
   }
 
-  private async ask(): Promise<string[]> {
+  private async resolve(): Promise<string[]> {
     const { namespace, name, port } = this.service;
     const { spec } = await this.client().get(Services, name, { namespace });
     if (spec?.clusterIP && spec.clusterIP !== "None") return [joinHostPort(spec.clusterIP, port)];

@@ -38,7 +38,7 @@ import { EtcdLeaderFinder } from "./leaders.ts";
 
 export interface ClusterDeps extends Omit<ProvisionerDeps, "hosts"> {
   driver: Driver;
-  wayOut: Uplink;
+  uplink: Uplink;
   /** The address at which the API and the port for Services listen on the host. */
   bindAddress: string;
 }
@@ -53,17 +53,17 @@ export interface ClusterDeps extends Omit<ProvisionerDeps, "hosts"> {
 export class Cluster {
   readonly layout: Layout;
   readonly state: ClusterState;
-  private readonly ports: ClusterDeps;
-  private readonly maker: NodeProvisioner;
+  private readonly deps: ClusterDeps;
+  private readonly provisioner: NodeProvisioner;
   private readonly machines = new Map<string, Machine>();
   private readonly relay: Supervised;
   /** The simulated cloud provider. It only runs if the spec enables it. */
   private readonly cloud: Supervised;
-  private readonly storeLeader: EtcdLeaderFinder;
+  private readonly etcdLeader: EtcdLeaderFinder;
   readonly forwards: ServiceForwards;
-  readonly inside: TunnelSockets;
+  readonly tunnels: TunnelSockets;
   private readonly mappings: PortMappings;
-  readonly servicesPort: ServiceProxy;
+  readonly serviceProxy: ServiceProxy;
   /** The API's port on the host, held from the moment it is chosen until the relay listens on it. */
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
@@ -76,8 +76,8 @@ export class Cluster {
   constructor(layout: Layout, state: ClusterState, deps: ClusterDeps) {
     this.layout = layout;
     this.state = state;
-    this.ports = deps;
-    this.maker = new NodeProvisioner(layout, () => this.spec, { ...deps, hosts: deps.driver });
+    this.deps = deps;
+    this.provisioner = new NodeProvisioner(layout, () => this.spec, { ...deps, hosts: deps.driver });
     this.relay = createRelay(
       layout,
       () => this.spec,
@@ -89,14 +89,14 @@ export class Cluster {
       },
     );
     this.cloud = createCloud(layout, () => this.spec, deps);
-    this.storeLeader = new EtcdLeaderFinder(deps.clock);
+    this.etcdLeader = new EtcdLeaderFinder(deps.clock);
     this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), deps);
-    this.inside = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
+    this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
     this.mappings = new PortMappings(layout.forwardSocket);
     const { forwardSocket } = layout;
-    this.servicesPort = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
+    this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
-    for (const { name } of machinesOf(this.spec)) this.machines.set(name, this.maker.make(name));
+    for (const { name } of machinesOf(this.spec)) this.machines.set(name, this.provisioner.create(name));
   }
 
   get spec(): ClusterSpec {
@@ -116,7 +116,7 @@ export class Cluster {
     const others = this.state.down.filter((other) => other !== name);
     this.state.down = down ? [...others, name] : others;
     this.save();
-    this.routeIn().catch((error) => this.ports.log.debug("could not update the routes into the cluster", { error }));
+    this.updateRoutes().catch((error) => this.deps.log.debug("could not update the routes into the cluster", { error }));
   }
 
   save(): void {
@@ -125,7 +125,7 @@ export class Cluster {
 
   /** A client that reaches the API servers through the relay, as kubectl does. */
   apiClient(): ApiClient {
-    const { clock, random, log } = this.ports;
+    const { clock, random, log } = this.deps;
     const readFile = (path: string) => readFileSync(path, "utf8");
     if (!this.client) {
       const config = loadKubeconfig(this.layout.adminKubeconfig, readFile);
@@ -146,16 +146,16 @@ export class Cluster {
    * @param restore names of the nodes on which to rewrite manifests that the user has removed
    */
   async launch(steps: Steps, restore: readonly string[]): Promise<void> {
-    const { clock, random, driver, wayOut: uplink, log } = this.ports;
+    const { clock, random, driver, uplink, log } = this.deps;
     // Child processes create the node networks while this process issues the certificates.
     const hosts = driver.ensure(machinesOf(this.spec), this.spec.network);
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
-      await this.maker.prepareAll();
-      await this.settlePort();
+      await this.provisioner.prepareAll();
+      await this.reserveApiPort();
       for (const { name } of machinesOf(this.spec))
         for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
-      adminKubeconfig(this.layout, this.spec, this.maker.authorities(), { now_ms: clock.now(), random });
+      adminKubeconfig(this.layout, this.spec, this.provisioner.authorities(), { now_ms: clock.now(), random });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
     await Promise.allSettled([preparing, hosts]); // don't return an error while networks are still being created
@@ -163,14 +163,14 @@ export class Cluster {
     await preparing;
     await steps.step("machines", `Starting ${describeSpec(this.spec)}`, async () => {
       await hosts;
-      await this.routeIn();
+      await this.updateRoutes();
       this.relay.start();
       if (this.spec.cloud) this.cloud.start();
       await this.startMachines();
       const missing = await tryOpenUplink(uplink, this.spec.network, log);
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
-    await this.openStore();
+    await this.connectEtcd();
     await this.hostServices.open(this.spec, this.apiClient(), driver.hostAddress(this.spec.network));
     await this.forwards.restore(this.state.forwards);
   }
@@ -180,26 +180,26 @@ export class Cluster {
     await Promise.all(wanted.map(({ power }) => power.start()));
   }
 
-  private async openStore(): Promise<void> {
-    const access = etcdCredentials(this.maker.authorities(), this.ports.clock, this.ports.random);
-    this.storeLeader.close();
-    await this.storeLeader.open(controlPlanesOf(this.spec), this.layout.run, this.layout.forwardSocket, access);
+  private async connectEtcd(): Promise<void> {
+    const access = etcdCredentials(this.provisioner.authorities(), this.deps.clock, this.deps.random);
+    this.etcdLeader.close();
+    await this.etcdLeader.open(controlPlanesOf(this.spec), this.layout.run, this.layout.forwardSocket, access);
   }
 
   /** Routes external traffic through the first node that isn't down. */
-  private async routeIn(): Promise<void> {
+  private async updateRoutes(): Promise<void> {
     const through = machinesOf(this.spec).find(({ name }) => !this.state.down.includes(name));
-    if (through) await this.ports.driver.routeThrough(through, this.spec.network);
+    if (through) await this.deps.driver.routeThrough(through, this.spec.network);
   }
 
   /** Writes a node's files according to the current spec. See `NodeProvisioner.prepare`. */
   prepare(name: string, restore: boolean): Prepared {
-    return this.maker.prepare(name, restore);
+    return this.provisioner.prepare(name, restore);
   }
 
   /** Opens the host ports for the Service proxy and the port mappings. @throws Error if one can't be bound */
   async openPorts(): Promise<void> {
-    const port = await this.servicesPort.open(this.ports.bindAddress, this.spec.servicesPort);
+    const port = await this.serviceProxy.open(this.deps.bindAddress, this.spec.servicesPort);
     if (port !== this.spec.servicesPort) {
       this.spec.servicesPort = port;
       this.save();
@@ -216,11 +216,11 @@ export class Cluster {
   /** Starts watching for crash loops. The returned function rejects once a component is in one. */
   watchFailures(): () => Promise<void> {
     const ours = () => this.components(({ state }) => state === "running");
-    return new CrashLoopDetector(this.ports.clock, ours, (component) => this.lastWords(component)).check;
+    return new CrashLoopDetector(this.deps.clock, ours, (component) => this.lastErrorOf(component)).check;
   }
 
   /** The last error in a component's logs, or undefined if there is none. Its newest container may not have failed yet. */
-  lastWords(component: ComponentStatus): string | undefined {
+  lastErrorOf(component: ComponentStatus): string | undefined {
     const files = this.machine(component.machine)?.logFiles(component.component) ?? [];
     for (const file of files) {
       const error = lastError(readFileSync(file, "utf8").replace(CRI_PREFIX, ""));
@@ -230,12 +230,12 @@ export class Cluster {
   }
 
   get ca(): string {
-    return this.maker.authorities().ca.cert;
+    return this.provisioner.authorities().ca.cert;
   }
 
   /** Returns the identity of a component's leader: its node, and a suffix that changes with each election, such as "cp1_7". */
   leader(component: keyof Leaders): Promise<string | undefined> {
-    return component === "etcd" ? this.storeLeader.find() : leaseHolder(this.ports.clock, this.apiClient(), component);
+    return component === "etcd" ? this.etcdLeader.find() : leaseHolder(this.deps.clock, this.apiClient(), component);
   }
 
   /** Returns the node of each leader. */
@@ -250,28 +250,28 @@ export class Cluster {
     await Promise.all(this.all().map((machine) => machine.power.stop()));
     await Promise.all([this.relay.stop(1000), this.cloud.stop(1000)]);
     this.release();
-    await this.ports.wayOut.close(this.spec.network);
-    await this.ports.driver.destroy();
-    await unmountSecrets(this.layout.state, this.ports.log);
+    await this.deps.uplink.close(this.spec.network);
+    await this.deps.driver.destroy();
+    await unmountSecrets(this.layout.state, this.deps.log);
     // If flotillad runs in a container, that container may be removed next, and the pods' containers would be leaked.
     if (this.spec.runtime !== "docker" || !currentContainerId(readFileSync("/proc/self/mountinfo", "utf8"))) return;
     await this.removeContainers();
-    await unmountAll(this.layout.state, this.ports.log);
+    await unmountAll(this.layout.state, this.deps.log);
   }
 
   private async removeContainers(): Promise<void> {
-    if (await this.ports.docker.answers()) await removeContainers(this.ports, clusterLabels(this.spec.name, this.layout));
+    if (await this.deps.docker.ping()) await removeContainers(this.deps, clusterLabels(this.spec.name, this.layout));
   }
 
   /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
     for (const machine of this.all()) machine.release();
     this.hostServices.close();
-    this.inside.close();
-    this.storeLeader.close();
+    this.tunnels.close();
+    this.etcdLeader.close();
     this.forwards.close();
     this.mappings.close();
-    this.servicesPort.close();
+    this.serviceProxy.close();
     this.heldPort?.release();
     this.heldPort = undefined;
     this.closeClient();
@@ -281,7 +281,7 @@ export class Cluster {
   change(spec: ClusterSpec): void {
     this.state.spec = spec;
     for (const name of this.machines.keys()) if (!machinesOf(spec).some((machine) => machine.name === name)) this.machines.delete(name);
-    for (const { name } of machinesOf(spec)) if (!this.machines.has(name)) this.machines.set(name, this.maker.make(name));
+    for (const { name } of machinesOf(spec)) if (!this.machines.has(name)) this.machines.set(name, this.provisioner.create(name));
     this.save();
   }
 
@@ -289,8 +289,8 @@ export class Cluster {
   async remove(name: string): Promise<void> {
     const machine = this.machines.get(name)!;
     await machine.power.kill();
-    await this.ports.driver.remove(machine.facts.machine);
-    await this.maker.erase(name);
+    await this.deps.driver.remove(machine.context.machine);
+    await this.provisioner.erase(name);
     this.machines.delete(name);
     this.state.down = this.state.down.filter((other) => other !== name);
     this.state.spec = { ...this.spec, machines: this.spec.machines.filter((machine) => machine.name !== name) };
@@ -298,9 +298,9 @@ export class Cluster {
   }
 
   /** Reserves the API port on the host. The port from the first `up` is kept unless another process has taken it. */
-  private async settlePort(): Promise<void> {
+  private async reserveApiPort(): Promise<void> {
     if (this.relay.process || this.relay.adoptable() || this.heldPort) return;
-    this.heldPort = await choosePort(this.spec.apiPort, this.ports.bindAddress);
+    this.heldPort = await choosePort(this.spec.apiPort, this.deps.bindAddress);
     if (this.heldPort.port === this.spec.apiPort) return;
     this.spec.apiPort = this.heldPort.port;
     this.save();

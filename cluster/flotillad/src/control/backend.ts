@@ -11,7 +11,7 @@ import { status } from "./status.ts";
 
 /** The control backend of a cluster whose nodes all run on this host. Actions go through the dashboard, which records them. */
 export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" | "act" | "beforeFault">): ControlBackend {
-  const { clock } = daemon.ports;
+  const { clock } = daemon.deps;
   return {
     clock,
     faults: daemon.faults,
@@ -27,19 +27,19 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
       yield* readLog(await logFile(daemon, target, previous), tailLines, follow, clock, signal);
     },
     kubeconfig: () => daemon.kubeconfig(),
-    etcdAccess: () => etcdAccess(daemon.cluster(), daemon.ports),
+    etcdAccess: () => etcdAccess(daemon.cluster(), daemon.deps),
     nodeShell: (node) => daemon.enter(node),
     dashboard(once) {
-      const port = daemon.running()?.servicesPort.port;
+      const port = daemon.running()?.serviceProxy.port;
       return { url: dashboard.url(once), servicesUrl: port ? `http://localhost:${port}` : "" };
     },
     serviceUrls: (request) => serviceUrls(daemon.cluster(), request),
-    tunnel: (address) => daemon.cluster().inside.open(address),
+    tunnel: (address) => daemon.cluster().tunnels.open(address),
   };
 }
 
 async function serviceUrls(cluster: Cluster, { namespace, name, beside }: ServiceUrlRequest): Promise<string[]> {
-  if (cluster.servicesPort.isPublished && !beside) return cluster.servicesPort.urls(namespace, name);
+  if (cluster.serviceProxy.isPublished && !beside) return cluster.serviceProxy.urls(namespace, name);
   const urls = await cluster.forwards.urls(namespace, name);
   cluster.state.forwards = cluster.forwards.list();
   cluster.save();

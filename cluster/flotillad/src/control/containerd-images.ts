@@ -13,12 +13,12 @@ const PULL_TIMEOUT_MS = 3_600_000;
 /** Implements `flotilla image` for clusters with containerd, where each node has its own images. */
 export class ContainerdImages {
   private readonly sockets: readonly string[];
-  private readonly ports: { clock: Clock; path: string };
+  private readonly deps: { clock: Clock; path: string };
 
   /** @param sockets the containerd socket of each node */
   constructor(sockets: readonly string[], deps: { clock: Clock; path: string }) {
     this.sockets = sockets;
-    this.ports = deps;
+    this.deps = deps;
   }
 
   /** Lists images, deduplicated across nodes. */
@@ -48,7 +48,7 @@ export class ContainerdImages {
 
   /** Imports an archive on all nodes. */
   async load(path: string): Promise<Image[]> {
-    const ctr = findBinary("ctr", this.ports.path) ?? "ctr";
+    const ctr = findBinary("ctr", this.deps.path) ?? "ctr";
     const outputs = await Promise.all(
       this.sockets.map((socket) => run([ctr, "--address", socket, "--namespace", "k8s.io", "images", "import", path])),
     ).catch((error: Error) => {
@@ -84,7 +84,7 @@ export class ContainerdImages {
   private each<T>(work: (channel: Channel) => Promise<T>): Promise<T[]> {
     return Promise.all(
       this.sockets.map(async (socket) => {
-        const channel = new Channel(`unix://${socket}`, { clock: this.ports.clock });
+        const channel = new Channel(`unix://${socket}`, { clock: this.deps.clock });
         try {
           return await work(channel);
         } finally {

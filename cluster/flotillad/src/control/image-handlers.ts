@@ -10,13 +10,13 @@ const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
 
 /** Handlers of the image RPCs. */
 export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
-  const { clock } = daemon.ports;
+  const { clock } = daemon.deps;
   const images = () => {
     const cluster = daemon.cluster();
     const running = cluster.all().filter((machine) => machine.state === "running");
     const sockets = running.map(({ name }) => containerdPaths(cluster.layout.machine(name)).socket);
-    const containerd = new ContainerdImages(sockets, { clock, path: daemon.ports.install.path });
-    return new Images(cluster.layout, daemon.ports, cluster.spec.runtime === "containerd" ? containerd : undefined);
+    const containerd = new ContainerdImages(sockets, { clock, path: daemon.deps.install.path });
+    return new Images(cluster.layout, daemon.deps, cluster.spec.runtime === "containerd" ? containerd : undefined);
   };
   return {
     addImage: unaryHandler((request) => images().add(request)),

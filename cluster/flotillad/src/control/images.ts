@@ -15,14 +15,14 @@ import type { ContainerdImages } from "./containerd-images.ts";
  */
 export class Images {
   private readonly layout: Layout;
-  private readonly ports: { clock: Clock; registries: RegistryAccess };
+  private readonly deps: { clock: Clock; registries: RegistryAccess };
   private readonly store: ImageStore;
   private readonly containerd: ContainerdImages | undefined;
 
   constructor(layout: Layout, deps: { clock: Clock; registries: RegistryAccess }, containerd: ContainerdImages | undefined) {
     this.containerd = containerd;
     this.layout = layout;
-    this.ports = deps;
+    this.deps = deps;
     this.store = new ImageStore(layout.imageStore, deps.clock);
   }
 
@@ -56,7 +56,7 @@ export class Images {
 
   async pull(name: string, onProgress: (progress: PullProgress) => void): Promise<Image> {
     if (this.containerd) return this.containerd.pull(name);
-    const { registries, clock } = this.ports;
+    const { registries, clock } = this.deps;
     const config = { registriesFile: this.layout.registriesFile, dockerConfigFile: registries.dockerConfig, arch: process.arch };
     const deps = { clock, dial: dialDirectly(registries.proxies) };
     return fromStore(await pullImage(this.store, deps, config, name, undefined, onProgress));

@@ -10,7 +10,7 @@ import { flotilladHandlers } from "./service.ts";
 
 export interface Flotillad extends Component {
   daemon: Daemon;
-  page: Dashboard;
+  dashboard: Dashboard;
 }
 
 /** Resumes the cluster in the state directory, if there is one, and serves its control API and dashboard. */
@@ -27,7 +27,7 @@ export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOp
   deps.log.info("serving", { socket: layout.controlSocket });
   return {
     daemon,
-    page: dashboard,
+    dashboard,
     async stop() {
       dashboard.close();
       daemon.release();

@@ -35,8 +35,8 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     server: `https://127.0.0.1:${spec.apiPort}`,
     machines: cluster.all().map((machine) => ({
       name: machine.name,
-      role: machine.facts.machine.role,
-      address: nodeAddress(spec, machine.facts.machine),
+      role: machine.context.machine.role,
+      address: nodeAddress(spec, machine.context.machine),
       state: machine.state,
       runtime: spec.runtime,
     })),
@@ -47,7 +47,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
 
 /** Describes the nodes as instances for the simulated cloud provider. */
 export const cloudMachines = (cluster: Cluster): CloudMachine[] =>
-  cluster.all().map(({ name, state, facts }) => {
+  cluster.all().map(({ name, state, context: facts }) => {
     const { role, address, labels = {} } = facts.machine;
     return { name, role, addresses: addressesOf(cluster.spec.network, address), state, labels };
   });

@@ -32,7 +32,7 @@ const RESUME_RETRY = { initial_ms: 200, max_ms: 5000 };
 
 /** Manages the lifecycle of one cluster for the control API. */
 export class Daemon {
-  readonly ports: DaemonDeps;
+  readonly deps: DaemonDeps;
   private readonly layout: Layout;
   private current: Cluster | undefined;
   /** Serializes operations that change the cluster. */
@@ -44,7 +44,7 @@ export class Daemon {
 
   constructor(layout: Layout, deps: DaemonDeps) {
     this.layout = layout;
-    this.ports = deps;
+    this.deps = deps;
     const state = readState(layout.clusterFile);
     if (state) this.current = new Cluster(layout, state, deps);
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
@@ -57,14 +57,14 @@ export class Daemon {
    * full disk are transient.
    */
   async resume(): Promise<void> {
-    const { clock, random, log } = this.ports;
+    const { clock, random, log } = this.deps;
     const backoff = new Backoff(RESUME_RETRY, random);
     const launched = () =>
       this.mutex.runExclusive(async () => {
         const cluster = this.current;
         if (cluster?.state.wanted !== "running") return true;
-        await this.launch(cluster, silentSteps(this.ports), []);
-        await this.faults.healLeftovers();
+        await this.launch(cluster, silentSteps(this.deps), []);
+        await this.faults.healOrphans();
         await cluster.openPorts().catch((error) => log.warn("could not open the host ports", { error }));
         return true;
       });
@@ -97,7 +97,7 @@ export class Daemon {
         await this.bringUp([], leaving, waitTimeout_ms, steps, signal);
       } finally {
         // This flotillad was started for a cluster that couldn't be created, for example because of an invalid flag.
-        if (!this.current) this.ports.exit();
+        if (!this.current) this.deps.exit();
       }
     });
   }
@@ -116,11 +116,11 @@ export class Daemon {
       cluster.setDown(machine, false);
       cluster.state.wanted = "running";
       cluster.save();
-      const infoOnly = new Steps(this.ports.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
+      const infoOnly = new Steps(this.deps.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
       return steps.step("start", `Starting ${machine}`, async () => {
         await cluster.launch(infoOnly, [machine]);
         await this.machine(machine).power.start(); // throws the reason if the node can't start
-        await waitForNode(cluster, this.ports.clock, machine, waitTimeout_ms, signal);
+        await waitForNode(cluster, this.deps.clock, machine, waitTimeout_ms, signal);
       });
     });
   }
@@ -149,14 +149,14 @@ export class Daemon {
       };
       validateSpec(spec);
       cluster.change(spec);
-      await cluster.launch(silentSteps(this.ports), []);
+      await cluster.launch(silentSteps(this.deps), []);
     });
   }
 
   /** Removes a worker with its data, as a cloud removes an instance: its pods aren't drained, and its node stays in the API. */
   removeMachine(name: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
-      const { role } = this.machine(name).facts.machine;
+      const { role } = this.machine(name).context.machine;
       if (role === "control-plane") throw new UsageError(`${name} is a control plane and can't be removed`);
       await this.cluster().remove(name);
     });
@@ -224,13 +224,13 @@ export class Daemon {
     await this.faults.leases.healAll();
     cluster.state.wanted = "stopped";
     cluster.save();
-    await this.ports.watchdog?.stop(0);
+    await this.deps.watchdog?.stop(0);
     await steps.step("stop", "Stopping all nodes", () => cluster.stop());
-    this.ports.exit();
+    this.deps.exit();
   }
 
   private launch(cluster: Cluster, steps: Steps, restore: readonly string[]): Promise<void> {
-    this.ports.watchdog?.start();
+    this.deps.watchdog?.start();
     if (cluster.state.chaos) this.faults.controller.start();
     return cluster.launch(steps, restore);
   }
@@ -247,31 +247,31 @@ export class Daemon {
     cluster.save();
     await this.launch(cluster, steps, restore);
     await cluster.openPorts();
-    await waitUntilReady(cluster, { ...this.ports, ended: signal }, steps, waitTimeout_ms, leaving);
+    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, leaving);
   }
 
   private async create(config: ClusterConfig, requested: Asked, steps: Steps): Promise<string[]> {
     const wanted = requested.runtime ?? requested.file?.runtime;
-    const problem = wanted === "containerd" && containerdProblem(this.ports.install.path, process.getuid?.() === 0);
+    const problem = wanted === "containerd" && containerdProblem(this.deps.install.path, process.getuid?.() === 0);
     if (problem) throw new UsageError(`--runtime containerd: ${problem}`);
-    const noDocker = wanted === "process" || wanted === "containerd" ? "" : await this.whyNoDocker(config.dockerEndpoint);
+    const noDocker = wanted === "process" || wanted === "containerd" ? "" : await this.checkDocker(config.dockerEndpoint);
     if (wanted === "docker" && noDocker) throw new UsageError(`--runtime docker: ${noDocker}. Or use --runtime process`);
     const taken = [...(await routedRanges()), ...clusterRanges(dirname(this.layout.state))];
     const first = initialSpec(config, requested, wanted ?? (noDocker ? "process" : "docker"), taken);
     const spec = requested.etcdProgram ? { ...first, etcd: await upstreamEtcd(requested.etcdProgram) } : first;
     validateSpec(spec);
-    await checkFlags(spec, this.ports.install);
+    await checkFlags(spec, this.deps.install);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.program})`);
     steps.info(wanted ? `Runtime: ${wanted}` : describeRuntime(spec, noDocker));
-    this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.ports);
+    this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.deps);
     this.current.save();
     return [];
   }
 
-  private async whyNoDocker(endpoint: string): Promise<string | undefined> {
-    const { docker } = this.ports;
-    if (!(await docker.answers())) return `Docker is not reachable at ${endpoint}`;
+  private async checkDocker(endpoint: string): Promise<string | undefined> {
+    const { docker } = this.deps;
+    if (!(await docker.ping())) return `Docker is not reachable at ${endpoint}`;
     return dockerProblem(docker, readFileSync("/proc/self/mountinfo", "utf8"), this.layout.state);
   }
 
@@ -295,10 +295,10 @@ export class Daemon {
     }
     validateSpec(spec);
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
-    await checkFlags(spec, this.ports.install, cluster.spec);
+    await checkFlags(spec, this.deps.install, cluster.spec);
     const joining = spec.machines.length - cluster.spec.machines.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
-    await rollOut(cluster, this.ports.clock, spec, steps, waitTimeout_ms);
+    await rollOut(cluster, this.deps.clock, spec, steps, waitTimeout_ms);
     return leaving;
   }
 }

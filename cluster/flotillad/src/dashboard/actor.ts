@@ -14,39 +14,39 @@ export interface ActorDeps {
   live: LiveTable;
   recording: Recording;
   /** Called before each action, so that its first effects are recorded. */
-  stir(): void;
+  beforeAction(): void;
 }
 
 /** Kills, pauses, resumes and restarts targets for both the CLI and the dashboard, and records that on the dashboard's timeline. */
 export class Actor {
-  private readonly ports: ActorDeps;
+  private readonly deps: ActorDeps;
 
   constructor(deps: ActorDeps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
   /** @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1" @throws UsageError */
   async act(action: ActRequest_Action, target: string): Promise<ActReply> {
-    const { clock, daemon, stir } = this.ports;
+    const { clock, daemon, beforeAction: stir } = this.deps;
     stir();
     if (target.startsWith("pod/")) {
       const atMs = clock.now();
       const message = await this.actOnPod(action, target as Key<"pod">);
-      this.note(atMs, action, [target as Key<"pod">]);
+      this.record(atMs, action, [target as Key<"pod">]);
       return { components: [], message, atMs };
     }
     const reply = await act(daemon.cluster(), clock, action, target);
     const processKeys = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
-    this.note(reply.atMs, action, processKeys.length > 0 ? processKeys : [`machine/${target}`]);
+    this.record(reply.atMs, action, processKeys.length > 0 ? processKeys : [`machine/${target}`]);
     return reply;
   }
 
-  private note(at: number, action: ActRequest_Action, targets: Key[]): void {
-    this.ports.live.report({ type: "acted", at, action: ACTION_NAMES[action], targets });
+  private record(at: number, action: ActRequest_Action, targets: Key[]): void {
+    this.deps.live.report({ type: "acted", at, action: ACTION_NAMES[action], targets });
   }
 
   private async actOnPod(action: ActRequest_Action, key: Key<"pod">): Promise<string> {
-    const { clock, daemon, live, recording } = this.ports;
+    const { clock, daemon, live, recording } = this.deps;
     const machine = daemon.cluster().machine(live.get(key)?.machine ?? "");
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;

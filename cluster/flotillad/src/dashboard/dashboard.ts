@@ -28,7 +28,7 @@ export class Dashboard {
     this.frame = new PageFrame(layout.state, deps, options);
     const { observation } = this.frame;
     const { live, recording } = observation;
-    this.actor = new Actor({ clock, daemon, live, recording, stir: () => observation.stir() });
+    this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observation.stir() });
     const steps = () => new Steps(clock, () => {});
     const { faults } = daemon;
     const backend: CommandBackend = {

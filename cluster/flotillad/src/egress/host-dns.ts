@@ -65,17 +65,17 @@ export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
  * offline host most queries fail fast instead of timing out.
  */
 export function createForwarder(clock: Clock, exchange: (server: string, query: Buffer) => Promise<Buffer>) {
-  const failing = new Map<string, { missed: number; until_ms: number }>();
+  const failing = new Map<string, { failures: number; until_ms: number }>();
   const recordFailure = (server: string) => {
-    const missed = (failing.get(server)?.missed ?? 0) + 1;
-    failing.set(server, { missed, until_ms: missed < FAILURES_MAX ? 0 : clock.monotonic() + SKIP_MS });
+    const missed = (failing.get(server)?.failures ?? 0) + 1;
+    failing.set(server, { failures: missed, until_ms: missed < FAILURES_MAX ? 0 : clock.monotonic() + SKIP_MS });
   };
   return async (servers: readonly string[], query: Buffer): Promise<Buffer> => {
     for (const server of servers) {
       const state = failing.get(server);
       if (state && state.until_ms > clock.monotonic()) continue;
       // Half-open: this query probes the server, and other queries skip it until it responds.
-      if (state && state.missed >= FAILURES_MAX) recordFailure(server);
+      if (state && state.failures >= FAILURES_MAX) recordFailure(server);
       try {
         const response = await exchange(server, query);
         failing.delete(server);

@@ -21,12 +21,12 @@ interface HostServicesDeps {
  */
 export class HostServices {
   private readonly layout: Layout;
-  private readonly ports: HostServicesDeps;
+  private readonly deps: HostServicesDeps;
   private running: { close(): void }[] = [];
 
   constructor(layout: Layout, deps: HostServicesDeps) {
     this.layout = layout;
-    this.ports = deps;
+    this.deps = deps;
   }
 
   /**
@@ -35,7 +35,7 @@ export class HostServices {
    */
   async open({ network, runtime, cloud }: ClusterSpec, client: ApiClient, hostAddress: string): Promise<void> {
     if (this.running.length > 0) return;
-    const { layout, ports: deps } = this;
+    const { layout, deps } = this;
     try {
       this.running.push(await serveHostDns(layout.dnsSocket, deps.clock, hostAddress));
       const dial = serveDial(dialDirectly(withClusterNoProxy(network, deps.registries.proxies)));

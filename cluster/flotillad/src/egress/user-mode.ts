@@ -51,7 +51,7 @@ export class UserModeNetwork implements Uplink {
   private readonly driver: Driver;
   private readonly env: { PATH: string };
   private readonly process: Supervised;
-  private program = "";
+  private binary = "";
 
   /** @param namespaces returns the files of the outer namespace and its user namespace, as this process sees them */
   constructor(
@@ -64,7 +64,7 @@ export class UserModeNetwork implements Uplink {
     this.process = new Supervised(
       {
         component: "uplink",
-        argv: () => [this.program, ...NETWORK_STACKS[this.program]!(namespaces())],
+        argv: () => [this.binary, ...NETWORK_STACKS[this.binary]!(namespaces())],
         env: this.env,
         logFile: join(layout.logs, "uplink.log"),
         recordFile: join(layout.run, "uplink.json"),
@@ -84,7 +84,7 @@ export class UserModeNetwork implements Uplink {
       () => false,
     );
     if (!mayOpen) return [NO_TUN_MESSAGE];
-    this.program = basename(found.trim());
+    this.binary = basename(found.trim());
     const host = hostAddressOf(network, "IPv4");
     const toHost = { nft: `ip daddr ${host} dnat to ${LINK.host}`, iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}` };
     const rules = natScript([

@@ -33,14 +33,14 @@ function setup(script: string) {
 
 test("a fault is reinjected when its target restarts, and keeps its count", async () => {
   const { clock, target, fault } = setup(AGENT);
-  await fault.strike();
+  await fault.apply();
   assert.deepEqual(await fault.effect(), { struck: 2, text: "hit twice" });
   clock.advance(1000);
-  await fault.strike();
+  await fault.apply();
   assert.equal(target.starts, 1, "the target is the same");
   target.identity = "second";
   clock.advance(1000);
-  await fault.strike();
+  await fault.apply();
   assert.equal(target.starts, 2);
   assert.equal((await fault.effect()).struck, 4);
   await fault.heal();
@@ -51,12 +51,12 @@ test("a fault is reinjected when its target restarts, and keeps its count", asyn
 
 test("if the agent crashes, a new one takes over", async () => {
   const { clock, target, fault } = setup(`read -r task; echo '{"id":"x","struck":1,"text":"hit"}'`);
-  await fault.strike();
+  await fault.apply();
   const deadline_ms = systemClock.monotonic() + 180_000;
   while (target.starts < 2 && systemClock.monotonic() < deadline_ms) {
     await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 10));
     clock.advance(1000);
-    await fault.strike();
+    await fault.apply();
   }
   assert.equal(target.starts, 2);
   await fault.heal();
@@ -64,7 +64,7 @@ test("if the agent crashes, a new one takes over", async () => {
 
 test("the agent's error is propagated", async () => {
   const { clock, fault } = setup(agentThat('"problem":"nft is needed"'));
-  await assert.rejects(fault.strike(), /nft is needed/);
+  await assert.rejects(fault.apply(), /nft is needed/);
   clock.advance(60_000);
 });
 
@@ -72,7 +72,7 @@ test("the agent exits after a minute without faults", async () => {
   const { clock, agents, agent, fault } = setup(AGENT);
   await agent.prepare();
   clock.advance(59_000);
-  await fault.strike();
+  await fault.apply();
   clock.advance(600_000);
   await fault.heal();
   assert.equal(agents.started, 1, "it doesn't end while there is a fault");

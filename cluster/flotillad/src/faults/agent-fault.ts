@@ -24,9 +24,9 @@ const POLL_INTERVAL_MS = 1000;
 export class AgentFault implements InjectedFault {
   private readonly id: string;
   private readonly find: () => Promise<AgentPlan>;
-  private readonly ports: AgentFaultDeps;
-  private carried: { identity: string; fault: RunningFault } | undefined;
-  private looked_ms = Number.NEGATIVE_INFINITY;
+  private readonly deps: AgentFaultDeps;
+  private running: { identity: string; fault: RunningFault } | undefined;
+  private polled_ms = Number.NEGATIVE_INFINITY;
   /** How often the fault took effect before it was last reinjected. */
   private struckBefore = 0;
   since_ms: number | undefined;
@@ -35,30 +35,30 @@ export class AgentFault implements InjectedFault {
   constructor(id: string, find: () => Promise<AgentPlan>, deps: AgentFaultDeps) {
     this.id = id;
     this.find = find;
-    this.ports = deps;
+    this.deps = deps;
   }
 
-  async strike(): Promise<void> {
-    const { clock, agent } = this.ports;
-    if (clock.monotonic() - this.looked_ms < POLL_INTERVAL_MS) return;
-    this.looked_ms = clock.monotonic();
+  async apply(): Promise<void> {
+    const { clock, agent } = this.deps;
+    if (clock.monotonic() - this.polled_ms < POLL_INTERVAL_MS) return;
+    this.polled_ms = clock.monotonic();
     const { identity, task } = await this.find();
-    if (this.carried?.fault.isOver === false && this.carried.identity === identity) return;
+    if (this.running?.fault.isStopped === false && this.running.identity === identity) return;
     await this.heal();
-    this.carried = { identity, fault: await agent.begin({ id: this.id, kind: await task() }) };
+    this.running = { identity, fault: await agent.inject({ id: this.id, kind: await task() }) };
     this.since_ms ??= clock.now();
   }
 
   async effect(): Promise<Effect> {
-    const { struck, text } = this.carried?.fault.report ?? { struck: 0, text: "" };
+    const { struck, text } = this.running?.fault.report ?? { struck: 0, text: "" };
     return { struck: this.struckBefore + struck, text: text || "nothing yet" };
   }
 
   async heal(): Promise<void> {
-    const { carried } = this;
+    const { running: carried } = this;
     if (!carried) return;
     await carried.fault.stop();
     this.struckBefore += carried.fault.report.struck;
-    this.carried = undefined;
+    this.running = undefined;
   }
 }

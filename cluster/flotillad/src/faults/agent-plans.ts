@@ -54,7 +54,7 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       const fault = kind.value;
       const pods = await Promise.all(fault.podFlows.map(({ pod }) => holder(pod!)));
       const machines = new Set(fault.flows.flatMap(({ from, to }) => [from, to]).filter(Boolean));
-      const networks = [...machines].map((name) => driver.network(cluster.machine(name)!.facts.machine));
+      const networks = [...machines].map((name) => driver.network(cluster.machine(name)!.context.machine));
       const task = async (): Promise<Task> => {
         const podFlows = await Promise.all(
           fault.podFlows.map(async (flow) => ({
@@ -107,7 +107,7 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       return { identity: identify(found.map(({ main }) => main)), task: async () => ({ $case: "clock", value }) };
     }
     case "staleReads": {
-      const machine = cluster.machine(kind.value.machine)!.facts.machine;
+      const machine = cluster.machine(kind.value.machine)!.context.machine;
       return { identity: identify([driver.network(machine)]), task: async () => etcdWatchTask(cluster, deps, machine) };
     }
   }

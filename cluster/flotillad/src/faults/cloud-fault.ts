@@ -13,7 +13,7 @@ export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault
     : { kind: "stuck-detach", volume: fault.volume };
   let last: FaultInCloud | undefined;
   return {
-    async strike() {
+    async apply() {
       // Sent every time, because the cloud loses its faults when it restarts.
       last = await client.put("faults", id, described);
     },

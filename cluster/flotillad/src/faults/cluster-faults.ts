@@ -26,11 +26,11 @@ export interface ClusterFaults {
   /** Heals all faults, and stops what would cause new ones. */
   healAll: () => Promise<HealReply>;
   /** Heals the faults of a flotillad that crashed. */
-  healLeftovers: () => Promise<void>;
+  healOrphans: () => Promise<void>;
   /** Returns a shared channel to an etcd member's peer port. */
-  member: (machine: string) => Promise<Channel>;
+  etcdPeer: (machine: string) => Promise<Channel>;
   /** Returns a shared channel to an etcd member's client port. */
-  store: (machine: string) => Promise<Channel>;
+  etcdClient: (machine: string) => Promise<Channel>;
   /** Returns a shared channel to a node's container runtime. */
   runtime: (machine: string) => Pick<Channel, "call">;
 }
@@ -62,8 +62,9 @@ export function clusterFaults(
     clock,
     random,
     log,
-    settle: (fault) => pinTarget(fault, (text) => findTarget(cluster(), clock, text)),
-    prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, member, store, runtime }, id, fault),
+    pinTarget: (fault) => pinTarget(fault, (text) => findTarget(cluster(), clock, text)),
+    prepare: (id, fault) =>
+      prepareFault(cluster(), { clock, random, layout, driver, agent, etcdPeer: member, etcdClient: store, runtime }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
   const leases = new FaultLeases(leaseDeps, orphans);
@@ -86,8 +87,8 @@ export function clusterFaults(
     leases,
     agent,
     controller,
-    member,
-    store,
+    etcdPeer: member,
+    etcdClient: store,
     runtime,
     async healAll() {
       const healing = leases.healAll();
@@ -102,6 +103,6 @@ export function clusterFaults(
         return { faults, causes: experiments, problems: [...problems, problem] };
       }
     },
-    healLeftovers: () => leases.healLeftovers(),
+    healOrphans: () => leases.healOrphans(),
   };
 }

@@ -12,9 +12,9 @@ export interface FaultDeps {
   driver: Driver;
   agent: FaultAgent;
   /** Connects to an etcd member's peer port, which also serves the fault API. */
-  member: (machine: string) => Promise<Channel>;
+  etcdPeer: (machine: string) => Promise<Channel>;
   /** Connects to an etcd member's client port. */
-  store: (machine: string) => Promise<Channel>;
+  etcdClient: (machine: string) => Promise<Channel>;
   /** Connects to a node's container runtime. */
   runtime: (machine: string) => Pick<Channel, "call">;
 }

@@ -25,16 +25,16 @@ test("two faults on one member each report only their own effect, and are each r
   const channel = { call } as unknown as Channel;
   const slow = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, runs);
   const skewed = new EtcdMemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, runs);
-  await slow.strike();
-  await skewed.strike();
+  await slow.apply();
+  await skewed.apply();
   struck["sync-delayed"] = 3;
   assert.deepEqual(await slow.effect(), { struck: 3, text: "sync-delayed 3 times" });
   assert.deepEqual(await skewed.effect(), { struck: 1, text: "clock off by 1000 ms" });
 
   faults = HEALTHY; // the member has restarted
   clock.advance(1000);
-  await slow.strike();
-  await skewed.strike();
+  await slow.apply();
+  await skewed.apply();
   assert.deepEqual([faults.disk?.syncDelayMs, faults.clock?.offsetMs], [50, 1000]);
   await slow.heal();
   assert.deepEqual([faults.disk?.syncDelayMs, faults.clock?.offsetMs], [0, 1000]);
@@ -50,10 +50,10 @@ test("a member that exits on a full disk counts as an effect, and is healed when
     return { faults, struck: {} };
   };
   const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
-  await full.strike();
+  await full.apply();
   faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);
-  await full.strike();
+  await full.apply();
   assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
   isUp = false;
   const healed = full.heal();
@@ -70,10 +70,10 @@ test("a member that exits on a disk fault counts as an effect and heals immediat
   const call = async () => (isUp ? { faults: HEALTHY, struck: {} } : Promise.reject(new Error("no connection")));
   const disk = { ...HEALTHY.disk!, full: true };
   const full = new EtcdMemberFault({ ...NONE, disk }, { call } as unknown as Channel, clock, async () => isUp);
-  await full.strike();
+  await full.apply();
   isUp = false;
   clock.advance(1000);
-  await full.strike();
+  await full.apply();
   assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
   await full.heal();
 });

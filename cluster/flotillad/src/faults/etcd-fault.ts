@@ -28,7 +28,7 @@ export class EtcdMemberFault implements InjectedFault {
   private readonly channel: Pick<Channel, "call">;
   private readonly clock: Clock;
   private readonly runs: () => Promise<boolean>;
-  private asked_ms = Number.NEGATIVE_INFINITY;
+  private polled_ms = Number.NEGATIVE_INFINITY;
   /** The member's counters at the last poll. They reset when it restarts. */
   private seen = new Map<string, number>();
   private readonly struck = new Map<string, number>();
@@ -43,24 +43,24 @@ export class EtcdMemberFault implements InjectedFault {
     this.runs = runs;
   }
 
-  async strike(): Promise<void> {
-    if (this.clock.monotonic() - this.asked_ms < POLL_INTERVAL_MS) return;
-    const first = this.asked_ms === Number.NEGATIVE_INFINITY;
-    const hasExited = !first && (await this.hasEnded());
-    if (!hasExited && (first || !(await this.isThere()))) {
-      if (!first) this.countEnd();
+  async apply(): Promise<void> {
+    if (this.clock.monotonic() - this.polled_ms < POLL_INTERVAL_MS) return;
+    const first = this.polled_ms === Number.NEGATIVE_INFINITY;
+    const hasExited = !first && (await this.hasExited());
+    if (!hasExited && (first || !(await this.isApplied()))) {
+      if (!first) this.countExit();
       this.isDown = false;
       const { struck } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeout_ms: TIMEOUT_MS });
       if (first) this.seen = new Map(Object.entries(struck));
     }
-    this.asked_ms = this.clock.monotonic();
+    this.polled_ms = this.clock.monotonic();
   }
 
   async effect(): Promise<Effect> {
     // The fault may have made the member exit. On any error, the previous counts still hold and healing must continue.
     const reply = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
     if (reply) this.count(reply.struck);
-    else await this.hasEnded();
+    else await this.hasExited();
     const parts = [...this.struck].map(([what, times]) => `${what} ${times} times`);
     const { offsetMs = 0, driftPpm = 0 } = (this.faults.clock && reply?.faults?.clock) ?? {};
     const skewed = offsetMs !== 0 || driftPpm !== 0;
@@ -91,20 +91,20 @@ export class EtcdMemberFault implements InjectedFault {
   }
 
   /** Whether the member has exited and not restarted. The kubelet's backoff can last minutes. */
-  private async hasEnded(): Promise<boolean> {
+  private async hasExited(): Promise<boolean> {
     if (await this.mayRun()) return false;
-    this.countEnd();
+    this.countExit();
     this.isDown = true;
     return true;
   }
 
   /** A full or failing disk makes the member exit before its counters can be read, so the exit counts as the effect. */
-  private countEnd(): void {
+  private countExit(): void {
     const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
     if (isFatal && !this.isDown) this.struck.set("member-ended", (this.struck.get("member-ended") ?? 0) + 1);
   }
 
-  private async isThere(): Promise<boolean> {
+  private async isApplied(): Promise<boolean> {
     const { faults, struck } = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS });
     this.count(struck);
     return SUBSYSTEMS.some((part) => this.faults[part] && JSON.stringify(faults?.[part]) !== JSON.stringify(HEALTHY[part]));

@@ -34,7 +34,7 @@ export class ExpiredCertificate implements InjectedFault {
   private readonly spec: ClusterSpec;
   private readonly machine: MachineSpec;
   private readonly server: (typeof SERVERS)[string];
-  private readonly ports: { clock: Clock; random: Random };
+  private readonly deps: { clock: Clock; random: Random };
 
   /** @throws UsageError if the component has no such certificate */
   constructor(layout: Layout, spec: ClusterSpec, { machine, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
@@ -46,12 +46,12 @@ export class ExpiredCertificate implements InjectedFault {
     this.spec = spec;
     this.machine = found;
     this.server = server;
-    this.ports = deps;
+    this.deps = deps;
   }
 
-  async strike(): Promise<void> {
+  async apply(): Promise<void> {
     if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
-    const { clock, random } = this.ports;
+    const { clock, random } = this.deps;
     const env = { now_ms: clock.now() - AGE_MS, random };
     const certificates = issueControlPlane(loadAuthorities(this.layout, env), namesOf(this.spec, this.machine), env);
     const pairs: Record<string, KeyPair> = {
@@ -74,7 +74,7 @@ export class ExpiredCertificate implements InjectedFault {
       return { struck: 0, text: `the component is not responding: ${errorMessage(error)}` };
     }
     const day = new Date(notAfter_ms).toISOString().slice(0, 10);
-    return notAfter_ms < this.ports.clock.now()
+    return notAfter_ms < this.deps.clock.now()
       ? { struck: 1, text: `the certificate expired on ${day}` }
       : { struck: 0, text: `still serves the certificate that is valid until ${day}` };
   }
@@ -97,7 +97,7 @@ export class ExpiredCertificate implements InjectedFault {
     return new Promise((resolve, reject) => {
       // Skip verification: it would reject an expired certificate, and only the date is needed.
       const client = connect({ socket, rejectUnauthorized: false });
-      const timeout = this.ports.clock.setTimeout(() => client.destroy(new Error("no response")), TIMEOUT_MS);
+      const timeout = this.deps.clock.setTimeout(() => client.destroy(new Error("no response")), TIMEOUT_MS);
       client.once("secureConnect", () => {
         resolve(new Date(client.getPeerCertificate().valid_to).getTime());
         client.destroy();

@@ -16,7 +16,7 @@ export interface FaultAgentDeps {
 export interface RunningFault {
   readonly report: Pick<AgentReport, "struck" | "text">;
   /** Whether the fault has stopped, for example because the agent crashed. */
-  readonly isOver: boolean;
+  readonly isStopped: boolean;
   /** Resolves when the fault has been reverted. */
   stop(): Promise<void>;
 }
@@ -33,19 +33,19 @@ const STOP_TIMEOUT_MS = 3000;
  * loaded host. flotillad holds its stdin, so the agent and all its faults stop when flotillad exits.
  */
 export class FaultAgent {
-  private readonly ports: FaultAgentDeps;
+  private readonly deps: FaultAgentDeps;
   private process: ChildProcess | undefined;
   private readonly faults = new Map<string, TrackedFault>();
-  private unused: Timer | undefined;
+  private idleTimer: Timer | undefined;
 
   constructor(deps: FaultAgentDeps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
   /** Starts the agent and keeps it warm for the next minute. Resolves when it is ready or has failed to start. */
   async prepare(): Promise<void> {
     const agent = this.start();
-    this.endLater();
+    this.resetIdleTimer();
     // Its first output signals readiness.
     if (agent.stdout!.readableDidRead) return;
     // If it can't be started, the first fault that needs it reports why.
@@ -53,65 +53,65 @@ export class FaultAgent {
   }
 
   /** Resolves when the fault takes effect. @throws UsageError if it can't */
-  async begin(task: AgentTask): Promise<RunningFault> {
-    const fault = new TrackedFault(() => this.end(task.id));
+  async inject(task: AgentTask): Promise<RunningFault> {
+    const fault = new TrackedFault(() => this.revert(task.id));
     this.faults.set(task.id, fault);
-    await this.send(task, START_TIMEOUT_MS, fault.began.promise);
+    await this.send(task, START_TIMEOUT_MS, fault.started.promise);
     return fault;
   }
 
-  private async end(id: string): Promise<void> {
+  private async revert(id: string): Promise<void> {
     const fault = this.faults.get(id);
-    if (fault) await this.send({ id, kind: undefined }, STOP_TIMEOUT_MS, fault.ended.promise);
+    if (fault) await this.send({ id, kind: undefined }, STOP_TIMEOUT_MS, fault.stopped.promise);
   }
 
   /** Sends a task, and kills the agent on timeout. */
   private async send(task: AgentTask, timeout_ms: number, done: Promise<void>): Promise<void> {
     const agent = this.start();
     agent.stdin!.write(`${JSON.stringify(task)}\n`);
-    const timeout = this.ports.clock.setTimeout(() => agent.kill("SIGKILL"), timeout_ms);
+    const timeout = this.deps.clock.setTimeout(() => agent.kill("SIGKILL"), timeout_ms);
     await done.finally(() => timeout.cancel());
   }
 
   private start(): ChildProcess {
     if (this.process) return this.process;
-    const [command, ...args] = this.ports.command();
-    const agent = spawn(command!, args, { stdio: ["pipe", "pipe", "ignore"], env: this.ports.env });
+    const [command, ...args] = this.deps.command();
+    const agent = spawn(command!, args, { stdio: ["pipe", "pipe", "ignore"], env: this.deps.env });
     this.process = agent;
     agent.stdin.on("error", () => {}); // the agent has exited, which the `close` event reports
     createInterface(agent.stdout).on("line", (line) => {
-      if (line !== "") this.hear(JSON.parse(line));
+      if (line !== "") this.handleReport(JSON.parse(line));
     });
     const onExit = (why: string) => {
       if (this.process !== agent) return;
       this.process = undefined;
-      for (const [id, fault] of this.faults) this.over(id, fault, new Error(`the fault agent exited with ${why}`));
+      for (const [id, fault] of this.faults) this.finish(id, fault, new Error(`the fault agent exited with ${why}`));
     };
     agent.once("error", (error) => onExit(error.message));
     agent.once("close", (code, signal) => onExit(String(code ?? signal)));
     return agent;
   }
 
-  private hear(report: AgentReport): void {
+  private handleReport(report: AgentReport): void {
     const fault = this.faults.get(report.id);
     if (!fault) return;
-    if (report.problem) return this.over(report.id, fault, new UsageError(report.problem));
+    if (report.problem) return this.finish(report.id, fault, new UsageError(report.problem));
     fault.report = report;
-    if (report.ended) this.over(report.id, fault, new Error("the fault was reverted"));
-    else fault.began.resolve();
+    if (report.ended) this.finish(report.id, fault, new Error("the fault was reverted"));
+    else fault.started.resolve();
   }
 
-  private over(id: string, fault: TrackedFault, why: Error): void {
+  private finish(id: string, fault: TrackedFault, why: Error): void {
     this.faults.delete(id);
-    fault.isOver = true;
-    fault.began.reject(why);
-    fault.ended.resolve();
-    this.endLater();
+    fault.isStopped = true;
+    fault.started.reject(why);
+    fault.stopped.resolve();
+    this.resetIdleTimer();
   }
 
-  private endLater(): void {
-    this.unused?.cancel();
-    this.unused = this.ports.clock.setTimeout(() => {
+  private resetIdleTimer(): void {
+    this.idleTimer?.cancel();
+    this.idleTimer = this.deps.clock.setTimeout(() => {
       if (this.faults.size > 0) return;
       this.process?.stdin?.end();
       this.process = undefined;
@@ -120,14 +120,14 @@ export class FaultAgent {
 }
 
 class TrackedFault implements RunningFault {
-  readonly began = Promise.withResolvers<void>();
-  readonly ended = Promise.withResolvers<void>();
+  readonly started = Promise.withResolvers<void>();
+  readonly stopped = Promise.withResolvers<void>();
   report: RunningFault["report"] = { struck: 0, text: "" };
-  isOver = false;
+  isStopped = false;
   readonly stop: () => Promise<void>;
 
   constructor(stop: () => Promise<void>) {
     this.stop = stop;
-    this.began.promise.catch(() => {}); // prevents an unhandled rejection; the caller that awaits `started` gets the same error
+    this.started.promise.catch(() => {}); // prevents an unhandled rejection; the caller that awaits `started` gets the same error
   }
 }

@@ -20,7 +20,7 @@ export class PacketLoss implements InjectedFault {
     this.clock = clock;
   }
 
-  async strike(): Promise<void> {
+  async apply(): Promise<void> {
     if (this.since_ms !== undefined) return;
     await this.nft(["-f", "-"], networkRules(this.id, this.fault));
     this.since_ms = this.clock.now();

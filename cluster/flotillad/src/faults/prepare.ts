@@ -61,7 +61,7 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
       const resources = Object.entries({ disk, network, clock }).flatMap(([subsystem, set]) =>
         set ? [`the ${subsystem} of etcd@${machine}`] : [],
       );
-      return exclusively(new EtcdMemberFault(faults, await deps.member(machine), deps.clock, runs), resources);
+      return exclusively(new EtcdMemberFault(faults, await deps.etcdPeer(machine), deps.clock, runs), resources);
     }
     case "certificate": {
       const certificate = `the certificate of ${kind.value.component}@${kind.value.machine}`;

@@ -21,7 +21,7 @@ export class ProcessesFault implements InjectedFault {
   private readonly clock: Clock;
   /** The processes that were signaled, by pid. */
   private readonly hit = new Map<number, NamedProcess>();
-  private hasStruck = false;
+  private wasApplied = false;
   since_ms: number | undefined;
 
   /** @param processes returns the target processes, which may have exited since */
@@ -31,8 +31,8 @@ export class ProcessesFault implements InjectedFault {
     this.clock = clock;
   }
 
-  async strike(): Promise<void> {
-    this.hasStruck = true;
+  async apply(): Promise<void> {
+    this.wasApplied = true;
     const targets = (await this.processes()).filter(({ id }) => isAlive(id) && !this.isHit(id));
     for (const { id } of targets) signal(id, this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL");
     const deadline_ms = this.clock.monotonic() + SIGNAL_MS;
@@ -57,7 +57,7 @@ export class ProcessesFault implements InjectedFault {
     const found = (await this.processes()).map(({ id }) => id).filter(isAlive);
     for (const id of found) signal(id, "SIGCONT");
     // A container runtime that has just started may not have reported its containers yet.
-    if (!this.hasStruck && found.length === 0) throw new Error("no process of the target is known yet");
+    if (!this.wasApplied && found.length === 0) throw new Error("no process of the target is known yet");
   }
 
   private isHit(id: ProcessId): boolean {
@@ -78,7 +78,7 @@ export class MachineFault implements InjectedFault {
     this.state = state;
   }
 
-  async strike(): Promise<void> {
+  async apply(): Promise<void> {
     if (this.machine.state !== "running") return;
     if (this.state === ProcessFault_State.PAUSED) await this.machine.power.pause();
     else {

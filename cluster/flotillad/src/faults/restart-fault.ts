@@ -21,7 +21,7 @@ export class RestartFault implements InjectedFault {
     this.clock = clock;
   }
 
-  async strike(): Promise<void> {
+  async apply(): Promise<void> {
     writeFileSync(this.file, String(this.clock.now() + LEASE_MS));
   }
 

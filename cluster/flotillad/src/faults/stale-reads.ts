@@ -24,8 +24,8 @@ export class StaleReads implements InjectedFault {
     return this.holding.since_ms;
   }
 
-  strike(): Promise<void> {
-    return this.holding.strike();
+  apply(): Promise<void> {
+    return this.holding.apply();
   }
 
   async effect(): Promise<Effect> {

@@ -34,13 +34,13 @@ export class StoppedContainers implements InjectedFault {
     return this.killing.since_ms;
   }
 
-  async strike(): Promise<void> {
+  async apply(): Promise<void> {
     const { clock, fault } = this;
     if (clock.monotonic() - this.renewed_ms >= RENEW_MS) {
       replaceFile(this.file, [clock.now() + LEASE_MS, ...fault.containers].join(" "));
       this.renewed_ms = clock.monotonic();
     }
-    await this.killing.strike();
+    await this.killing.apply();
   }
 
   async effect(): Promise<Effect> {

@@ -22,7 +22,7 @@ interface IpLink {
 export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: PodPlace) => Promise<ProcessId>): VethPairs {
   const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
     JSON.parse(await run([...driver.enter(undefined), "nsenter", `--net=${network}`, "ip", "-j", "link", "show", ...args]));
-  const specOf = (name: string) => cluster.machine(name)!.facts.machine;
+  const specOf = (name: string) => cluster.machine(name)!.context.machine;
   const veths: VethPairs = {
     async pod(pod) {
       const inside = networkOf(await holder(pod));
@@ -38,7 +38,7 @@ export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: Po
       return {
         address: link!.address,
         inside: { network, device: ETH0 },
-        outside: driver.cardTo(specOf(name)),
+        outside: driver.bridgePort(specOf(name)),
       };
     },
   };

@@ -9,7 +9,7 @@ export interface ContainerInspect {
 
 /** The subset of the Docker Engine API that flotillad calls directly. */
 export interface Docker {
-  answers(): Promise<boolean>;
+  ping(): Promise<boolean>;
   container(id: string): Promise<ContainerInspect | undefined>;
   ids(labels: readonly string[]): Promise<string[]>;
   kill(id: string): Promise<void>;
@@ -43,7 +43,7 @@ export function createDocker(endpoint: string): Docker {
       req.end();
     });
   return {
-    answers: () =>
+    ping: () =>
       call("GET", "/_ping").then(
         ({ code }) => code === 200,
         () => false,

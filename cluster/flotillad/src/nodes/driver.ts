@@ -42,7 +42,7 @@ export interface Driver extends MachineHosts {
    */
   networkFile(machine: MachineSpec | undefined): string;
   /** Returns the bridge side of the node's veth pair. */
-  cardTo(machine: MachineSpec): BridgePort;
+  bridgePort(machine: MachineSpec): BridgePort;
   /** Removes a node's namespaces. Its directory is kept. */
   remove(machine: MachineSpec): Promise<void>;
   /** Removes all namespaces and the node network. The nodes' directories are kept. */

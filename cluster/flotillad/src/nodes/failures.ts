@@ -23,11 +23,11 @@ const LEASE_LOST = /leaderelection lost$/;
 export class CrashLoopDetector {
   private readonly clock: Clock;
   private readonly components: () => Promise<readonly ComponentStatus[]>;
-  private readonly lastWords: (component: ComponentStatus) => string | undefined;
+  private readonly lastErrorOf: (component: ComponentStatus) => string | undefined;
   /** Each component's restart count at the first check. It is lowered when a new pod resets the count. */
   private readonly before = new Map<string, number>();
-  private readonly begun_ms: number;
-  private looked_ms = Number.NEGATIVE_INFINITY;
+  private readonly started_ms: number;
+  private checked_ms = Number.NEGATIVE_INFINITY;
 
   constructor(
     clock: Clock,
@@ -36,24 +36,26 @@ export class CrashLoopDetector {
   ) {
     this.clock = clock;
     this.components = components;
-    this.lastWords = lastErrorOf;
-    this.begun_ms = clock.monotonic();
+    this.lastErrorOf = lastErrorOf;
+    this.started_ms = clock.monotonic();
   }
 
   /** @throws ComponentFailedError that names the component and its last error */
   check = async (): Promise<void> => {
-    if (this.clock.monotonic() - this.looked_ms < PERIOD_MS) return;
-    this.looked_ms = this.clock.monotonic();
-    const looping = (await this.ends()).filter(({ ends }) => ends >= EXITS_MAX);
-    const failing = looping.map(({ status }) => ({ ...status, why: this.lastWords(status) })).find(({ why = "" }) => !LEASE_LOST.test(why));
-    if (!failing || this.clock.monotonic() - this.begun_ms < STARTUP_GRACE_MS) return;
+    if (this.clock.monotonic() - this.checked_ms < PERIOD_MS) return;
+    this.checked_ms = this.clock.monotonic();
+    const looping = (await this.countExits()).filter(({ countExits: ends }) => ends >= EXITS_MAX);
+    const failing = looping
+      .map(({ status }) => ({ ...status, why: this.lastErrorOf(status) }))
+      .find(({ why = "" }) => !LEASE_LOST.test(why));
+    if (!failing || this.clock.monotonic() - this.started_ms < STARTUP_GRACE_MS) return;
     const { component, machine, why } = failing;
     throw new ComponentFailedError(
       `${component} on ${machine} keeps crashing${why ? `: ${why}` : ""}; see \`flotilla logs ${component}@${machine}\``,
     );
   };
 
-  private async ends(): Promise<{ status: ComponentStatus; ends: number }[]> {
+  private async countExits(): Promise<{ status: ComponentStatus; countExits: number }[]> {
     return (await this.components()).map((status) => {
       // The container runtime has just started and may not have responded yet. Its first response can have any restart count.
       const isUnknown = !this.before.has(status.name) && status.state === "exited" && status.restarts === 0;

@@ -15,8 +15,8 @@ const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
 
 /** Power control for a node whose processes this flotillad supervises. */
 export class LocalPower implements Power {
-  private readonly facts: MachineContext;
-  private readonly ports: { clock: Clock; log: Logger; docker: Docker };
+  private readonly context: MachineContext;
+  private readonly deps: { clock: Clock; log: Logger; docker: Docker };
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
   private paused = false;
@@ -30,8 +30,8 @@ export class LocalPower implements Power {
     supervised: readonly Supervised[],
     containers: SystemContainers,
   ) {
-    this.facts = facts;
-    this.ports = deps;
+    this.context = facts;
+    this.deps = deps;
     this.supervised = supervised;
     this.containers = containers;
   }
@@ -44,9 +44,9 @@ export class LocalPower implements Power {
   async start(): Promise<void> {
     if (this.up) return;
     this.touched = true;
-    for (const dir of machineFolders(this.folder)) mkdirSync(dir, { recursive: true });
+    for (const dir of machineFolders(this.dir)) mkdirSync(dir, { recursive: true });
     this.up = true;
-    await shareMounts(this.folder.kubelet, this.ports.log);
+    await shareMounts(this.dir.kubelet, this.deps.log);
     if (!this.up) return; // it was powered off in the meantime
     for (const process of this.supervised) process.start();
   }
@@ -57,11 +57,11 @@ export class LocalPower implements Power {
     this.paused = false;
     await Promise.all([
       ...this.supervised.map((process) => process.stop(0)),
-      this.endRest(0),
-      this.eachContainer((id) => this.ports.docker.kill(id)),
+      this.terminateRemaining(0),
+      this.eachContainer((id) => this.deps.docker.kill(id)),
     ]);
     // A process that was just being started may have been missed.
-    await this.endRest(0);
+    await this.terminateRemaining(0);
   }
 
   async quiesce(): Promise<void> {
@@ -71,50 +71,50 @@ export class LocalPower implements Power {
     this.up = false;
     // Stop the kubelet first, because it would restart the others.
     const kubelet = this.supervised.find(({ spec }) => spec.component === "kubelet");
-    await kubelet?.stop(STOP_GRACE_MS + shutdownPeriod_ms(this.facts), "SIGPWR");
+    await kubelet?.stop(STOP_GRACE_MS + shutdownPeriod_ms(this.context), "SIGPWR");
     const holders = (await this.containers.list()).filter(({ component }) => LEASE_HOLDERS.has(component));
-    await Promise.all(holders.flatMap(({ main }) => (main ? [terminateProcess(this.ports.clock, main, STOP_GRACE_MS)] : [])));
+    await Promise.all(holders.flatMap(({ main }) => (main ? [terminateProcess(this.deps.clock, main, STOP_GRACE_MS)] : [])));
   }
 
   async stop(): Promise<void> {
     await this.quiesce();
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
-    await Promise.all([this.endRest(STOP_GRACE_MS), this.eachContainer((id) => this.ports.docker.kill(id))]);
-    await this.endRest(0);
+    await Promise.all([this.terminateRemaining(STOP_GRACE_MS), this.eachContainer((id) => this.deps.docker.kill(id))]);
+    await this.terminateRemaining(0);
   }
 
   async pause(): Promise<void> {
     this.paused = true;
-    for (const id of this.everything()) signal(id, "SIGSTOP");
-    await this.eachContainer((id) => this.ports.docker.pause(id));
+    for (const id of this.allProcesses()) signal(id, "SIGSTOP");
+    await this.eachContainer((id) => this.deps.docker.pause(id));
   }
 
   async resume(): Promise<void> {
     this.paused = false;
-    await this.eachContainer((id) => this.ports.docker.unpause(id));
+    await this.eachContainer((id) => this.deps.docker.unpause(id));
     // Resume children first: nsenter(1), the parent of many containers, stops itself again if its child is still stopped.
-    for (const id of this.everything().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
+    for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
   }
 
-  private get folder() {
-    return this.facts.layout.machine(this.facts.machine.name);
+  private get dir() {
+    return this.context.layout.machine(this.context.machine.name);
   }
 
-  private everything(): ProcessId[] {
+  private allProcesses(): ProcessId[] {
     const own = this.supervised.flatMap((process) => process.process ?? []);
-    const { spec, machine, layout, hosts } = this.facts;
+    const { spec, machine, layout, hosts } = this.context;
     const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, machine.name)) : [];
-    const all = new Map([...own, ...nodeProcesses(hosts.network(machine), this.folder.cri), ...rest].map((id) => [id.pid, id]));
+    const all = new Map([...own, ...nodeProcesses(hosts.network(machine), this.dir.cri), ...rest].map((id) => [id.pid, id]));
     all.delete(process.pid);
     return [...all.values()];
   }
 
-  private async endRest(grace_ms: number): Promise<void> {
-    await Promise.all(this.everything().map((id) => terminateProcess(this.ports.clock, id, grace_ms)));
+  private async terminateRemaining(grace_ms: number): Promise<void> {
+    await Promise.all(this.allProcesses().map((id) => terminateProcess(this.deps.clock, id, grace_ms)));
   }
 
   private async eachContainer(act: (id: string) => Promise<void>): Promise<void> {
-    if (this.facts.spec.runtime === "docker") await eachContainer(this.ports, machineLabels(this.facts), act);
+    if (this.context.spec.runtime === "docker") await eachContainer(this.deps, machineLabels(this.context), act);
   }
 }
 

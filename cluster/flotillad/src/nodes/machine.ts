@@ -24,13 +24,13 @@ export interface MachineDeps {
 
 /** A node of the cluster, as opposed to its Node object. `power` starts and stops it; the other members inspect what runs on it. */
 export class Machine {
-  readonly facts: MachineContext;
+  readonly context: MachineContext;
   readonly power: Power;
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
 
   constructor(facts: MachineContext, deps: MachineDeps) {
-    this.facts = facts;
+    this.context = facts;
     const { name } = facts.machine;
     const paths = facts.layout.machine(name);
     const log = deps.log.with({ machine: name });
@@ -40,7 +40,7 @@ export class Machine {
   }
 
   get name(): string {
-    return this.facts.machine.name;
+    return this.context.machine.name;
   }
 
   get state(): PowerState {
@@ -49,12 +49,12 @@ export class Machine {
 
   /** Returns the command prefix that runs a process on the node. */
   enter(view?: View): string[] {
-    return this.facts.hosts.enter(this.facts.machine, view);
+    return this.context.hosts.enter(this.context.machine, view);
   }
 
   /** The file of the node's PID namespace, if it has one. */
   get processNamespace(): string | undefined {
-    return this.facts.hosts.processes(this.facts.machine);
+    return this.context.hosts.processes(this.context.machine);
   }
 
   /** Path of a component's log. For a component that runs in a container this is the log of its newest container. */
@@ -65,7 +65,7 @@ export class Machine {
   /** Paths of a component's logs. If it runs in containers, the newest one's comes first. */
   logFiles(component: string): string[] {
     const own = this.find(component)?.spec.logFile;
-    return own ? [own] : containerLogs(this.facts.layout.machine(this.name).podLogs, component);
+    return own ? [own] : containerLogs(this.context.layout.machine(this.name).podLogs, component);
   }
 
   /** Closes this object's connections. The node keeps running. */

@@ -17,11 +17,11 @@ const hashOf = (text: string): string => createHash("sha256").update(text).diges
  * 2. The manifest is written before its hash. After a crash in between, the next start finds the desired text and adds the hash.
  */
 export class ManifestWriter {
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly record: string;
 
   constructor(dir: string, record: string) {
-    this.folder = dir;
+    this.dir = dir;
     this.record = record;
   }
 
@@ -30,7 +30,7 @@ export class ManifestWriter {
    * only with `restore`, because moving a manifest away is the usual way to stop a component.
    */
   put(name: string, text: string, restore: boolean): Outcome {
-    const file = join(this.folder, name);
+    const file = join(this.dir, name);
     const hashes = this.hashes();
     const known = hashes[name];
     if (!existsSync(file)) {
@@ -50,7 +50,7 @@ export class ManifestWriter {
 
   /** Whether a user has changed the manifest since it was written. */
   isEdited(name: string): boolean {
-    const file = join(this.folder, name);
+    const file = join(this.dir, name);
     return existsSync(file) && this.hashes()[name] !== hashOf(readFileSync(file, "utf8"));
   }
 

@@ -47,20 +47,20 @@ const MOUNT_PROC = ["unshare", "--mount", "--propagation", "unchanged", "--mount
  * 3. `<run>/ns/<node>.making` exists while the node's network is being created. If that was interrupted, it is recreated.
  */
 export class NetnsDriver implements Driver {
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly isRoot: boolean;
   private readonly log: Logger;
   private readonly processNamespaces: ProcessNamespaces;
 
   constructor(dir: string, isRoot: boolean, deps: { log: Logger }) {
-    this.folder = dir;
+    this.dir = dir;
     this.isRoot = isRoot;
     this.log = deps.log;
     this.processNamespaces = new ProcessNamespaces(join(dir, "processes"), () => this.enter(undefined));
   }
 
   async ensure(machines: readonly MachineSpec[], network: Network): Promise<void> {
-    mkdirSync(this.folder, { recursive: true });
+    mkdirSync(this.dir, { recursive: true });
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
       // The kernel deletes a namespace's interfaces asynchronously, and until then their names can't be reused.
@@ -137,7 +137,7 @@ export class NetnsDriver implements Driver {
     return this.file(machine?.name ?? "outer", "net");
   }
 
-  cardTo({ name }: MachineSpec): BridgePort {
+  bridgePort({ name }: MachineSpec): BridgePort {
     return { network: this.networkFile(undefined), device: `m-${name}` };
   }
 
@@ -156,24 +156,24 @@ export class NetnsDriver implements Driver {
 
   /** Returns the names of the nodes, and "outer", whose networks are incomplete. */
   private interrupted(): string[] {
-    return readdirSync(this.folder).flatMap((name) => (name.endsWith(".making") ? [name.slice(0, -".making".length)] : []));
+    return readdirSync(this.dir).flatMap((name) => (name.endsWith(".making") ? [name.slice(0, -".making".length)] : []));
   }
 
   async destroy(): Promise<void> {
-    if (!existsSync(this.folder)) return;
+    if (!existsSync(this.dir)) return;
     const holder = readRecord(this.holderFile);
-    for (const name of readdirSync(this.folder)) if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
+    for (const name of readdirSync(this.dir)) if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
     if (!this.isRoot) {
       signal(holder, "SIGKILL");
     } else {
       // The kernel deletes the bridge and all interfaces once their namespaces are no longer mounted anywhere.
       for (const file of await this.pinned()) await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
     }
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.dir, { recursive: true, force: true });
   }
 
   private file(name: string, kind: "net" | "uts" | "making"): string {
-    return join(this.folder, `${name}.${kind}`);
+    return join(this.dir, `${name}.${kind}`);
   }
 
   private outerScript(network: Network): string[] {
@@ -239,15 +239,15 @@ export class NetnsDriver implements Driver {
 
   /** The files on which a namespace is mounted. The mounts outlive flotillad, but not a reboot, which leaves empty files. */
   private async pinned(): Promise<Set<string>> {
-    const names = existsSync(this.folder) ? readdirSync(this.folder).filter((name) => /\.(net|uts)$/.test(name)) : [];
+    const names = existsSync(this.dir) ? readdirSync(this.dir).filter((name) => /\.(net|uts)$/.test(name)) : [];
     if (names.length === 0) return new Set();
     const table = await run([...this.privileged(), "cat", "/proc/self/mountinfo"]);
     const mounted = new Set(mountPoints(table));
-    return new Set(names.map((name) => join(this.folder, name)).filter((file) => mounted.has(file)));
+    return new Set(names.map((name) => join(this.dir, name)).filter((file) => mounted.has(file)));
   }
 
   private get holderFile(): string {
-    return join(this.folder, "holder.json");
+    return join(this.dir, "holder.json");
   }
 
   /** The command prefix for privileged commands. When rootless, they run in a user namespace that maps this user to root. */

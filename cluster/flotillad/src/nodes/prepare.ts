@@ -20,7 +20,7 @@ export interface Preparation {
   machine: MachineSpec;
   layout: MachineLayout;
   /** Directories with the Node.js binary and the components' bundles. Components must be able to read them. */
-  installFolders: readonly string[];
+  installDirs: readonly string[];
   authorities: ClusterAuthorities;
   env: IssueEnv;
   /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
@@ -42,7 +42,7 @@ export interface Prepared {
 /** Writes a node's directories, certificates, kubeconfigs and static pod manifests, as `kubeadm init` and `kubeadm join` do. */
 export function prepareMachine(preparation: Preparation): Prepared {
   const prepared: Prepared = { kept: [], written: [] };
-  const { spec, machine, layout, authorities, env, restore, installFolders: installDirs } = preparation;
+  const { spec, machine, layout, authorities, env, restore, installDirs } = preparation;
   for (const dir of machineFolders(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, machine, layout, authorities, env });
   if (machine.role !== "control-plane") return prepared;

@@ -14,12 +14,12 @@ const START = '"$@" < /dev/null > /dev/null 2>&1 & echo $!';
  * A namespace lives as long as its PID 1, which is a pause process. Owns the file `<dir>/<node>.json` with that process's pid.
  */
 export class ProcessNamespaces {
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly enterNetwork: () => string[];
 
   /** @param enterNetwork returns the command prefix that runs a process in the node network */
   constructor(dir: string, enterNetwork: () => string[]) {
-    this.folder = dir;
+    this.dir = dir;
     this.enterNetwork = enterNetwork;
   }
 
@@ -42,8 +42,8 @@ export class ProcessNamespaces {
   }
 
   private create(machine: string): ProcessId {
-    mkdirSync(this.folder, { recursive: true });
-    const pause = installPause(join(this.folder, "pause"));
+    mkdirSync(this.dir, { recursive: true });
+    const pause = installPause(join(this.dir, "pause"));
     const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", pause];
     const [program, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(machine)), ...start];
     const { stdout, stderr, error } = spawnSync(program!, args, { encoding: "utf8" });
@@ -53,6 +53,6 @@ export class ProcessNamespaces {
   }
 
   private file(machine: string): string {
-    return join(this.folder, `${machine}.json`);
+    return join(this.dir, `${machine}.json`);
   }
 }

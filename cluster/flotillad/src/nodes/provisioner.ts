@@ -27,13 +27,13 @@ export interface ProvisionerDeps extends MachineDeps {
 export class NodeProvisioner {
   private readonly layout: Layout;
   private readonly spec: () => ClusterSpec;
-  private readonly ports: ProvisionerDeps;
+  private readonly deps: ProvisionerDeps;
 
   /** @param spec returns the current spec, which a later `flotilla up` may change */
   constructor(layout: Layout, spec: () => ClusterSpec, deps: ProvisionerDeps) {
     this.layout = layout;
     this.spec = spec;
-    this.ports = deps;
+    this.deps = deps;
   }
 
   authorities(): ClusterAuthorities {
@@ -46,7 +46,7 @@ export class NodeProvisioner {
     for (const dir of [run, logs, images]) mkdirSync(dir, { recursive: true });
     setCgroupWeight(cgroup, CLUSTER_WEIGHT);
     replaceFile(resolvConf, machineResolvConf(this.spec().loadBalancer));
-    await registerComponentImages(images, this.ports.install, this.spec());
+    await registerComponentImages(images, this.deps.install, this.spec());
   }
 
   /**
@@ -54,7 +54,7 @@ export class NodeProvisioner {
    * @param restore whether to rewrite manifests that the user has removed
    */
   prepare(name: string, restore: boolean): Prepared {
-    const { install, cniBinDir } = this.ports;
+    const { install, cniBinDir } = this.deps;
     const spec = this.spec();
     const layout = this.layout.machine(name);
     if (spec.runtime === "containerd") {
@@ -68,7 +68,7 @@ export class NodeProvisioner {
       spec,
       machine: this.find(name),
       layout,
-      installFolders: foldersOf(install),
+      installDirs: foldersOf(install),
       authorities,
       env,
       restore,
@@ -76,13 +76,13 @@ export class NodeProvisioner {
     });
   }
 
-  make(name: string): Machine {
-    return new Machine(this.facts(name), this.ports);
+  create(name: string): Machine {
+    return new Machine(this.context(name), this.deps);
   }
 
   /** Deletes a node's data. Its processes must have exited. */
   async erase(name: string): Promise<void> {
-    const { clock, log } = this.ports;
+    const { clock, log } = this.deps;
     const dir = this.layout.machine(name);
     await this.removeContainers(name);
     await unmountForRemoval(dir.root, log);
@@ -93,11 +93,11 @@ export class NodeProvisioner {
 
   /** Removes the Docker containers of a node's pods. */
   async removeContainers(name: string): Promise<void> {
-    if (this.spec().runtime === "docker") await removeContainers(this.ports, machineLabels(this.facts(name)));
+    if (this.spec().runtime === "docker") await removeContainers(this.deps, machineLabels(this.context(name)));
   }
 
   private env() {
-    return { now_ms: this.ports.clock.now(), random: this.ports.random };
+    return { now_ms: this.deps.clock.now(), random: this.deps.random };
   }
 
   /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */
@@ -108,9 +108,9 @@ export class NodeProvisioner {
     return found;
   }
 
-  private facts(name: string): MachineContext {
+  private context(name: string): MachineContext {
     const provisioner = this;
-    const { install, cniBinDir, registries, hosts } = this.ports;
+    const { install, cniBinDir, registries, hosts } = this.deps;
     return {
       ...{ layout: this.layout, install, cniBinDir, registries, hosts },
       get spec() {

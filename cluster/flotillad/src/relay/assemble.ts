@@ -58,8 +58,8 @@ export async function createRelay(deps: BasePorts, config: RelayConfig): Promise
     for (const address of config.listen) await listen(parseBackend(address), handle);
     for (let i = 0; i < backends.size; i++) probes.push(new Probe(i, backends, balancer, clock, log));
     for (const probe of probes) probe.start();
-    balancer.onUse = () => {
-      for (const probe of probes) probe.hurry();
+    balancer.onActive = () => {
+      for (const probe of probes) probe.probeNow();
     };
   }
   if (config.forwardSocket) {

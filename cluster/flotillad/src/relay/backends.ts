@@ -46,7 +46,7 @@ export class Backends {
   }
 
   /** Whether any other backend is ready. */
-  hasReadyBeside(index: number): boolean {
+  hasOtherReady(index: number): boolean {
     return this.health.some((health, other) => other !== index && health === "ready");
   }
 

@@ -25,9 +25,9 @@ export class Balancer {
   /** When a client last connected, or a sample last showed request traffic. */
   private requested_ms = Number.NEGATIVE_INFINITY;
   private sent_bytes = 0;
-  private looked_ms = 0;
+  private sampled_ms = 0;
   /** Called for the first connection after an idle period. */
-  onUse: () => void = () => {};
+  onActive: () => void = () => {};
   private readonly backends: Backends;
   private readonly clock: Clock;
   private readonly log: Logger;
@@ -43,24 +43,24 @@ export class Balancer {
    * The current activity, which determines how soon an unresponsive API server would be noticed: immediately with requests, later with only
    * watches, and never without connections.
    */
-  get use(): "requests" | "watches" | "none" {
+  get activity(): "requests" | "watches" | "none" {
     const now_ms = this.clock.monotonic();
-    const past_ms = now_ms - this.looked_ms;
+    const past_ms = now_ms - this.sampled_ms;
     if (past_ms >= SAMPLE_INTERVAL_MS) {
       let sent_bytes = 0;
       for (const sockets of this.open) for (const socket of sockets) sent_bytes += socket.bytesWritten;
       if ((sent_bytes - this.sent_bytes) / past_ms >= IDLE_BYTES_PER_S / 1000) this.requested_ms = now_ms;
       this.sent_bytes = sent_bytes;
-      this.looked_ms = now_ms;
+      this.sampled_ms = now_ms;
     }
     if (now_ms - this.requested_ms < IN_USE_MS) return "requests";
     return this.open.some((sockets) => sockets.size > 0) ? "watches" : "none";
   }
 
   async handle(client: Socket): Promise<void> {
-    const first = this.use !== "requests";
+    const first = this.activity !== "requests";
     this.requested_ms = this.clock.monotonic();
-    if (first) this.onUse();
+    if (first) this.onActive();
     client.on("error", () => client.destroy());
     client.pause();
     const deadline_ms = this.clock.monotonic() + CONNECT_DEADLINE_MS;
@@ -89,7 +89,7 @@ export class Balancer {
   }
 
   /** Closes all connections to an unresponsive backend. Their clients reconnect to another one. */
-  cut(index: number): void {
+  closeConnections(index: number): void {
     for (const socket of this.open[index]!) socket.destroy();
   }
 }

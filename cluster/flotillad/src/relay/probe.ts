@@ -38,7 +38,7 @@ export class Probe {
   }
 
   /** Probes now instead of at the next interval. */
-  hurry(): void {
+  probeNow(): void {
     if (!this.timer) return; // a probe is already in flight
     this.timer.cancel();
     this.start();
@@ -46,19 +46,19 @@ export class Probe {
 
   start(): void {
     this.timer = undefined;
-    void this.ask().then((health) => {
+    void this.probe().then((health) => {
       if (this.stopped) return;
       const { host, port } = this.backends.get(this.index);
-      if (health === "gone" || (health === "silent" && this.backends.hasReadyBeside(this.index))) this.balancer.cut(this.index);
+      if (health === "gone" || (health === "silent" && this.backends.hasOtherReady(this.index))) this.balancer.closeConnections(this.index);
       if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
         this.log.info("API server health changed", { host, port, health });
       }
-      const period_ms = PERIOD_MS[health === "ready" ? this.balancer.use : "requests"];
+      const period_ms = PERIOD_MS[health === "ready" ? this.balancer.activity : "requests"];
       this.timer = this.clock.setTimeout(() => this.start(), period_ms);
     });
   }
 
-  private ask(): Promise<ProbeResult> {
+  private probe(): Promise<ProbeResult> {
     const { host, port } = this.backends.get(this.index);
     return new Promise((resolve) => {
       const req = request({ host, port, path: "/readyz", agent: this.agent }, (response) => {

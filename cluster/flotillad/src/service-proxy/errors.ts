@@ -4,16 +4,16 @@ export class ProxyError extends Error {
   /** The HTTP status code. */
   readonly code: number;
   /** Suggested commands for troubleshooting. */
-  readonly next: readonly string[];
+  readonly suggestions: readonly string[];
 
   constructor(code: number, message: string, next: readonly string[] = [], options?: ErrorOptions) {
     super(message, options);
     this.code = code;
-    this.next = next;
+    this.suggestions = next;
   }
 
   /** Whether the error may clear within seconds, so that browsers should retry. */
-  get isPassing(): boolean {
+  get isTransient(): boolean {
     return this.code === 503;
   }
 }

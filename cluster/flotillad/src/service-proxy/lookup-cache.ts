@@ -13,7 +13,7 @@ const KEYS_MAX = 500;
  */
 export class LookupCache {
   private readonly clock: Clock;
-  private readonly known = new Map<string, { asked_ms: number; answer: Promise<unknown> }>();
+  private readonly entries = new Map<string, { loaded_ms: number; result: Promise<unknown> }>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -22,17 +22,17 @@ export class LookupCache {
   /** @param isFinal whether an error from `load` is authoritative (such as NotFound), so that the stale result must not be used */
   get<T>(key: string, load: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean = () => false): Promise<T> {
     const now_ms = this.clock.monotonic();
-    const before = this.known.get(key);
+    const before = this.entries.get(key);
     // A key always maps to the same lookup, and so to the same type.
-    if (before && now_ms - before.asked_ms < TTL_MS) return before.answer as Promise<T>;
+    if (before && now_ms - before.loaded_ms < TTL_MS) return before.result as Promise<T>;
     const result = withTimeout(this.clock, before ? REFRESH_TIMEOUT_MS : TIMEOUT_MS, load).catch((error) => {
-      if (before && !isFinal(error)) return before.answer as Promise<T>;
-      if (this.known.get(key)?.answer === result) this.known.delete(key);
+      if (before && !isFinal(error)) return before.result as Promise<T>;
+      if (this.entries.get(key)?.result === result) this.entries.delete(key);
       throw error;
     });
-    this.known.delete(key); // so that the oldest keys come first
-    this.known.set(key, { asked_ms: now_ms, answer: result });
-    if (this.known.size > KEYS_MAX) this.known.delete(this.known.keys().next().value!);
+    this.entries.delete(key); // so that the oldest keys come first
+    this.entries.set(key, { loaded_ms: now_ms, result });
+    if (this.entries.size > KEYS_MAX) this.entries.delete(this.entries.keys().next().value!);
     return result;
   }
 }

@@ -29,19 +29,19 @@ export interface Backend {
   /** @throws ProxyError */
   connect(): Promise<Socket>;
   /** Returns the error for a connection that was accepted but gave no HTTP response. */
-  silence(): Promise<ProxyError>;
+  noResponseError(): Promise<ProxyError>;
 }
 
 /** Resolves Services, Ingresses and Gateways to backends through the API. */
 export class Resolver {
   private readonly forwardSocket: string;
   private readonly client: () => ApiClient;
-  private readonly recent: LookupCache;
+  private readonly cache: LookupCache;
 
   constructor(forwardSocket: string, client: () => ApiClient, clock: Clock) {
     this.forwardSocket = forwardSocket;
     this.client = client;
-    this.recent = new LookupCache(clock);
+    this.cache = new LookupCache(clock);
   }
 
   /** @param secure whether the client uses TLS @throws ProxyError */
@@ -53,9 +53,9 @@ export class Resolver {
     const port = named ?? mainPort(ports, secure);
     const names = all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
     if (!port) throw new ProxyError(404, `Service "${wanted.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
-    if (named || wanted.part === undefined) return this.wayTo(service, port);
+    if (named || wanted.part === undefined) return this.serviceBackend(service, port);
     const pods = await this.endpoints(service, port, wanted.part);
-    if (pods.length > 0) return this.wayTo(service, port, wanted.part);
+    if (pods.length > 0) return this.serviceBackend(service, port, wanted.part);
     const message = `Service "${wanted.name}" has no port and no ready pod "${wanted.part}". It has these ports: ${names}.`;
     throw new ProxyError(404, message, [describe(service)]);
   }
@@ -68,28 +68,28 @@ export class Resolver {
         connectInside(this.forwardSocket, address).catch(() => {
           throw problem("refuses connections");
         }),
-      silence: async () => problem("closed the connection without a response"),
+      noResponseError: async () => problem("closed the connection without a response"),
     };
   }
 
   /** Returns the route for a host, or undefined if no Ingress or Gateway serves it. @throws ProxyError */
-  async front(host: string): Promise<HostRoute | undefined> {
-    return findHostRoute(await this.fronts(), host);
+  async route(host: string): Promise<HostRoute | undefined> {
+    return findHostRoute(await this.hostRoutes(), host);
   }
 
   /**
    * Returns the Ingress or Gateway proxy that serves a host.
    * @param options.isRenamed whether the client used an alias, so that the Host header must be rewritten
    */
-  through(route: HostRoute, { host, secure, isRenamed = false }: { host: string; secure: boolean; isRenamed?: boolean }): Backend {
-    const [kind, key = ""] = route.by.split(" ");
+  routeBackend(route: HostRoute, { host, secure, isRenamed = false }: { host: string; secure: boolean; isRenamed?: boolean }): Backend {
+    const [kind, key = ""] = route.source.split(" ");
     const [namespace, name] = key.split("/");
     const commands = [`kubectl describe ${kind} ${name} -n ${namespace}`];
     const isEncrypted = secure || !route.http || (isRenamed && route.isSecure);
     const port = isEncrypted ? route.https : route.http;
     const missing = new ProxyError(
       503,
-      `The proxy for ${route.by} isn't responding yet. The first one takes a few seconds to start.`,
+      `The proxy for ${route.source} isn't responding yet. The first one takes a few seconds to start.`,
       commands,
     );
     return {
@@ -101,13 +101,13 @@ export class Resolver {
           throw missing;
         });
       },
-      silence: async () => missing,
+      noResponseError: async () => missing,
     };
   }
 
   /** @throws ProxyError */
-  fronts(): Promise<HostRoute[]> {
-    const result = this.recent.get("fronts", async (signal) => {
+  hostRoutes(): Promise<HostRoute[]> {
+    const result = this.cache.get("fronts", async (signal) => {
       const list = async <T>(type: ResourceType<T>): Promise<T[]> => {
         try {
           return (await this.client().list(type, { resourceVersion: "0", signal })).items;
@@ -124,9 +124,9 @@ export class Resolver {
   /** Lists the hosts that browsers can open. @throws ProxyError */
   async hosts(): Promise<{ name: string; host: string }[]> {
     const list = async (signal: AbortSignal) => (await this.client().list(Services, { resourceVersion: "0", signal })).items;
-    const [hostRoutes, services] = await Promise.all([this.fronts(), this.recent.get("services", list).catch(noApi)]);
+    const [hostRoutes, services] = await Promise.all([this.hostRoutes(), this.cache.get("services", list).catch(noApi)]);
     return [
-      ...hostRoutes.map(({ host, by }) => ({ name: by, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
+      ...hostRoutes.map(({ host, source: by }) => ({ name: by, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
       ...services.flatMap((service) => {
         const { namespace, name } = service.metadata;
         return serviceHosts(service).map((host) => ({ name: `service ${namespace}/${name}`, host }));
@@ -137,7 +137,7 @@ export class Resolver {
   /** @throws ProxyError */
   async find({ namespace, name }: WantedService): Promise<Service> {
     const load = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
-    const service = await this.recent.get(`service ${namespace}/${name}`, load, isNotFound).catch((error) => {
+    const service = await this.cache.get(`service ${namespace}/${name}`, load, isNotFound).catch((error) => {
       if (!isNotFound(error)) return noApi();
       throw new ProxyError(
         404,
@@ -156,7 +156,7 @@ export class Resolver {
    * the Service may only serve node-local clients.
    * @param pod only this pod
    */
-  private wayTo(service: Service, port: PortOfService, pod?: string): Backend {
+  private serviceBackend(service: Service, port: PortOfService, pod?: string): Backend {
     const { clusterIP } = service.spec ?? {};
     const clusterAddresses = pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
     const { metadata } = service;
@@ -189,7 +189,7 @@ export class Resolver {
           [describe(service), `kubectl logs -n ${metadata.namespace}${selectorOf(service)}`],
         );
       },
-      silence: async () => {
+      noResponseError: async () => {
         if ((await this.endpoints(service, port, pod)).length === 0) return absent();
         const why = isWeb(port) ? "Either the application has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
         return new ProxyError(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
@@ -202,7 +202,7 @@ export class Resolver {
   private endpoints({ metadata }: Service, port: PortOfService, hostname?: string): Promise<string[]> {
     const { namespace = "", name = "" } = metadata;
     const selector = { namespace, name, port: port.name ?? "", ...(hostname && { hostname }) };
-    return this.recent
+    return this.cache
       .get(`endpoints ${Object.values(selector).join("/")}`, (signal) => endpointsOf(this.client(), selector, signal))
       .catch(() => []); // on any API error, the client gets the page for a Service without ready pods
   }

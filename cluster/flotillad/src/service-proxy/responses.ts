@@ -19,7 +19,10 @@ td { padding: .2rem 1.5rem .2rem 0 }
 small { opacity: .7 }`;
 
 /** Renders an error with suggested commands. Browsers reload the page if the error is transient. */
-export function errorResponse({ code, message, next, isPassing }: ProxyError, request: Pick<IncomingMessage, "headers">): LocalResponse {
+export function errorResponse(
+  { code, message, suggestions: next, isTransient: isPassing }: ProxyError,
+  request: Pick<IncomingMessage, "headers">,
+): LocalResponse {
   const retry: Record<string, string> = isPassing ? { "retry-after": String(RETRY_S) } : {};
   if (!wantsHtml(request)) return plain(code, [message, ...next.map((command) => `  ${command}`)].join("\n"), retry);
   const commands = next.length > 0 ? `<p>Next steps:</p><pre>${next.map(escapeHtml).join("\n")}</pre>` : "";

@@ -12,24 +12,24 @@ const HTTPS = 443;
  * 127.0.0.1 and read the cluster's responses (DNS rebinding).
  */
 export class Router {
-  private readonly directory: Resolver;
+  private readonly resolver: Resolver;
   private readonly network: () => Network;
 
   constructor(resolver: Resolver, network: () => Network) {
-    this.directory = resolver;
+    this.resolver = resolver;
     this.network = network;
   }
 
   /** Routes a reverse proxy request by its host. Returns undefined for the index page. @throws ProxyError */
-  async visit(host: string, secure: boolean): Promise<Backend | undefined> {
+  async routeByHost(host: string, secure: boolean): Promise<Backend | undefined> {
     const service = localService(host);
-    if (service) return this.directory.service(service, secure);
+    if (service) return this.resolver.service(service, secure);
     const renamed = renamedHost(host);
     const real = renamed ?? host;
-    const route = await this.directory.front(real);
+    const route = await this.resolver.route(real);
     if (route && renamed && secure) throw new ProxyError(404, `This host only has http. Its certificate is for "${real}".`);
     if (route && (route.host !== "" || isLocal(host)))
-      return this.directory.through(route, { host: real, secure, isRenamed: real !== host });
+      return this.resolver.routeBackend(route, { host: real, secure, isRenamed: real !== host });
     if (host === "localhost" || isIP(host)) return undefined;
     if (!isLocal(host)) {
       throw new ProxyError(
@@ -45,30 +45,30 @@ export class Router {
   }
 
   /** Routes a forward proxy request to an address in the cluster. @throws ProxyError */
-  async reach(host: string, port: number): Promise<Backend> {
+  async routeForward(host: string, port: number): Promise<Backend> {
     const secure = port === HTTPS;
     if (isIP(host)) {
-      if (this.isInside(host)) return this.directory.address(joinHostPort(host, port));
+      if (this.isClusterAddress(host)) return this.resolver.address(joinHostPort(host, port));
       throw outside(host);
     }
     const service = clusterService(host);
-    if (service) return this.directory.service({ ...service, port }, secure);
-    const route = await this.directory.front(host);
-    if (route && (route.host !== "" || isLocal(host))) return this.directory.through(route, { host, secure });
+    if (service) return this.resolver.service({ ...service, port }, secure);
+    const route = await this.resolver.route(host);
+    if (route && (route.host !== "" || isLocal(host))) return this.resolver.routeBackend(route, { host, secure });
     const short = shortService(host);
-    if (short) return this.directory.service({ ...short, port }, secure);
+    if (short) return this.resolver.service({ ...short, port }, secure);
     throw outside(host);
   }
 
   /** Whether a site belongs to this host or the cluster. IP addresses aren't trusted, except for loopback. */
-  async isOwn(site: string): Promise<boolean> {
+  async isTrustedSite(site: string): Promise<boolean> {
     if (isIP(site)) return site === "::1" || (familyOf(site) === "IPv4" && site.startsWith("127."));
     if (isLocal(site) || clusterService(site)) return true;
-    return site !== "" && Boolean((await this.directory.front(site))?.host);
+    return site !== "" && Boolean((await this.resolver.route(site))?.host);
   }
 
   /** Whether an address belongs to a pod, a Service or a node. The host's own addresses in the node subnet are excluded. */
-  isInside(address: string): boolean {
+  isClusterAddress(address: string): boolean {
     const network = this.network();
     const ip = parseIp(address);
     const isHost = [gatewayOf, hostAddressOf].some((find) => find(network, familyOf(address)) === address);

@@ -35,7 +35,7 @@ test("the Ingress or Gateway with the most specific host wins", () => {
     [gateway],
     [route("shop", ["shop.localhost"]), route("sections", undefined, "tls")],
   );
-  const by = (host: string) => findHostRoute(hostRoutes, host)?.by;
+  const by = (host: string) => findHostRoute(hostRoutes, host)?.source;
   assert.equal(by("web.localhost"), "ingress default/exact");
   assert.equal(by("other.localhost"), "ingress default/wild");
   assert.equal(by("example.com"), "ingress default/all");

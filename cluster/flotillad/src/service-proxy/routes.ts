@@ -22,7 +22,7 @@ export interface HostRoute {
   /** "web.example.com", "*.example.com", or "" for all hosts. */
   host: string;
   /** The object that defines it: "ingress default/web". */
-  by: string;
+  source: string;
   /** The proxy's IP address. Undefined until one is assigned. */
   address: string | undefined;
   /** The proxy's ports with and without TLS. */

@@ -45,7 +45,7 @@ export interface ServiceProxyOptions {
  */
 export class ServiceProxy {
   private readonly options: ServiceProxyOptions;
-  private readonly directory: Resolver;
+  private readonly resolver: Resolver;
   private readonly router: Router;
   private readonly http: HttpServer;
   private readonly sockets = new Set<Socket>();
@@ -54,8 +54,8 @@ export class ServiceProxy {
 
   constructor(options: ServiceProxyOptions) {
     this.options = options;
-    this.directory = new Resolver(options.forwardSocket, options.client, options.clock);
-    this.router = new Router(this.directory, () => options.spec().network);
+    this.resolver = new Resolver(options.forwardSocket, options.client, options.clock);
+    this.router = new Router(this.resolver, () => options.spec().network);
     this.http = createServer({ keepAliveTimeout: IDLE_MS, requestTimeout: 0 }, (request, response) => {
       this.serve(request, response).catch((error) => this.options.log.warn("could not proxy a request", { error }));
     });
@@ -96,7 +96,7 @@ export class ServiceProxy {
 
   /** Returns a URL for each port of a Service that a browser can open. @throws ProxyError if there is none */
   async urls(namespace: string, name: string): Promise<string[]> {
-    const service = await this.directory.find({ namespace, name });
+    const service = await this.resolver.find({ namespace, name });
     const hosts = serviceHosts(service);
     const ports = tcpPorts(service).map(({ port }) => port);
     if (hosts.length > 0) return hosts.map((host) => `http://${host}:${this.port}`);
@@ -115,49 +115,49 @@ export class ServiceProxy {
     socket.on("close", () => this.sockets.delete(socket)).on("error", () => {});
     // Pods can reach this port if flotillad runs in a container. Reject them, because they would bypass NetworkPolicies.
     const { remoteAddress = "", localAddress } = socket;
-    if (remoteAddress !== localAddress && this.router.isInside(remoteAddress)) return void socket.destroy();
+    if (remoteAddress !== localAddress && this.router.isClusterAddress(remoteAddress)) return void socket.destroy();
     detectProtocol(socket, ({ isTls, name }) => {
       if (!isTls) return void this.http.emit("connection", socket);
-      this.secure(socket, name).catch((error) => socket.end(toProxyError(error).code < 500 ? UNRECOGNIZED_NAME : INTERNAL_ERROR));
+      this.passThroughTls(socket, name).catch((error) => socket.end(toProxyError(error).code < 500 ? UNRECOGNIZED_NAME : INTERNAL_ERROR));
     });
   }
 
   /** Passes a TLS connection through to its backend. @throws ProxyError */
-  private async secure(socket: Socket, name: string | undefined): Promise<void> {
-    const backend = name && (await this.router.visit(hostOf(name), true));
+  private async passThroughTls(socket: Socket, name: string | undefined): Promise<void> {
+    const backend = name && (await this.router.routeByHost(hostOf(name), true));
     if (!backend) throw new ProxyError(404, "The start page has no TLS.");
     join(socket, await backend.connect());
   }
 
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const local = await this.pass(request, response).catch((error) => errorResponse(toProxyError(error), request));
+    const local = await this.proxy(request, response).catch((error) => errorResponse(toProxyError(error), request));
     if (!local) return;
     if (response.headersSent) return void response.destroy();
     response.writeHead(local.code, local.headers).end(request.method === "HEAD" ? undefined : local.body);
   }
 
   /** Proxies a request, or returns a local response. @throws ProxyError */
-  private async pass(request: IncomingMessage, response: ServerResponse): Promise<LocalResponse | undefined> {
-    const { way: backend, path } = await this.lead(request);
-    if (!backend) return indexResponse(this.options.spec().name, await this.directory.hosts(), request);
+  private async proxy(request: IncomingMessage, response: ServerResponse): Promise<LocalResponse | undefined> {
+    const { backend, path } = await this.route(request);
+    if (!backend) return indexResponse(this.options.spec().name, await this.resolver.hosts(), request);
     const target = { ...backend, path, socket: await plainSocket(backend) };
     await proxyRequest(request, response, target).catch((error) => {
-      if (error instanceof NoResponseError && !response.destroyed) return backend.silence().then(fail);
+      if (error instanceof NoResponseError && !response.destroyed) return backend.noResponseError().then(fail);
       response.destroy(); // one side disconnected mid-response
     });
     return undefined;
   }
 
   private async upgrade(request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
-    const { way: backend, path } = await this.lead(request);
+    const { backend, path } = await this.route(request);
     if (!backend) throw new ProxyError(404, "Nothing here has WebSockets.");
     const target = { ...backend, path, socket: await plainSocket(backend) };
-    await proxyUpgrade(request, client, head, target).catch(async () => fail(await backend.silence()));
+    await proxyUpgrade(request, client, head, target).catch(async () => fail(await backend.noResponseError()));
   }
 
   private async tunnel(request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
     const [, host = "", port = ""] = /^(.+):(\d+)$/.exec(request.url ?? "") ?? [];
-    const backend = await this.router.reach(hostOf(`${host}:`), Number(port));
+    const backend = await this.router.routeForward(hostOf(`${host}:`), Number(port));
     const socket = await backend.connect();
     client.write("HTTP/1.1 200 Connection established\r\n\r\n");
     if (head.length > 0) socket.write(head);
@@ -165,15 +165,15 @@ export class ServiceProxy {
   }
 
   /** Routes a request. Forward proxy clients send an absolute URL. @throws ProxyError */
-  private async lead(request: IncomingMessage): Promise<{ way: Backend | undefined; path: string }> {
+  private async route(request: IncomingMessage): Promise<{ backend: Backend | undefined; path: string }> {
     const { url = "/", headers } = request;
     const site = initiatingSite(request);
-    if (site !== undefined && site !== hostOf(headers.host) && !(await this.router.isOwn(site))) {
+    if (site !== undefined && site !== hostOf(headers.host) && !(await this.router.isTrustedSite(site))) {
       throw new ProxyError(403, `Other web sites may only link to what this cluster serves, and not use it${site && `, as ${site} does`}.`);
     }
     const [, host, port = "80", path] = /^http:\/\/([^/:]+|\[[^\]]+\])(?::(\d+))?(.*)$/i.exec(url) ?? [];
-    if (host) return { way: await this.router.reach(hostOf(host), Number(port)), path: path || "/" };
-    return { way: await this.router.visit(hostOf(headers.host), false), path: url };
+    if (host) return { backend: await this.router.routeForward(hostOf(host), Number(port)), path: path || "/" };
+    return { backend: await this.router.routeByHost(hostOf(headers.host), false), path: url };
   }
 }
 

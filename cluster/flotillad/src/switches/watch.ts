@@ -19,14 +19,18 @@ interface WatchedSwitch {
 /** The subset of flotillad that is used here. */
 export interface SwitchTarget {
   daemon: { running(): Pick<Cluster, "state" | "machine" | "setDown"> | undefined };
-  page: Pick<Dashboard, "act">;
+  dashboard: Pick<Dashboard, "act">;
 }
 
 /**
  * Mirrors each container's state to the node of the same name. Nodes without a container are unaffected.
  * @param dir contains a named pipe for each container, named after the node. `deploy/start.sh` writes to them
  */
-export function watchSwitches(dir: string, { daemon, page }: SwitchTarget, deps: { clock: Clock; log: Logger }): { close(): void } {
+export function watchSwitches(
+  dir: string,
+  { daemon, dashboard: page }: SwitchTarget,
+  deps: { clock: Clock; log: Logger },
+): { close(): void } {
   const watched = new Map<string, WatchedSwitch>();
   mkdirSync(dir, { recursive: true });
 
@@ -52,7 +56,7 @@ export function watchSwitches(dir: string, { daemon, page }: SwitchTarget, deps:
       if (!watched.has(name)) watched.set(name, { pipe: new Pipe(join(dir, name)), switch: new Switch(), mutex: new Mutex() });
     }
     for (const [name, each] of watched) {
-      const command = each.switch.look(each.pipe.read());
+      const command = each.switch.poll(each.pipe.read());
       if (!command) continue;
       deps.log.info("received a power command from a container", { machine: name, command });
       const done = each.mutex

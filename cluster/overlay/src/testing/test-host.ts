@@ -31,7 +31,7 @@ const createLink = (own: Peer) => {
 };
 const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
 // The overlay only uses these parts of an informer.
-await new Overlay({ ...deps, nodes: informer as unknown as Informer<Node> }, { card: "overlay", nodeName }).look();
+await new Overlay({ ...deps, nodes: informer as unknown as Informer<Node> }, { device: "overlay", nodeName }).sync();
 process.stdout.write("ready\n");
 
 function fail(message: string, details?: object): void {

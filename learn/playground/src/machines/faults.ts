@@ -25,7 +25,7 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
   if (target.kind === "machine") {
     const machine = cluster.machine(target.name)!;
     return {
-      async strike() {
+      async apply() {
         if (machine.state !== "running") return;
         if (isPause) machine.pause();
         else machine.switchOff();
@@ -41,7 +41,7 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
   const wanted = new Set(target.components.map(({ name }) => name));
   const parts = partsOf(cluster).filter(({ component, machine }) => wanted.has(`${component}-${machine}`));
   return {
-    async strike() {
+    async apply() {
       for (const part of parts) {
         if (part.state !== "running") continue;
         struck.add(`${part.component}-${part.machine} (start ${part.starts})`);
@@ -72,7 +72,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
   const pairs = flows.flatMap(({ from, to }) => urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)));
   const text = flows.map(({ from, to }) => `${from} to ${to}`).join(", ");
   return {
-    async strike() {
+    async apply() {
       for (const [from, to] of pairs) if (!cluster.network.isCut(from, to)) cluster.network.cut(from, to);
     },
     effect: async () => ({ struck: 1, text: `cut ${text}` }),
@@ -87,7 +87,7 @@ function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): I
   const disk = cluster.members.get(machine)?.disk;
   if (!disk) throw new UsageError(`${machine} has no etcd member`);
   return {
-    async strike() {
+    async apply() {
       disk.slowness = delay_ms;
     },
     effect: async () => ({ struck: 1, text: `slowed down the disk of ${machine}` }),

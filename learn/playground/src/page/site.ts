@@ -71,7 +71,7 @@ export class Site implements AnyCluster {
       leases: new FaultLeases({
         ...ports,
         prepare: async (_id, fault) => prepareFault(this.cluster, live, fault),
-        settle: (fault) => pinTarget(fault, async (text) => findTarget(this.cluster, live, text)),
+        pinTarget: (fault) => pinTarget(fault, async (text) => findTarget(this.cluster, live, text)),
         save() {},
       }),
     };

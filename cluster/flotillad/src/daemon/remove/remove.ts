@@ -86,7 +86,7 @@ async function removeDockerContainers(layout: Layout, spec: ClusterSpec | undefi
   if (spec && spec.runtime !== "docker") return undefined;
   const docker = deps.docker(spec?.dockerEndpoint);
   const labels = clusterLabels(basename(layout.state), layout);
-  if (await docker.answers()) {
+  if (await docker.ping()) {
     await removeContainers({ ...deps, docker }, labels);
     return spec && docker;
   }

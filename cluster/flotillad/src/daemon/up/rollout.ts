@@ -48,7 +48,7 @@ async function restartPods(cluster: Cluster, clock: Clock, machine: Machine, ste
   const checkAbort = cluster.watchFailures();
   const { written } = cluster.prepare(machine.name, false);
   if (written.length === 0) return;
-  const { address } = machine.facts.machine;
+  const { address } = machine.context.machine;
   const attempt = async () => {
     const now = (await machine.components()).filter(({ component }) => written.includes(component));
     const pending = now.find(({ component, pid, state }) => state !== "running" || pid === pids.get(component));
@@ -67,6 +67,6 @@ async function restartKubelet(cluster: Cluster, clock: Clock, machine: Machine):
   await sleep(clock, KUBELET_MIN_UPTIME_MS);
   if (kubelet.restartCount === restarts) return;
   const status = (await machine.components()).find(({ component }) => component === "kubelet");
-  const why = cluster.lastWords(status!);
+  const why = cluster.lastErrorOf(status!);
   throw new ComponentFailedError(`the kubelet of ${machine.name} can't start${why ? `: ${why}` : ""}`);
 }

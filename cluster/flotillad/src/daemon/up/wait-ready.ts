@@ -42,7 +42,7 @@ interface WaitDeps {
   clock: Clock;
   install: Install;
   /** Cancels the wait. */
-  ended: AbortSignal;
+  signal: AbortSignal;
 }
 
 /**
@@ -56,7 +56,7 @@ export async function waitUntilReady(
   timeout_ms: number,
   leaving: readonly string[] = [],
 ): Promise<void> {
-  const { clock, install, ended: signal } = deps;
+  const { clock, install, signal } = deps;
   const { spec, layout, state } = cluster;
   const deadline_ms = clock.monotonic() + timeout_ms;
   const { ca } = cluster;

@@ -26,7 +26,7 @@ export function processes(sources: Sources): Collector<Cluster> {
     watched_ms: 80,
     idle_ms: 2000,
     look(cluster) {
-      table.look(cluster);
+      table.poll(cluster);
       recordNodes(sources, cluster);
     },
   };
@@ -39,21 +39,21 @@ export function processes(sources: Sources): Collector<Cluster> {
 class ProcessTable {
   private readonly sources: Sources;
   private readonly known = new Map<Key<"process">, Known>();
-  private readonly asked_ms = new Map<string, number>();
+  private readonly listed_ms = new Map<string, number>();
   private readonly turns = new Turns();
 
   constructor(sources: Sources) {
     this.sources = sources;
   }
 
-  look(cluster: Cluster): void {
+  poll(cluster: Cluster): void {
     const { clock, isWatched } = this.sources;
     const missing = this.check(cluster);
     const refresh_ms = isWatched() ? REFRESH_MS.watched : REFRESH_MS.idle;
     for (const machine of cluster.all()) {
-      const age_ms = clock.monotonic() - (this.asked_ms.get(machine.name) ?? Number.NEGATIVE_INFINITY);
+      const age_ms = clock.monotonic() - (this.listed_ms.get(machine.name) ?? Number.NEGATIVE_INFINITY);
       if (age_ms > (missing.has(machine.name) && machine.state === "running" ? EXITED_REFRESH_MS : refresh_ms))
-        this.turns.run(machine.name, () => this.ask(machine));
+        this.turns.run(machine.name, () => this.relist(machine));
     }
   }
 
@@ -83,21 +83,21 @@ class ProcessTable {
     live.set(key, process.entry);
   }
 
-  private async ask(machine: Machine): Promise<void> {
-    const isFirst = !this.asked_ms.has(machine.name);
-    this.asked_ms.set(machine.name, this.sources.clock.monotonic());
+  private async relist(machine: Machine): Promise<void> {
+    const isFirst = !this.listed_ms.has(machine.name);
+    this.listed_ms.set(machine.name, this.sources.clock.monotonic());
     // Components that run in regular pods, such as kube-proxy, are shown as pods.
     const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || machine.find(component) !== undefined;
     const found = (await machine.components()).filter(isProcess);
     // A process may have exited during the call. Report that first, because the response overwrites its entry.
     const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${machine.name}/`));
     for (const [key, process] of earlier) this.update(key, process);
-    for (const status of found) this.note(status, isFirst);
+    for (const status of found) this.record(status, isFirst);
     const present = new Set(found.map(({ component }) => `process/${machine.name}/${component}`));
     for (const [key] of earlier) if (!present.has(key)) this.forget(key);
   }
 
-  private note(status: ComponentStatus, isFirst: boolean): void {
+  private record(status: ComponentStatus, isFirst: boolean): void {
     const { clock, live, since_ms } = this.sources;
     const key: Key<"process"> = `process/${status.machine}/${status.component}`;
     const before = this.known.get(key);

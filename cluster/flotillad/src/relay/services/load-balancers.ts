@@ -37,7 +37,7 @@ export class LoadBalancers {
       this.open.add(socket);
       socket.on("close", () => this.open.delete(socket));
       createInterface({ input: socket })
-        .on("line", (line) => socket.write(`${this.take(line)}\n`))
+        .on("line", (line) => socket.write(`${this.applyRules(line)}\n`))
         .on("error", () => socket.destroy()); // readline re-emits the socket's errors
     });
     this.server = server;
@@ -51,7 +51,7 @@ export class LoadBalancers {
     this.listeners.closeAll();
   }
 
-  private take(line: string): string {
+  private applyRules(line: string): string {
     try {
       this.rules = JSON.parse(line) as LoadBalancerRule[];
     } catch (error) {

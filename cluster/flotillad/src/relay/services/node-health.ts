@@ -18,7 +18,7 @@ export type HealthCheck = (address: string) => Promise<number>;
 export class NodeHealth {
   private readonly failures = new Map<string, number>();
   private readonly clock: Clock;
-  private readonly ask: HealthCheck;
+  private readonly probe: HealthCheck;
   private readonly changed: () => void;
   private timer: Timer | undefined;
 
@@ -26,7 +26,7 @@ export class NodeHealth {
   constructor(clock: Clock, changed: () => void, probe: HealthCheck) {
     this.clock = clock;
     this.changed = changed;
-    this.ask = probe;
+    this.probe = probe;
   }
 
   /** Sets the addresses to check. Without any, no timer runs. */
@@ -55,7 +55,7 @@ export class NodeHealth {
     const { timer } = this;
     const addresses = [...this.failures.keys()];
     // Any error counts as a failed check.
-    const codes = await Promise.all(addresses.map((address) => this.ask(address).catch(() => 0)));
+    const codes = await Promise.all(addresses.map((address) => this.probe(address).catch(() => 0)));
     let changed = false;
     addresses.forEach((address, index) => {
       const before = this.failures.get(address);
