@@ -82,5 +82,5 @@ test("a control plane can't join a cluster without a stable endpoint, or one cre
   assert.deepEqual(parseClusterSettings(ours), { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", controlPlaneEndpoint: "" });
   assert.throws(() => checkReady(ours, "key"), /a cluster that doesn't have a stable controlPlaneEndpoint address/);
   checkReady(`${ours}controlPlaneEndpoint: a:6443`, "key");
-  assert.throws(() => checkReady("kubernetesVersion: v1.36.2\ncontrolPlaneEndpoint: a:6443", "key"), /made by kubeadm/);
+  assert.throws(() => checkReady("kubernetesVersion: v1.36.2\ncontrolPlaneEndpoint: a:6443", "key"), /created by kubeadm/);
 });

@@ -7,12 +7,12 @@ import { componentImage, controlPlanePods, staticPodManifest } from "@flotilla/c
 import { replaceFile } from "@flotilla/process";
 import { writeControlPlaneCredentials } from "./certificates.ts";
 import type { HostDeps } from "./dependencies.ts";
+import { isHealthy } from "./health-probe.ts";
 import { type HostLayout, KUBERNETES } from "./layout.ts";
 import { CONTROL_PLANE_LABELS, CONTROL_PLANE_TAINT, markControlPlane } from "./mark-control-plane.ts";
 import { STARTUP_TIMEOUT_MS, waitForKubelet } from "./node-start.ts";
 import { goDuration } from "./output.ts";
 import { type Check, dirAvailable, fileAvailable, portOpen } from "./preflight.ts";
-import { isHealthy } from "./wait.ts";
 
 export const API_PORT = 6443;
 const PORTS = [API_PORT, 10259, 10257, 2379, 2380];

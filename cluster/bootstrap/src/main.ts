@@ -11,7 +11,7 @@ import { hostLayout } from "./layout.ts";
 import { readNode } from "./node-file.ts";
 import type { Terminal } from "./output.ts";
 import { POD_FLAGS, startPodNode } from "./pod/pod-node.ts";
-import { createKeeper } from "./supervisor.ts";
+import { createSupervisor } from "./supervisor.ts";
 
 const terminal: Terminal = {
   say: (line) => void process.stdout.write(`${line}\n`),
@@ -63,7 +63,7 @@ if (service === "pod") {
     const { nodeFile } = hostLayout("");
     const node = readNode(nodeFile);
     if (!node) throw new Error(`${nodeFile} is missing: this host isn't a node. Run 'flotilla join' first`);
-    return createKeeper(hostLayout(node.name), node.name, ports);
+    return createSupervisor(hostLayout(node.name), node.name, ports);
   });
 } else {
   await runCommand();

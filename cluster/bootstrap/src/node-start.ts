@@ -6,13 +6,13 @@ import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type BasePorts, replaceFile } from "@flotilla/process";
 import type { HostDeps } from "./dependencies.ts";
+import { isHealthy } from "./health-probe.ts";
 import { hostInstall, installProgram } from "./install.ts";
 import type { HostLayout } from "./layout.ts";
 import { type NodeIdentity, writeNode } from "./node-file.ts";
 import { goDuration, type Terminal } from "./output.ts";
 import { flagsFile } from "./processes.ts";
-import { startKeeper } from "./supervisor.ts";
-import { isHealthy } from "./wait.ts";
+import { startSupervisor } from "./supervisor.ts";
 
 /** How long kubeadm waits for a kubelet, and for a control plane. */
 export const STARTUP_TIMEOUT_MS = 4 * 60_000;
@@ -52,7 +52,7 @@ export async function startNode(
   replaceFile(layout.kubeletConfig, configuration);
   terminal.say("[kubelet-start] Starting the kubelet");
   if (supervise) return supervise(layout, node.name);
-  const hint = await startKeeper(layout);
+  const hint = await startSupervisor(layout);
   if (hint) terminal.say(`[kubelet-start] ${hint}`);
 }
 

@@ -27,11 +27,11 @@ The reset process does not remove the node from the cluster. Run 'kubectl delete
 It does not remove kubeconfig files of users either, such as $HOME/.kube/config.
 `;
 
-/** Removes everything that `init` or `join` has made on this host, with the phases of `kubeadm reset`. */
+/** Removes everything that `init` or `join` created on this host, with the phases of `kubeadm reset`. */
 export async function reset(ports: HostDeps, { force, ignored }: ResetOptions): Promise<void> {
   const { terminal } = ports;
   await phase("preflight", async () => {
-    if (isMember()) throw new Error("this node is a pod of an existing Kubernetes, and is removed there, by the Helm chart");
+    if (isMember()) throw new Error("this node is a pod in another Kubernetes cluster; remove it there with the Helm chart");
     if (!force) {
       terminal.warn(`[reset] WARNING: Changes made to this host by 'flotilla init' or 'flotilla join' will be reverted.`);
       const answer = await terminal.ask("[reset] Are you sure you want to proceed? [y/N]: ");
@@ -62,7 +62,7 @@ async function cleanUp(ports: HostDeps, ownership: Ownership): Promise<void> {
   const layout = hostLayout(ownership.node);
   const { clock, terminal } = ports;
   const { host } = layout;
-  await leaveStore(ports, layout);
+  await leaveEtcd(ports, layout);
   terminal.say("[reset] Stopping the kubelet service");
   await stopKubelet(layout, ports);
   if (existsSync(host.criSocket)) {
@@ -70,11 +70,11 @@ async function cleanUp(ports: HostDeps, ownership: Ownership): Promise<void> {
     await removePods(ports, host.criSocket).catch((error) => terminal.warn(`[reset] Failed to remove containers: ${error.message}`));
   }
   await stopRuntime(layout, ports);
-  // If the runtime could not remove a pod, its processes end here.
+  // Kills the processes of any pod that the runtime failed to remove.
   await removeCgroups(clock, layout.cgroup);
   await removeNetwork(terminal, ownership);
   await removeFiles(ports, layout, ownership);
-  // This comes last, so that a reset that has failed can be repeated.
+  // Removed last, so that a failed reset can be retried.
   rmSync(OWNERSHIP_FILE, { force: true });
   for (const directory of [host.kubernetes, layout.state]) {
     unlessErrorCode(["ENOENT", "ENOTEMPTY", "ENOTDIR", "EBUSY"], () => rmdirSync(directory));
@@ -98,7 +98,7 @@ async function removeFiles({ terminal, log }: HostDeps, { host }: HostLayout, ow
     terminal.say(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
     for (const path of paths.filter((each) => isWithin(directory, each))) await unmountAll(path, log);
   }
-  // A recursive delete would go on into whatever is mounted, such as a hostPath volume or a disk of the user's.
+  // A recursive delete would descend into mounts, such as a hostPath volume or one of the user's disks.
   const realPaths = paths.map((path) => join(realpathSync(dirname(path)), basename(path)));
   const mounted = ownMountPoints().filter((point) => realPaths.some((path) => isWithin(path, point)));
   if (mounted.length > 0) throw new Error(`no files were deleted, because these paths are still mounted: ${mounted.join(", ")}`);
@@ -110,8 +110,8 @@ async function removeFiles({ terminal, log }: HostDeps, { host }: HostLayout, ow
 
 const isWithin = (directory: string, path: string): boolean => path === directory || path.startsWith(`${directory}/`);
 
-/** The store keeps its majority if its other members know that this one is gone. */
-async function leaveStore({ clock, terminal }: HostDeps, { nodeFile, host }: HostLayout): Promise<void> {
+/** Removes this host's etcd member, so that it no longer counts toward quorum. */
+async function leaveEtcd({ clock, terminal }: HostDeps, { nodeFile, host }: HostLayout): Promise<void> {
   if (!existsSync(join(host.manifests, "etcd.yaml"))) return;
   try {
     const node = readNode(nodeFile);
@@ -122,7 +122,7 @@ async function leaveStore({ clock, terminal }: HostDeps, { nodeFile, host }: Hos
   }
 }
 
-/** Stops and removes all pods by the container runtime. */
+/** Stops and removes all pod sandboxes through CRI. */
 async function removePods({ clock }: HostDeps, socket: string): Promise<void> {
   const runtime = new Channel(`unix://${socket}`, { clock });
   try {

@@ -20,14 +20,14 @@ const TAG_BYTES = 16;
 
 export const createCertificateKey = (random: Random): string => Buffer.from(random.bytes(KEY_BYTES)).toString("hex");
 
-/** Encrypts as kubeadm does: AES-GCM, with the nonce in front and the tag at the end. */
+/** Encrypts as kubeadm does, with AES-GCM: nonce, ciphertext, tag. */
 export function encrypt(data: Uint8Array, key: Buffer, random: Random): Buffer {
   const nonce = Buffer.from(random.bytes(NONCE_BYTES));
   const cipher = createCipheriv("aes-256-gcm", key, nonce);
   return Buffer.concat([nonce, cipher.update(data), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** @throws Error if the key is wrong or the data was changed */
+/** @throws Error if the key is wrong or the data was tampered with */
 export function decrypt(data: Buffer, key: Buffer): Buffer {
   const end = data.length - TAG_BYTES;
   const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(0, NONCE_BYTES)).setAuthTag(data.subarray(end));
@@ -37,8 +37,8 @@ export function decrypt(data: Buffer, key: Buffer): Buffer {
 const keyOf = (file: string): string => file.replaceAll("/", "-");
 
 /**
- * Stores the certificates that all control planes share, encrypted.
- * @param expire whether they disappear after two hours, together with a token
+ * Uploads the shared control plane certificates, encrypted.
+ * @param expire whether they are deleted after two hours, along with their owner token
  */
 export async function uploadCertificates(
   { clock, random, terminal }: HostDeps,
@@ -63,7 +63,7 @@ const ownerRefTo = ({ metadata }: Secret): OwnerReference => ({
   ...{ controller: true, blockOwnerDeletion: true },
 });
 
-/** Creates a token that nobody can use. The control plane deletes it in time, and then the Secret that it owns. */
+/** Creates a token without usages. When it expires, the control plane deletes it and garbage-collects the Secret that it owns. */
 function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<Secret> {
   const description = "Proxy for managing TTL for the kubeadm-certs secret";
   return client.create(
@@ -72,7 +72,10 @@ function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<S
   );
 }
 
-/** Writes the certificates that all control planes share to this host. @throws Error if they are gone, or the key is wrong */
+/**
+ * Downloads the shared control plane certificates to this host.
+ * @throws Error if they have expired or the key is wrong
+ */
 export async function downloadCertificates({ terminal }: HostDeps, client: ApiClient, certificateKey: string): Promise<void> {
   terminal.say(
     `[download-certs] Downloading the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
@@ -101,5 +104,5 @@ export async function downloadCertificates({ terminal }: HostDeps, client: ApiCl
   }
 }
 
-/** Names a shared file that users would have had to copy to this host. Undefined if all are there. */
+/** Returns the first shared file that the user hasn't copied to this host, if any. */
 export const missingCertificate = (): string | undefined => SHARED_FILES.map((file) => join(PKI, file)).find((path) => !existsSync(path));

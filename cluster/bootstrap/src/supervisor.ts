@@ -25,9 +25,9 @@ const command = (layout: HostLayout): string[] => {
   return [node, "--max-old-space-size=256", join(dist, "bootstrap.mjs"), "run"];
 };
 
-/** The unit ends only its own process, so pods go on while it starts again. */
+/** With KillMode=process, pods keep running while the unit restarts. */
 export const unitText = (layout: HostLayout): string => `[Unit]
-Description=Keeps this machine's kubelet and container runtime running (flotilla join)
+Description=Keeps this host's kubelet and container runtime running (flotilla join)
 Wants=network-online.target
 After=network-online.target
 
@@ -41,11 +41,11 @@ KillMode=process
 WantedBy=multi-user.target
 `;
 
-/** Where `flotilla status` and others ask on a host of the control plane. The command line knows this path, too. */
+/** The control API's socket on control plane hosts. The CLI has a copy of this path. */
 const HOST_SOCKET = "/run/flotilla/control.sock";
 
-/** Keeps the node's processes running. They go on if this process ends, and the next one takes them over. */
-export function createKeeper(layout: HostLayout, node: string, ports: BasePorts, page: LivePageOptions = {}): Component {
+/** Supervises the node's processes. They survive this process, and the next supervisor adopts them. */
+export function createSupervisor(layout: HostLayout, node: string, ports: BasePorts, dashboardOptions: LivePageOptions = {}): Component {
   mkdirSync(layout.run, { recursive: true });
   mkdirSync(layout.logs, { recursive: true });
   for (const spec of nodeProcesses(layout)) new Supervised(spec, ports).start();
@@ -54,17 +54,18 @@ export function createKeeper(layout: HostLayout, node: string, ports: BasePorts,
     const keepAlive = ports.clock.setInterval(() => {}, KEEP_ALIVE_MS);
     return { stop: async () => keepAlive.cancel() };
   }
-  const openPage = (actor: HostActor) => openHostDashboard(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, page);
-  const desk = startControlServer(ports, HOST_SOCKET, node, openPage);
-  desk.catch((error) => ports.log.error("commands such as `flotilla status` don't work", { error }));
+  const openDashboard = (actor: HostActor) =>
+    openHostDashboard(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, dashboardOptions);
+  const controlServer = startControlServer(ports, HOST_SOCKET, node, openDashboard);
+  controlServer.catch((error) => ports.log.error("could not start the control server", { error }));
   // A failure to start has been logged above.
-  return { stop: async () => (await desk.catch(() => undefined))?.stop() };
+  return { stop: async () => (await controlServer.catch(() => undefined))?.stop() };
 }
 
 const recordFile = (layout: HostLayout): string => join(layout.run, "host.json");
 
-/** Starts the process that keeps the node running. Resolves to what the user has to know about that. */
-export async function startKeeper(layout: HostLayout): Promise<string | undefined> {
+/** Starts the supervisor. Resolves to a hint for the user, if there is no systemd. */
+export async function startSupervisor(layout: HostLayout): Promise<string | undefined> {
   if (hasSystemd()) {
     replaceFile(UNIT_FILE, unitText(layout));
     await run(["systemctl", "daemon-reload"]);
@@ -81,15 +82,15 @@ export async function startKeeper(layout: HostLayout): Promise<string | undefine
   return `No supported init system detected. After a reboot, start this node by: ${command(layout).join(" ")}`;
 }
 
-/** Ends the process that keeps the node running, and then the kubelet. Pods and their runtime go on. */
+/** Stops the supervisor and then the kubelet. Pods and the container runtime keep running. */
 export async function stopKubelet(layout: HostLayout, ports: BasePorts): Promise<void> {
   if (existsSync(UNIT_FILE)) {
     await run(["systemctl", "disable", "--now", UNIT]);
     rmSync(UNIT_FILE);
     await run(["systemctl", "daemon-reload"]);
   }
-  const keeper = readRecord(recordFile(layout));
-  if (keeper && isAlive(keeper)) await terminateProcess(ports.clock, keeper, GRACE_MS);
+  const supervisor = readRecord(recordFile(layout));
+  if (supervisor && isAlive(supervisor)) await terminateProcess(ports.clock, supervisor, GRACE_MS);
   await stopProcess("kubelet", layout, ports);
 }
 

@@ -1,18 +1,18 @@
 import { connect } from "node:net";
 
-/** The kernel of a machine answers at once, even if its processes are busy. */
-const PATIENCE_MS = 2_000;
+/** The kernel completes the TCP handshake immediately, even if the host's processes are busy. */
+const TIMEOUT_MS = 2_000;
 
-/** Whether something accepts TCP connections at this address. Silence for two seconds counts as no. */
-export function answers(host: string, port: number): Promise<boolean> {
+/** Whether this address accepts TCP connections within two seconds. */
+export function isTcpReachable(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: PATIENCE_MS });
-    const end = (result: boolean) => {
+    const socket = connect({ host, port, timeout: TIMEOUT_MS });
+    const finish = (result: boolean) => {
       resolve(result);
       socket.destroy();
     };
-    socket.once("connect", () => end(true));
-    socket.once("timeout", () => end(false));
-    socket.once("error", () => end(false));
+    socket.once("connect", () => finish(true));
+    socket.once("timeout", () => finish(false));
+    socket.once("error", () => finish(false));
   });
 }

@@ -10,7 +10,7 @@ import { ID_PATTERN, listTokens, PATTERN, secretName, type TokenOptions, tokenRo
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-/** Calls the API server of a kubeconfig. */
+/** Runs `work` with a client for a kubeconfig. */
 async function withApi(
   ports: HostDeps,
   kubeconfig: string,

@@ -11,7 +11,7 @@ export const ID_PATTERN = "\\A([a-z0-9]{6})\\z";
 
 export interface TokenOptions {
   token: BootstrapToken;
-  /** 0: it never expires. */
+  /** 0 means that the token never expires. */
   ttl_ms: number;
   description?: string;
   usages?: readonly string[];
@@ -21,7 +21,7 @@ export interface TokenOptions {
 export const secretName = (id: string): string => `bootstrap-token-${id}`;
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-/** Returns the Secret by which the control plane knows a token. */
+/** Returns the Secret that represents a bootstrap token. */
 export function tokenSecret(
   { token, ttl_ms, description, usages = ["signing", "authentication"], groups = [NODE_GROUP] }: TokenOptions,
   now_ms: number,

@@ -1,30 +1,30 @@
 import type { Clock } from "@flotilla/base";
 import type { Control } from "./control.ts";
 import { type Display, plainDisplay, spinnerDisplay } from "./display.ts";
-import type { CommonOptions, Settings, Surroundings } from "./settings.ts";
+import type { CommonOptions, HostEnvironment, Settings } from "./settings.ts";
 
-/** The environment in which every command runs, on a machine or in a web page. */
+/** The environment in which every command runs, on the host or in a browser. */
 export interface CommandContext {
-  around: Pick<Surroundings, "command" | "isTerminal">;
+  around: Pick<HostEnvironment, "command" | "isTerminal">;
   clock: Clock;
   /** Prints results. */
   print: (text: string) => void;
   /** Prints progress and hints. */
   tell: (text: string) => void;
-  /** The cluster to which the command line refers. It is set as soon as it is known. */
+  /** The cluster that the command line selects. It is set as soon as it is known. */
   meant: { cluster: string };
   /** Rewrites the commands in a message so that the user can copy them. */
   spell: (text: string) => string;
-  /** Runs `work` with a connection to the cluster that the options mean. */
+  /** Runs `work` with a connection to the cluster that the options select. */
   withCluster<T>(options: CommonOptions, work: (session: CommandSession) => Promise<T>): Promise<T>;
 }
 
 export interface CommandSession {
   settings: Pick<Settings, "name" | "output" | "stateDir">;
   control: Control;
-  /** Returns the namespace that a command means: the given one, or that of the user's kubectl. */
+  /** Returns the given namespace, or else that of the user's kubectl context. */
   meantNamespace(given: string | undefined): Promise<string>;
 }
 
-export const display = ({ around, tell, clock }: CommandContext): Display =>
-  around.isTerminal ? spinnerDisplay(tell, clock) : plainDisplay(tell);
+export const display = ({ around: hostEnv, tell: printErr, clock }: CommandContext): Display =>
+  hostEnv.isTerminal ? spinnerDisplay(printErr, clock) : plainDisplay(printErr);

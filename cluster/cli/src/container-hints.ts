@@ -1,4 +1,4 @@
-import type { Surroundings } from "./settings.ts";
+import type { HostEnvironment } from "./settings.ts";
 
 /** The end of a command that Docker runs in the container, such as `docker compose exec flotilla flotilla`. */
 const INSIDE = /exec (?:-it )?(\S+) flotilla$/;
@@ -6,12 +6,12 @@ const INSIDE = /exec (?:-it )?(\S+) flotilla$/;
 const IN_POD = /^kubectl exec -it -n (\S+) (\S+) -- flotilla$/;
 
 /**
- * Returns commands of Docker or kubectl for a user who is outside of the container that has the cluster, or undefined for all others.
- * @param path a file or folder in the container
+ * Returns docker or kubectl commands for a user outside of the cluster's container, and undefined otherwise.
+ * @param path a file or directory in the container
  */
-export function fromOutside({ command, removal }: Pick<Surroundings, "command" | "removal">, path: string) {
+export function containerCommands({ command, removal }: Pick<HostEnvironment, "command" | "removal">, path: string) {
   const shell = command.replace(/flotilla$/, "bash");
-  // kubectl needs the name that the copy will have.
+  // kubectl cp requires a destination name.
   if (IN_POD.test(command)) return { shell, copy: command.replace(IN_POD, `kubectl cp $1/$2:${path} ${path.split("/").at(-1)}`) };
   if (!removal || !INSIDE.test(command)) return undefined;
   return { shell, copy: command.replace(INSIDE, `cp $1:${path} .`) };

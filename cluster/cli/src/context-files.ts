@@ -6,8 +6,8 @@ import { removeContext, writeContext } from "./kubeconfig-file.ts";
 import type { Settings } from "./settings.ts";
 
 /**
- * This file in the cluster's folder lists every kubeconfig that contains the cluster's context, so that all of them can be
- * cleaned up later even if KUBECONFIG has changed.
+ * This file in the state directory lists every kubeconfig with the cluster's context, so that all can be cleaned up even if KUBECONFIG has
+ * changed.
  */
 const RECORD = "kubeconfigs.json";
 
@@ -16,7 +16,7 @@ export function contextFiles(settings: Settings): string[] {
     const files: unknown = JSON.parse(readFileSync(join(settings.stateDir, RECORD), "utf8"));
     return Array.isArray(files) ? files.filter((file) => typeof file === "string") : [];
   } catch {
-    return []; // the list is only a help, so it may be missing or damaged in any way
+    return []; // the list is best effort, so it may be missing or corrupt
   }
 }
 

@@ -5,14 +5,14 @@ import type { ClusterConfig } from "@flotilla/rpc/control";
 import type { CommandContext, CommandSession } from "./command-context.ts";
 import { Control } from "./control.ts";
 import { clusterExists, connectDaemon } from "./daemon.ts";
-import { meantNamespace } from "./namespace.ts";
+import { resolveNamespace } from "./namespace.ts";
 import { realPath } from "./real-path.ts";
 import { clustersIn } from "./select-cluster.ts";
-import { type CommonOptions, checkStatePath, type Settings, type Surroundings, settingsOf } from "./settings.ts";
+import { type CommonOptions, checkStatePath, type HostEnvironment, type Settings, settingsOf } from "./settings.ts";
 
-/** The environment of commands on a real machine. */
+/** The environment of commands on the host. */
 export interface Context extends CommandContext {
-  around: Surroundings;
+  around: HostEnvironment;
 }
 
 export interface Session extends CommandSession {
@@ -34,7 +34,7 @@ export async function withControl<T>(
   create = false,
 ): Promise<T> {
   const settings = settingsOf(options, context.around);
-  if (!create && (await meansHostCluster(options, settings))) return withDesk(context, settings, work);
+  if (!create && (await targetsHostCluster(options, settings))) return withHostControl(context, settings, work);
   context.meant.cluster = settings.name;
   checkStatePath(settings);
   if (!create && !clusterExists(settings)) {
@@ -44,30 +44,30 @@ export async function withControl<T>(
   }
   const control = await connectDaemon(settings, context.around, context.clock);
   try {
-    return await work({ settings, control, meantNamespace: (given) => meantNamespace(control, settings, given) });
+    return await work({ settings, control, meantNamespace: (given) => resolveNamespace(control, settings, given) });
   } finally {
     control.close();
   }
 }
 
-/** Where the keeper of a control plane's host answers (`cluster/bootstrap/src/control`), and where it has the kubeconfig. */
+/** The control socket of a control plane host's supervisor (`cluster/bootstrap/src/control`), and the directory with its kubeconfig. */
 const HOST_SOCKET = "/run/flotilla/control.sock";
-const HOST_FOLDER = "/var/lib/flotilla/cluster";
+const HOST_STATE_DIR = "/var/lib/flotilla/cluster";
 
-/** Whether a cluster over several hosts is meant, and not one of `flotilla up`. */
-export const isOverHosts = ({ stateDir }: Settings): boolean => stateDir === HOST_FOLDER || stateDir === realPath(HOST_FOLDER);
+/** Whether the settings refer to a multi-host cluster rather than a `flotilla up` cluster. */
+export const isMultiHost = ({ stateDir }: Settings): boolean => stateDir === HOST_STATE_DIR || stateDir === realPath(HOST_STATE_DIR);
 
-/** On a host of a control plane that `flotilla init` or `join` has made, its cluster is meant. Those of `flotilla up` need --name there. */
-export async function meansHostCluster(options: CommonOptions, settings: Settings): Promise<boolean> {
-  return (isOverHosts(settings) || (!options.name && !options.stateDir)) && (await acceptsConnections(HOST_SOCKET));
+/** On a control plane host set up by `flotilla init` or `join`, its cluster is the default. `flotilla up` clusters need --name there. */
+export async function targetsHostCluster(options: CommonOptions, settings: Settings): Promise<boolean> {
+  return (isMultiHost(settings) || (!options.name && !options.stateDir)) && (await acceptsConnections(HOST_SOCKET));
 }
 
-/** Does the same with the cluster over several hosts to which this host belongs. */
-async function withDesk<T>(context: Context, found: Settings, work: (session: Session) => Promise<T>): Promise<T> {
-  const settings = { ...found, stateDir: HOST_FOLDER, controlSocket: HOST_SOCKET };
+/** Like `withControl`, for the multi-host cluster that this host belongs to. */
+async function withHostControl<T>(context: Context, found: Settings, work: (session: Session) => Promise<T>): Promise<T> {
+  const settings = { ...found, stateDir: HOST_STATE_DIR, controlSocket: HOST_SOCKET };
   const control = new Control(new Channel(`unix://${HOST_SOCKET}`, { clock: context.clock }));
   try {
-    return await work({ settings, control, meantNamespace: (given) => meantNamespace(control, settings, given) });
+    return await work({ settings, control, meantNamespace: (given) => resolveNamespace(control, settings, given) });
   } finally {
     control.close();
   }

@@ -2,7 +2,7 @@ import { type Channel, Code, RpcError, type ServerStreamMethod, type UnaryMethod
 import type { Progress } from "@flotilla/rpc/control";
 import type { Display } from "./display.ts";
 
-/** An error that flotillad returned. `usage` is true if the request itself was wrong. */
+/** An error that flotillad returned. `usage` is true if the request was invalid. */
 export class ControlError extends Error {
   override name = "ControlError";
   readonly usage: boolean;
@@ -45,7 +45,7 @@ export class Control {
     }
   }
 
-  /** Runs a call that reports its progress, and displays that. */
+  /** Makes a streaming call and displays its progress. */
   async follow<Q>(method: ServerStreamMethod<Q, Progress>, request: Q, display: Display): Promise<void> {
     try {
       for await (const event of this.replies(method, request)) display.show(event);

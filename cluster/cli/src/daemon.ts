@@ -10,37 +10,37 @@ import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import { Control } from "./control.ts";
 import { isCluster } from "./select-cluster.ts";
-import type { Settings, Surroundings } from "./settings.ts";
+import type { HostEnvironment, Settings } from "./settings.ts";
 
-/** On a very busy machine, flotillad may need more than a minute. If it ends instead, that is noticed at once. */
-const START_PATIENCE_MS = 180_000;
+/** On an overloaded host, flotillad may need more than a minute to start. An early exit is detected immediately. */
+const START_TIMEOUT_MS = 180_000;
 
 /** Connects to flotillad, and starts it if it is not running. */
-export async function connectDaemon(settings: Settings, around: Surroundings, clock: Clock): Promise<Control> {
-  if (!(await acceptsConnections(settings.controlSocket))) await startDaemon(settings, around, clock);
+export async function connectDaemon(settings: Settings, hostEnv: HostEnvironment, clock: Clock): Promise<Control> {
+  if (!(await acceptsConnections(settings.controlSocket))) await startDaemon(settings, hostEnv, clock);
   return new Control(new Channel(`unix://${settings.controlSocket}`, { clock }));
 }
 
 export const clusterExists = (settings: Settings): boolean => isCluster(settings.stateDir);
 
-function daemonArguments(settings: Settings, around: Surroundings): string[] {
-  const args = [join(around.dist, "flotillad.mjs"), `--state-dir=${settings.stateDir}`, `--dist-dir=${around.dist}`];
-  if (around.dockerHost?.startsWith("unix://")) args.push(`--docker-endpoint=${around.dockerHost}`);
-  args.push(`--docker-config=${join(around.dockerConfig ?? join(around.home, ".docker"), "config.json")}`);
+function daemonArguments(settings: Settings, hostEnv: HostEnvironment): string[] {
+  const args = [join(hostEnv.dist, "flotillad.mjs"), `--state-dir=${settings.stateDir}`, `--dist-dir=${hostEnv.dist}`];
+  if (hostEnv.dockerHost?.startsWith("unix://")) args.push(`--docker-endpoint=${hostEnv.dockerHost}`);
+  args.push(`--docker-config=${join(hostEnv.dockerConfig ?? join(hostEnv.home, ".docker"), "config.json")}`);
   return args;
 }
 
 /**
- * Deletes the cluster with a flotillad that does nothing else, because the running one may be busy, hung or unable to start.
+ * Deletes the cluster with a dedicated flotillad process, because the running one may be busy, hung or unable to start.
  * @returns warnings about what remains
  */
-export async function runRemoval(settings: Settings, around: Surroundings): Promise<string[]> {
-  const child = spawn(process.execPath, [...daemonArguments(settings, around), "--remove"], {
+export async function runRemoval(settings: Settings, hostEnv: HostEnvironment): Promise<string[]> {
+  const child = spawn(process.execPath, [...daemonArguments(settings, hostEnv), "--remove"], {
     // It finishes even if this command is interrupted, or runs in a terminal that the cluster provides.
     detached: true,
     stdio: ["ignore", "ignore", "pipe"],
     cwd: "/",
-    env: { ...around.daemonFlags, PATH: around.path, HOME: around.home, NODE_COMPILE_CACHE: join(around.dist, ".compile-cache") },
+    env: { ...hostEnv.daemonFlags, PATH: hostEnv.path, HOME: hostEnv.home, NODE_COMPILE_CACHE: join(hostEnv.dist, ".compile-cache") },
   });
   const [log, [code, signal]] = await Promise.all([text(child.stderr), once(child, "close")]);
   const messages = log.split("\n").filter(Boolean).map(messageOf);
@@ -59,30 +59,30 @@ function messageOf(line: string): string {
   }
 }
 
-async function startDaemon(settings: Settings, around: Surroundings, clock: Clock): Promise<void> {
-  // On a full disk, a cluster of an earlier version has to go on without the marker.
+async function startDaemon(settings: Settings, hostEnv: HostEnvironment, clock: Clock): Promise<void> {
+  // If the disk is full, a cluster from an earlier version must keep working without the marker.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(settings.stateDir, CLUSTER_DIRECTORY));
   mkdirSync(dirname(settings.daemonLog), { recursive: true });
   const log = openSync(settings.daemonLog, "a");
-  const child = spawn(process.execPath, daemonArguments(settings, around), {
+  const child = spawn(process.execPath, daemonArguments(settings, hostEnv), {
     detached: true,
     stdio: ["ignore", log, log],
     cwd: "/",
     env: {
-      ...around.daemonFlags,
-      ...around.proxies,
-      PATH: around.path,
-      HOME: around.home,
-      NODE_COMPILE_CACHE: join(around.dist, ".compile-cache"),
+      ...hostEnv.daemonFlags,
+      ...hostEnv.proxies,
+      PATH: hostEnv.path,
+      HOME: hostEnv.home,
+      NODE_COMPILE_CACHE: join(hostEnv.dist, ".compile-cache"),
     },
   });
   closeSync(log);
   child.unref();
-  const end_ms = clock.monotonic() + START_PATIENCE_MS;
+  const deadline_ms = clock.monotonic() + START_TIMEOUT_MS;
   while (!(await acceptsConnections(settings.controlSocket))) {
     // flotillad exits with 0 if another one was started at the same moment. We then wait for that one.
     const failed = child.signalCode !== null || (child.exitCode ?? 0) !== 0;
-    if (failed || clock.monotonic() > end_ms) {
+    if (failed || clock.monotonic() > deadline_ms) {
       child.kill();
       const tail = readFileSync(settings.daemonLog, "utf8").trim().split("\n").slice(-3).map(messageOf).join("\n");
       throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);

@@ -1,33 +1,33 @@
 import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 
-/** Runs a program. With `inherit` it has the user's terminal, and its output isn't returned. */
+/** Runs a process. With `inherit` it is attached to the user's terminal, and its output isn't captured. */
 export type RunProgram = (argv: readonly string[], inherit?: boolean) => Promise<{ code: number; output: string }>;
 
-export interface DockerPorts {
+export interface DockerDeps {
   run: RunProgram;
   tell: (text: string) => void;
   openBrowser: (url: string) => Promise<void>;
-  /** Whether the user can type into the command. */
+  /** Whether the command is interactive. */
   isTerminal: boolean;
 }
 
-/** These make or remove a cluster on this machine itself, or only print help. */
+/** These commands always run on the host. */
 const LOCAL = new Set(["up", "completion", "__complete", "help", "--help", "-h", "--version", "-V"]);
-/** Commands that read files of this machine, which the container can't see. */
+/** Commands that read host files, which the container can't see. */
 const READS_FILES = /^(image (load|add)|chaos run) /;
-/** Commands that write a file into the present folder. In the container, nobody would find it. */
+/** Commands that write a file to the working directory, where it would be hard to find in the container. */
 const WRITES_FILES = /^(lab results|chaos (new|compare)) |^timeline .*--save[ =]/;
 
 interface Container {
   name: string;
   isCompose: boolean;
-  /** Docker's word: "running", "paused", "exited" … */
+  /** Docker's container state: "running", "paused", "exited" … */
   state: string;
 }
 
 /**
- * The container with a cluster that `docker compose up` or `docker run` has started. One that has ended only counts if none runs.
+ * Finds the cluster container started by `docker compose up` or `docker run`. Stopped containers only count if none is running.
  * @throws Error if there are several
  */
 async function findContainer(run: RunProgram): Promise<Container | undefined> {
@@ -47,7 +47,7 @@ async function findContainer(run: RunProgram): Promise<Container | undefined> {
   return found[0];
 }
 
-/** Tells that nobody can answer in the container, and how it goes on. */
+/** Explains that the container isn't running, and how to start it. */
 function notRunning({ name, state, isCompose }: Container): string {
   if (state === "restarting") return `The container ${name} can't start its cluster. See the logs: docker logs --tail 9 ${name}\n`;
   const command = state === "paused" ? `docker unpause ${name}` : isCompose ? "docker compose up -d" : `docker start ${name}`;
@@ -55,32 +55,32 @@ function notRunning({ name, state, isCompose }: Container): string {
 }
 
 /**
- * Runs a command line in the container that has the cluster, if there is one. Resolves to the exit code, or to undefined if the command
- * is for this machine itself. Only asked if this machine has no cluster of its own.
+ * Runs a command line in the cluster's container, if there is one. Resolves to the exit code, or to undefined if the command should run on
+ * the host. Only called if the host has no local cluster.
  */
-export async function runInDocker(argv: readonly string[], ports: DockerPorts): Promise<number | undefined> {
+export async function runInDocker(argv: readonly string[], deps: DockerDeps): Promise<number | undefined> {
   if (argv.length === 0 || LOCAL.has(argv[0]!) || argv.some((word) => /^--(name|state-dir|help)(=|$)/.test(word))) return undefined;
-  const container = await findContainer(ports.run);
+  const container = await findContainer(deps.run);
   if (!container) return undefined;
   const { name } = container;
   if (argv[0] === "down") {
-    ports.tell(`The cluster is in Docker. Remove it with: ${container.isCompose ? "docker compose down -v" : `docker rm -fv ${name}`}\n`);
+    deps.tell(`The cluster is in Docker. Remove it with: ${container.isCompose ? "docker compose down -v" : `docker rm -fv ${name}`}\n`);
     return 2;
   }
   if (container.state !== "running") {
-    ports.tell(notRunning(container));
+    deps.tell(notRunning(container));
     return 1;
   }
   if (argv[0] === "open" && !argv.includes("--print")) {
-    const { code, output } = await ports.run(["docker", "exec", name, "flotilla", "open", "--print"]);
-    ports.tell(output);
-    if (code === 0) await ports.openBrowser(output.trim());
+    const { code, output } = await deps.run(["docker", "exec", name, "flotilla", "open", "--print"]);
+    deps.tell(output);
+    if (code === 0) await deps.openBrowser(output.trim());
     return code;
   }
   if (WRITES_FILES.test(`${argv.join(" ")} `)) {
     const command = `docker exec -it ${name} flotilla ${argv.join(" ")}`;
-    ports.tell(`This command writes a file, which would stay in the container. Run it there, then copy the file:\n  ${command}\n`);
-    ports.tell(`  docker cp ${name}:/opt/flotilla/FILE .\n`);
+    deps.tell(`This command writes a file, which would stay in the container. Run it there, then copy the file:\n  ${command}\n`);
+    deps.tell(`  docker cp ${name}:/opt/flotilla/FILE .\n`);
     return 2;
   }
   const copies: string[] = [];
@@ -91,12 +91,12 @@ export async function runInDocker(argv: readonly string[], ports: DockerPorts): 
       continue;
     }
     const copy = `/tmp/from-host-${copies.length}-${basename(resolve(word))}`;
-    const { code, output } = await ports.run(["docker", "cp", resolve(word), `${name}:${copy}`]);
+    const { code, output } = await deps.run(["docker", "cp", resolve(word), `${name}:${copy}`]);
     if (code !== 0) throw new Error(`could not copy ${word} into the container: ${output.trim()}`);
     copies.push(copy);
     words.push(copy);
   }
-  const { code } = await ports.run(["docker", "exec", ports.isTerminal ? "-it" : "-i", name, "flotilla", ...words], true);
-  if (copies.length > 0) await ports.run(["docker", "exec", name, "rm", "-rf", ...copies]);
+  const { code } = await deps.run(["docker", "exec", deps.isTerminal ? "-it" : "-i", name, "flotilla", ...words], true);
+  if (copies.length > 0) await deps.run(["docker", "exec", name, "rm", "-rf", ...copies]);
   return code;
 }

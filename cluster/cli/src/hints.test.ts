@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { spellHints } from "./hints.ts";
+import { rewriteHints } from "./hints.ts";
 
 test("a hint can be copied, since it calls the program as the user did and names the cluster", () => {
   for (const [text, cluster, spelt] of [
@@ -11,6 +11,6 @@ test("a hint can be copied, since it calls the program as the user did and names
     ["make it with: flotilla up --name c", "c", "make it with: npx flotilla up --name c"],
     ['Cluster "flotilla" is gone; context flotilla-flotilla', "b", 'Cluster "flotilla" is gone; context flotilla-flotilla'],
   ] as const) {
-    assert.equal(spellHints(text, "npx flotilla", cluster), spelt);
+    assert.equal(rewriteHints(text, "npx flotilla", cluster), spelt);
   }
 });

@@ -5,7 +5,7 @@ import { DEFAULT_NAME } from "./select-cluster.ts";
  * "flotilla start worker1" in backquotes or after a colon. These get the program name that the user typed and the name of the
  * cluster.
  */
-export function spellHints(text: string, command: string, cluster: string): string {
+export function rewriteHints(text: string, command: string, cluster: string): string {
   const flag = cluster === DEFAULT_NAME ? "" : ` --name ${cluster}`;
   return text.replaceAll(/(: |`)flotilla ([a-z][^`;,)\n]*)/g, (_, before: string, rest: string) => {
     return `${before}${command} ${rest}${rest.includes("--name ") ? "" : flag}`;

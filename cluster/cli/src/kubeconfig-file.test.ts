@@ -49,7 +49,7 @@ test("pruning removes our entries, and the current context only if it is ours", 
   assert.equal(pruneKubeconfig(entry("work"), "flotilla-a"), undefined);
 });
 
-test("files are written, merged and pruned, the lock is removed, and a file that is no kubeconfig is not overwritten", async (t) => {
+test("writes, merges and prunes files, releases the lock, and doesn't overwrite a file that isn't a kubeconfig", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubeconfig-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const file = join(dir, "sub/config");

@@ -31,7 +31,7 @@ export function mergeKubeconfig(theirs: KubeconfigDoc, ours: KubeconfigDoc): Kub
     merged[list] = [...(theirs[list] ?? []).filter((entry) => !names.has(entry.name)), ...added];
   }
   merged.contexts = merged.contexts?.map((entry) =>
-    withChoices(
+    withUserSettings(
       entry,
       theirs.contexts?.find(({ name }) => name === entry.name),
     ),
@@ -41,7 +41,7 @@ export function mergeKubeconfig(theirs: KubeconfigDoc, ours: KubeconfigDoc): Kub
 }
 
 /** Keeps settings that the user has made in our context, such as the namespace, when we write it again. */
-function withChoices(ours: Named, before: Named | undefined): Named {
+function withUserSettings(ours: Named, before: Named | undefined): Named {
   return before === undefined || before === ours
     ? ours
     : { ...ours, context: { ...(before["context"] as object), ...(ours["context"] as object) } };
@@ -131,7 +131,7 @@ export async function removeContext(
   }
 }
 
-const LOCK_PATIENCE_MS = 5000;
+const LOCK_TIMEOUT_MS = 5000;
 
 /** Changes a kubeconfig file atomically, while holding the same lock file as kubectl. */
 async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => KubeconfigDoc | undefined): Promise<void> {
@@ -143,7 +143,7 @@ async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => 
   const owner = ownerFor(target);
   makeDirectory(dirname(target), owner);
   const lock = `${file}.lock`;
-  await takeLock(lock, clock);
+  await acquireLock(lock, clock);
   try {
     const text = existsSync(target) ? readFileSync(target, "utf8") : "";
     const changed = change(parseDoc(file, text));
@@ -156,8 +156,8 @@ async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => 
 }
 
 /**
- * Under `sudo -E`, root writes the kubeconfig of another user. The file keeps its owner, and a new one belongs to the owner of the
- * directory in which it is created. Returns undefined without root, since only root can give a file away.
+ * Under `sudo -E`, root writes another user's kubeconfig. An existing file keeps its owner, and a new one gets the owner of its directory.
+ * Returns undefined without root, since only root can chown.
  */
 function ownerFor(path: string): FileOwner | undefined {
   if (process.getuid?.() !== 0 || inUserNamespace()) return undefined;
@@ -183,15 +183,16 @@ function parseDoc(file: string, text: string): KubeconfigDoc {
   }
 }
 
-async function takeLock(lock: string, clock: Clock): Promise<void> {
-  const end_ms = clock.monotonic() + LOCK_PATIENCE_MS;
+async function acquireLock(lock: string, clock: Clock): Promise<void> {
+  const deadline_ms = clock.monotonic() + LOCK_TIMEOUT_MS;
   for (;;) {
     try {
       closeSync(openSync(lock, "wx"));
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-      if (clock.monotonic() > end_ms) throw new Error(`${lock} is held by another process; remove it if it is stale`, { cause: error });
+      if (clock.monotonic() > deadline_ms)
+        throw new Error(`${lock} is held by another process; remove it if it is stale`, { cause: error });
       await sleep(clock, 20);
     }
   }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { parse } from "yaml";
 import { atServer, httpsUrl } from "./kubeconfig-server.ts";
 
-test("a kubeconfig for another address names the host of the certificate", () => {
+test("a kubeconfig for another address sets tls-server-name", () => {
   const own = "clusters:\n  - name: a\n    cluster:\n      certificate-authority-data: QQ==\n      server: https://127.0.0.1:6443\n";
   assert.deepEqual(parse(atServer(own, "https://flotilla.school:6443")).clusters, [
     {
@@ -13,7 +13,7 @@ test("a kubeconfig for another address names the host of the certificate", () =>
   ]);
 });
 
-test("only addresses with https are accepted", () => {
+test("only https URLs are accepted", () => {
   assert.equal(httpsUrl("https://a:6443"), "https://a:6443");
   for (const wrong of ["a:6443", "http://a", ""]) assert.throws(() => httpsUrl(wrong), /https:\/\//, wrong);
 });

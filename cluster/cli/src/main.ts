@@ -6,7 +6,7 @@ import { isHostCommand } from "./commands/bootstrap.ts";
 import { runInDocker } from "./docker-cluster.ts";
 import { openBrowser } from "./open-browser.ts";
 import { runProgram } from "./program.ts";
-import { runHere } from "./run-local.ts";
+import { runLocal } from "./run-local.ts";
 import { clustersIn } from "./select-cluster.ts";
 
 const { env } = process;
@@ -20,15 +20,15 @@ process.stdout.on("error", () => process.exit(1)); // happens with `flotilla log
 async function inDocker(): Promise<number | undefined> {
   if (isHostCommand(process.argv[2]) || env.FLOTILLA_HOME || clustersIn(join(env.HOME ?? homedir(), ".flotilla")).length > 0)
     return undefined;
-  const tell = (text: string) => void process.stderr.write(text);
+  const printErr = (text: string) => void process.stderr.write(text);
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
-  return runInDocker(process.argv.slice(2), { run: runHere, tell, openBrowser, isTerminal }).catch((error: Error) => {
-    tell(`flotilla: ${error.message}\n`);
+  return runInDocker(process.argv.slice(2), { run: runLocal, tell: printErr, openBrowser, isTerminal }).catch((error: Error) => {
+    printErr(`flotilla: ${error.message}\n`);
     return 1;
   });
 }
 
-const onThisMachine = () =>
+const onHost = () =>
   runProgram(
     {
       around: {
@@ -58,5 +58,5 @@ const onThisMachine = () =>
     },
     process.argv.slice(2),
   );
-const code = (await inDocker()) ?? (await onThisMachine());
+const code = (await inDocker()) ?? (await onHost());
 process.exitCode = code || process.exitCode;

@@ -8,8 +8,8 @@ import { bind, startServer } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import { runProgram } from "./program.ts";
 
-/** Runs a command for a cluster whose flotillad only tells for which namespaces it was asked. */
-async function askedNamespace(t: TestContext, contextNamespace: string, ...argv: string[]): Promise<string> {
+/** Runs a command against a fake flotillad, and returns the namespace in the request. */
+async function requestedNamespace(t: TestContext, contextNamespace: string, ...argv: string[]): Promise<string> {
   const home = mkdtempSync(join(tmpdir(), "cli-"));
   const state = join(home, ".flotilla/b");
   mkdirSync(join(state, "run"), { recursive: true });
@@ -18,15 +18,15 @@ async function askedNamespace(t: TestContext, contextNamespace: string, ...argv:
   const context = { cluster: "b", user: "b", ...(contextNamespace ? { namespace: contextNamespace } : {}) };
   mkdirSync(join(home, ".kube"));
   writeFileSync(join(home, ".kube/config"), JSON.stringify({ contexts: [{ name: "flotilla-b", context }] }));
-  let asked = "";
+  let requested = "";
   const handlers = {
     kubeconfig: () => ({ yaml: "", context: "flotilla-b", server: "" }),
     serviceUrl({ namespace }: { namespace: string }) {
-      asked = namespace;
+      requested = namespace;
       return { urls: ["http://127.0.0.1:1"] };
     },
     act({ target }: { target: string }) {
-      asked = target;
+      requested = target;
       return { components: [], message: "", atMs: 0 };
     },
   };
@@ -36,23 +36,23 @@ async function askedNamespace(t: TestContext, contextNamespace: string, ...argv:
     rmSync(home, { recursive: true });
   });
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const around = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "flotilla" };
-  const code = await runProgram({ around, clock: systemClock, print: () => {}, tell: () => {} }, argv);
+  const hostEnv = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "flotilla" };
+  const code = await runProgram({ around: hostEnv, clock: systemClock, print: () => {}, tell: () => {} }, argv);
   assert.equal(code, 0);
-  return asked;
+  return requested;
 }
 
 const SERVICE = ["service", "web", "--url"];
 
-test("flotilla service looks in the namespace of the kubectl context, as kubectl does", async (t) => {
-  assert.equal(await askedNamespace(t, "shop", ...SERVICE), "shop");
-  assert.equal(await askedNamespace(t, "shop", ...SERVICE, "-n", "other"), "other");
-  assert.equal(await askedNamespace(t, "", ...SERVICE), "default");
+test("flotilla service uses the namespace of the kubectl context, as kubectl does", async (t) => {
+  assert.equal(await requestedNamespace(t, "shop", ...SERVICE), "shop");
+  assert.equal(await requestedNamespace(t, "shop", ...SERVICE, "-n", "other"), "other");
+  assert.equal(await requestedNamespace(t, "", ...SERVICE), "default");
 });
 
-test("flotilla kill pod/NAME looks in the same namespace, unless the target names one", async (t) => {
-  assert.equal(await askedNamespace(t, "shop", "kill", "pod/web"), "pod/shop/web");
-  assert.equal(await askedNamespace(t, "", "kill", "pod/web"), "pod/default/web");
-  assert.equal(await askedNamespace(t, "shop", "kill", "pod/web", "-n", "other"), "pod/other/web");
-  assert.equal(await askedNamespace(t, "shop", "kill", "pod/other/web"), "pod/other/web");
+test("flotilla kill pod/NAME uses the same namespace, unless the target names one", async (t) => {
+  assert.equal(await requestedNamespace(t, "shop", "kill", "pod/web"), "pod/shop/web");
+  assert.equal(await requestedNamespace(t, "", "kill", "pod/web"), "pod/default/web");
+  assert.equal(await requestedNamespace(t, "shop", "kill", "pod/web", "-n", "other"), "pod/other/web");
+  assert.equal(await requestedNamespace(t, "shop", "kill", "pod/other/web"), "pod/other/web");
 });

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 
 const OPENERS: Partial<Record<NodeJS.Platform, string[]>> = { darwin: ["open"], win32: ["cmd", "/c", "start", ""] };
 
-/** Opens an address in the user's browser. Does nothing on machines without one, since the address was printed. */
+/** Opens a URL in the user's browser. Does nothing if there is none, since the URL was already printed. */
 export function openBrowser(url: string): Promise<void> {
   return new Promise((resolve) => {
     const [program, ...args] = OPENERS[process.platform] ?? ["xdg-open"];

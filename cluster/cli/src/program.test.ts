@@ -12,12 +12,12 @@ after(() => rmSync(home, { recursive: true }));
 
 const cli = (...argv: string[]) => cliIn({}, ...argv);
 
-async function cliIn(place: { removal?: string; dist?: string }, ...argv: string[]): Promise<{ code: number; text: string }> {
+async function cliIn(overrides: { removal?: string; dist?: string }, ...argv: string[]): Promise<{ code: number; text: string }> {
   let text = "";
   const write = (part: string) => void (text += part);
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const around = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "./flotilla", ...place };
-  return { code: await runProgram({ around, clock: systemClock, print: write, tell: write }, argv), text };
+  const hostEnv = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "./flotilla", ...overrides };
+  return { code: await runProgram({ around: hostEnv, clock: systemClock, print: write, tell: write }, argv), text };
 }
 
 /** Command line, expected exit code and expected output. */
@@ -60,11 +60,11 @@ test("flotilla down: in a container, Docker removes the cluster", async () => {
 });
 
 test("flotilla down: doesn't guess which of several clusters it may remove", async () => {
-  const folders = ["a", "b"].map((name) => join(home, "several", name));
-  for (const folder of folders) {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, "cluster.json"), "{}");
-    writeFileSync(join(folder, ".flotilla-cluster"), "");
+  const dirs = ["a", "b"].map((name) => join(home, "several", name));
+  for (const dir of dirs) {
+    mkdirSync(dir, { recursive: true });
+    writeFileSync(join(dir, "cluster.json"), "{}");
+    writeFileSync(join(dir, ".flotilla-cluster"), "");
   }
   const { code, text } = await cli("down", "--state-dir", join(home, "several"));
   assert.equal(code, 2);
@@ -72,16 +72,16 @@ test("flotilla down: doesn't guess which of several clusters it may remove", asy
   assert.match((await cli("status", "--state-dir", join(home, "several"))).text, /choose another with --name \(a, b\)/);
 });
 
-test("flotilla hosts: all words and options are passed on, also the name of a cluster, which means nothing there", async () => {
-  const folder = join(home, "examples/hosts");
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, "hosts.sh"), `echo "$@" >'${folder}/asked'`);
-  const asked = async (...words: string[]) => {
+test("flotilla hosts: passes on all arguments and options, including --name, which has no effect there", async () => {
+  const dir = join(home, "examples/hosts");
+  mkdirSync(dir, { recursive: true });
+  writeFileSync(join(dir, "hosts.sh"), `echo "$@" >'${dir}/asked'`);
+  const requested = async (...words: string[]) => {
     await cliIn({ dist: join(home, "dist") }, ...words);
-    return readFileSync(join(folder, "asked"), "utf8");
+    return readFileSync(join(dir, "asked"), "utf8");
   };
-  assert.equal(await asked("hosts", "enter", "berlin", "flotilla", "init", "--v", "5"), "enter berlin flotilla init --v 5\n");
-  assert.equal(await asked("--name", "labs", "hosts", "up", "berlin"), "--name labs up berlin\n");
+  assert.equal(await requested("hosts", "enter", "berlin", "flotilla", "init", "--v", "5"), "enter berlin flotilla init --v 5\n");
+  assert.equal(await requested("--name", "labs", "hosts", "up", "berlin"), "--name labs up berlin\n");
 });
 
 /** Options may be placed before and after a command's arguments. */
@@ -114,7 +114,7 @@ test("flotilla ssh worker1 ls --name c: the option belongs to ls", async () => {
 });
 
 for (const command of ["up", "down"]) {
-  test(`flotilla ${command}: a directory that is no cluster is refused and stays as it is`, async () => {
+  test(`flotilla ${command}: rejects a directory that isn't a cluster and leaves it unchanged`, async () => {
     const work = join(home, `work-${command}`);
     mkdirSync(join(work, "flotilla/logs"), { recursive: true });
     writeFileSync(join(work, "flotilla/cluster.json"), "{}");
@@ -125,7 +125,7 @@ for (const command of ["up", "down"]) {
   });
 }
 
-test("flotilla up: an unsupported path is refused before anything is created, also behind a symbolic link", async () => {
+test("flotilla up: rejects an unsupported path before creating anything, also behind a symbolic link", async () => {
   symlinkSync(join(home, "a:b"), join(home, "link"));
   for (const name of ["a,b", "a:b", "a\nb", "link", "ü".repeat(40)]) {
     const { code, text } = await cli("up", "--state-dir", join(home, name));
@@ -136,7 +136,7 @@ test("flotilla up: an unsupported path is refused before anything is created, al
   }
 });
 
-test("flotilla up: without --name it means the only cluster", async () => {
+test("flotilla up: without --name it selects the only cluster", async () => {
   const clusters = join(home, "one");
   mkdirSync(join(clusters, "mine"), { recursive: true });
   for (const name of ["cluster.json", ".flotilla-cluster"]) writeFileSync(join(clusters, "mine", name), "");

@@ -7,14 +7,14 @@ import { clusterCommands } from "./commands/cluster.ts";
 import { completionCommands } from "./commands/completion.ts";
 import { federationCommands } from "./commands/federation.ts";
 import { imageCommands } from "./commands/image.ts";
-import { lookCommands } from "./commands/inspect.ts";
+import { inspectCommands } from "./commands/inspect.ts";
 import { labCommands } from "./commands/lab.ts";
-import { insideCommands } from "./commands/node-exec.ts";
+import { nodeExecCommands } from "./commands/node-exec.ts";
 import { timelineCommand } from "./commands/timeline.ts";
 import { whyCommand } from "./commands/why.ts";
 import { type Context, withControl } from "./context.ts";
 import { groupCommands } from "./help.ts";
-import { spellHints } from "./hints.ts";
+import { rewriteHints } from "./hints.ts";
 import { runCommands } from "./run-commands.ts";
 import { DEFAULT_NAME } from "./select-cluster.ts";
 import { withApi } from "./why/with-api.ts";
@@ -22,10 +22,10 @@ import { withApi } from "./why/with-api.ts";
 /** Adds all commands. */
 function addCommands(program: Command, context: Context): void {
   clusterCommands(program, context);
-  lookCommands(program, context);
+  inspectCommands(program, context);
   timelineCommand(program, context);
   actCommands(program, context);
-  insideCommands(program, context);
+  nodeExecCommands(program, context);
   imageCommands(program, context);
   cloudCommands(program, context);
   federationCommands(program, context);
@@ -42,10 +42,10 @@ function addCommands(program: Command, context: Context): void {
 
 /** Runs one command line and resolves to the exit code. */
 export function runProgram(given: Omit<Context, "spell" | "meant" | "withCluster">, argv: readonly string[]): Promise<number> {
-  const meant = { cluster: DEFAULT_NAME };
-  const spell = (text: string) => spellHints(text, given.around.command, meant.cluster);
+  const selected = { cluster: DEFAULT_NAME };
+  const spell = (text: string) => rewriteHints(text, given.around.command, selected.cluster);
   const context: Context = {
-    ...{ ...given, meant, spell },
+    ...{ ...given, meant: selected, spell },
     tell: (text) => given.tell(spell(text)),
     withCluster: (options, work) => withControl(context, options, work),
   };

@@ -4,7 +4,7 @@ import type { CommandContext } from "./command-context.ts";
 import { ControlError } from "./control.ts";
 import { UsageError } from "./errors.ts";
 
-/** Exit codes: 0 for success, 1 for a failure, 2 for wrong usage. */
+/** Exit codes: 0 for success, 1 for a failure, 2 for a usage error. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
 function createProgram(context: CommandContext, add: (program: Command) => void): Command {
@@ -35,7 +35,10 @@ function commandFirst(program: Command, argv: readonly string[]): string[] {
   return [...argv.slice(at, end), ...argv.slice(0, at), ...argv.slice(end)];
 }
 
-/** Runs one command line and resolves to the exit code. @param add adds the commands that there are */
+/**
+ * Runs one command line and resolves to the exit code.
+ * @param add registers the commands
+ */
 export async function runCommands(context: CommandContext, add: (program: Command) => void, argv: readonly string[]): Promise<number> {
   try {
     const program = createProgram(context, add);

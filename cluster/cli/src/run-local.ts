@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import type { RunProgram } from "./docker-cluster.ts";
 
-/** Runs a program of this machine. The code is 127 if there is none of this name. */
-export const runHere: RunProgram = ([program, ...args], inherit = false) =>
+/** Runs a local process. The exit code is 127 if it can't be spawned. */
+export const runLocal: RunProgram = ([program, ...args], inherit = false) =>
   new Promise((resolve) => {
     const child = spawn(program!, args, { stdio: inherit ? "inherit" : ["ignore", "pipe", "pipe"] });
-    // The terminal sends Ctrl-C to both processes, and the program decides what to do.
+    // The terminal sends Ctrl-C to both processes, and the child decides what to do.
     if (inherit) process.on("SIGINT", () => {});
     let output = "";
     for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", (text) => (output += text));

@@ -3,32 +3,32 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { meantCluster } from "./select-cluster.ts";
+import { defaultCluster } from "./select-cluster.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-which-"));
-after(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-which-"));
+after(() => rmSync(dir, { recursive: true }));
 
-const kubeconfig = join(folder, "kubeconfig");
+const kubeconfig = join(dir, "kubeconfig");
 const select = (context: string) => writeFileSync(kubeconfig, `current-context: ${context}\n`);
 const make = (name: string) => {
-  mkdirSync(join(folder, name));
-  writeFileSync(join(folder, name, "cluster.json"), "{}");
-  writeFileSync(join(folder, name, ".flotilla-cluster"), "");
+  mkdirSync(join(dir, name));
+  writeFileSync(join(dir, name, "cluster.json"), "{}");
+  writeFileSync(join(dir, name, ".flotilla-cluster"), "");
 };
-const meant = () => meantCluster(folder, [join(folder, "missing"), kubeconfig]);
+const selected = () => defaultCluster(dir, [join(dir, "missing"), kubeconfig]);
 
-test("without --name, a command means the only cluster, or the one that kubectl uses", () => {
-  assert.equal(meantCluster(join(folder, "nowhere"), []), "flotilla");
-  mkdirSync(join(folder, ".images"));
-  assert.equal(meant(), "flotilla");
+test("without --name, a command selects the only cluster, or that of the current kubectl context", () => {
+  assert.equal(defaultCluster(join(dir, "nowhere"), []), "flotilla");
+  mkdirSync(join(dir, ".images"));
+  assert.equal(selected(), "flotilla");
   make("a");
-  assert.equal(meant(), "a", "the only one");
+  assert.equal(selected(), "a", "the only one");
   select("flotilla-b");
-  assert.equal(meant(), "a", "b doesn't exist any more");
+  assert.equal(selected(), "a", "b doesn't exist any more");
   make("b");
-  assert.equal(meant(), "b");
+  assert.equal(selected(), "b");
   select("kind-kind");
-  assert.equal(meant(), "flotilla");
+  assert.equal(selected(), "flotilla");
   writeFileSync(kubeconfig, "{");
-  assert.equal(meant(), "flotilla", "a broken kubeconfig is no reason to fail");
+  assert.equal(selected(), "flotilla", "a broken kubeconfig is no reason to fail");
 });

@@ -7,26 +7,26 @@ import { currentContextIn } from "./kubeconfig-file.ts";
 
 export const DEFAULT_NAME = "flotilla";
 
-/** Whether a directory has a cluster, even a damaged one. An `up` that was refused leaves a directory without one. */
+/** Whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a directory without one. */
 export function isCluster(directory: string): boolean {
   if (!["cluster.json", "machines"].some((name) => existsSync(join(directory, name)))) return false;
   return unlessErrorCode(["EACCES"], () => ownershipOf(directory, CLUSTER_DIRECTORY)) === "owned";
 }
 
-/** Returns the names of all clusters in a folder. */
-export function clustersIn(folder: string): string[] {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder)
-    .filter((name) => isCluster(join(folder, name)))
+/** Returns the names of all clusters in a directory. */
+export function clustersIn(dir: string): string[] {
+  if (!existsSync(dir)) return [];
+  return readdirSync(dir)
+    .filter((name) => isCluster(join(dir, name)))
     .sort();
 }
 
 /**
- * Returns the cluster that a command line without --name means: the one that kubectl talks to, or the only one there is.
+ * Returns the cluster to use without --name: that of the current kubectl context, or the only one.
  * @param kubeconfigs the user's kubeconfig files, in kubectl's order
  */
-export function meantCluster(folder: string, kubeconfigs: readonly string[]): string {
-  const clusters = clustersIn(folder);
+export function defaultCluster(dir: string, kubeconfigs: readonly string[]): string {
+  const clusters = clustersIn(dir);
   const selected = clusters.length > 1 ? clusters.find((name) => `flotilla-${name}` === currentContextIn(kubeconfigs)) : undefined;
   return selected ?? (clusters.length === 1 ? clusters[0]! : DEFAULT_NAME);
 }

@@ -1,10 +1,10 @@
 import { basename, join, resolve } from "node:path";
 import { UsageError } from "./errors.ts";
 import { realPath } from "./real-path.ts";
-import { meantCluster } from "./select-cluster.ts";
+import { defaultCluster } from "./select-cluster.ts";
 
 /** Settings from the process's environment. `main.ts` reads them. */
-export interface Surroundings {
+export interface HostEnvironment {
   home: string;
   /** Value of FLOTILLA_HOME. */
   flotillaHome?: string;
@@ -12,14 +12,14 @@ export interface Surroundings {
   kubeconfig?: string;
   /** Value of DOCKER_HOST. */
   dockerHost?: string;
-  /** Value of DOCKER_CONFIG, the folder of Docker's config.json. */
+  /** Value of DOCKER_CONFIG, the directory of Docker's config.json. */
   dockerConfig?: string;
-  /** Empty values are passed on, too, so that flotillad forgets earlier ones. */
+  /** Empty values are passed too, so that flotillad clears earlier ones. */
   proxies: Record<"HTTPS_PROXY" | "HTTP_PROXY" | "NO_PROXY", string>;
   path: string;
   /** Variables that set flags of flotillad, such as FLOTILLAD_BIND_ADDRESS. */
   daemonFlags?: Record<string, string>;
-  /** The folder that contains the bundles. */
+  /** The directory with the bundles. */
   dist: string;
   isTerminal: boolean;
   /** The locale of messages, such as "es_ES.UTF-8". */
@@ -32,7 +32,7 @@ export interface Surroundings {
 
 export interface Settings {
   name: string;
-  /** The folder that contains everything about this cluster. Its path has no symbolic links, like those that the kernel reports. */
+  /** The cluster's state directory. Symbolic links are resolved, as in paths that the kernel reports. */
   stateDir: string;
   controlSocket: string;
   daemonLog: string;
@@ -40,7 +40,7 @@ export interface Settings {
   output: "text" | "json";
 }
 
-/** A Unix socket's path has at most 107 bytes (sun_path in unix(7)). LONGEST_SOCKET is the longest one below a state folder. */
+/** A Unix socket's path has at most 107 bytes (sun_path in unix(7)). LONGEST_SOCKET is the longest one in a state directory. */
 const SOCKET_PATH_MAX = 107;
 const LONGEST_SOCKET = "machines/worker999/run/cri.sock";
 
@@ -51,19 +51,19 @@ export interface CommonOptions {
   output?: string;
 }
 
-export function settingsOf(options: CommonOptions, around: Surroundings): Settings {
-  const folder = resolve(options.stateDir ?? around.flotillaHome ?? join(around.home, ".flotilla"));
-  const kubeconfigs = kubeconfigFiles(options.kubeconfig ?? around.kubeconfig, around.home);
-  const name = options.name ?? meantCluster(folder, kubeconfigs);
+export function settingsOf(options: CommonOptions, hostEnv: HostEnvironment): Settings {
+  const dir = resolve(options.stateDir ?? hostEnv.flotillaHome ?? join(hostEnv.home, ".flotilla"));
+  const kubeconfigs = kubeconfigFiles(options.kubeconfig ?? hostEnv.kubeconfig, hostEnv.home);
+  const name = options.name ?? defaultCluster(dir, kubeconfigs);
   if (!/^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/.test(name)) {
     throw new UsageError(`--name "${name}": use up to 32 lower-case letters, digits and "-", beginning and ending with a letter or digit`);
   }
   if (options.output !== undefined && options.output !== "text" && options.output !== "json") {
     throw new UsageError(`-o "${options.output}": use text or json`);
   }
-  const stateDir = realPath(join(folder, name));
+  const stateDir = realPath(join(dir, name));
   if (basename(stateDir) !== name) {
-    throw new UsageError(`${join(folder, name)} is a symbolic link to ${stateDir}, but a cluster's directory must have the cluster's name`);
+    throw new UsageError(`${join(dir, name)} is a symbolic link to ${stateDir}, but a cluster's directory must have the cluster's name`);
   }
   return {
     name,

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 
-/** Asks for a missing package as root, with an apt-get that only records that it ran. */
+/** Installs a missing package as root, with a fake apt-get that records the call. */
 function install(t: TestContext, args: string[], env: Record<string, string> = {}): { ranApt: boolean; printed: string } {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-install-"));
   t.after(() => rmSync(dir, { recursive: true }));
@@ -19,13 +19,13 @@ function install(t: TestContext, args: string[], env: Record<string, string> = {
   return { ranApt: existsSync(join(dir, "ran")), printed };
 }
 
-test("root is told which packages are installed, and how to prevent that", (t) => {
+test("prints which packages are installed, and how to prevent that", (t) => {
   const { ranApt, printed } = install(t, []);
   assert.ok(ranApt);
   assert.match(printed, /Installing .*absent.*--no-install/);
 });
 
-test("--no-install and FLOTILLA_NO_INSTALL install nothing, and give the command instead", (t) => {
+test("--no-install and FLOTILLA_NO_INSTALL install nothing, and print the command instead", (t) => {
   for (const { ranApt, printed } of [install(t, ["up", "--no-install"]), install(t, [], { FLOTILLA_NO_INSTALL: "1" })]) {
     assert.ok(!ranApt);
     assert.match(printed, /^apt-get install .*absent/);

@@ -4,10 +4,10 @@ import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
 const FIRST_PORT = 7070;
 const TOKEN_BYTES = 32;
-/** Whoever can read the token can open a shell, so only the user may read it. */
+/** The token grants a shell, so only the owner may read it. */
 const SECRET = 0o600;
 
-/** Where a cluster's page is, and the token that opens it. Both stay the same when flotillad or the cluster is started again. */
+/** The dashboard's port and access token. Both persist across restarts of flotillad and the cluster. */
 export interface PageAddress {
   port: number;
   token: string;
@@ -25,5 +25,8 @@ export function writeAddress(file: string, address: PageAddress): void {
   replaceFile(file, JSON.stringify(address), SECRET);
 }
 
-/** The link that opens the page. @param origin where a proxy makes the page reachable, if there is one */
+/**
+ * Returns the dashboard's login URL.
+ * @param origin the external origin, if it is behind a proxy
+ */
 export const urlOf = ({ port, token }: PageAddress, origin?: string): string => `${origin ?? `http://127.0.0.1:${port}`}/?token=${token}`;

@@ -13,10 +13,10 @@ interface AuditEvent {
 }
 
 const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
-/** Components of the cluster name themselves so in the header User-Agent. */
+/** The User-Agent of the cluster's own components. */
 const OWN = "flotilla";
 
-/** Turns a line of the audit log into an event. Returns undefined for what the page doesn't show. */
+/** Converts an audit log line to an event. Returns undefined for requests that the dashboard doesn't show. */
 export function requestEvent(line: string, machine: string): ClusterEvent | undefined {
   const { auditID, stage, verb, user, userAgent = "", objectRef, responseStatus, ...times } = JSON.parse(line) as AuditEvent;
   const client = userAgent.split(/[/ ]/)[0]!;

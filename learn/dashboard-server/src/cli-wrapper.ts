@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { shellQuote } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 
-/** The environment of commands that run on this host for the user of the page. `flotilla` and `kubectl` mean this cluster there. */
+/** The environment of commands that run on the host for the dashboard's user. In it, `flotilla` and `kubectl` target this cluster. */
 export function hostEnvironment(layout: Layout, install: Install): Record<string, string> {
   const { homedir, username } = userInfo();
   return {
@@ -16,7 +16,7 @@ export function hostEnvironment(layout: Layout, install: Install): Record<string
   };
 }
 
-/** Returns the path of a command `flotilla` that means this cluster. */
+/** Writes a `flotilla` wrapper script that targets this cluster, and returns its path. */
 export function ownCommand({ run, state }: Layout, { node, dist }: Install): string {
   const folder = join(run, "bin");
   const name = state.split("/").at(-1)!;

@@ -3,56 +3,56 @@ import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { ClusterEntry, LiveTable, MachineEntry } from "@flotilla/recording";
 
-/** What collectors get from outside. */
+/** The dependencies and shared state of collectors. */
 export interface Sources {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Takes what they find. */
+  /** Receives their results. */
   live: LiveTable;
-  /** What the API says about each node. The entries of machines contain it. */
+  /** Node status from the API, which is merged into the machine entries. */
   nodes: Map<string, NodeFacts>;
-  /** Parts of the cluster's state that can't be read at the moment, because nobody answers. */
+  /** The sections of the cluster's state that are currently unavailable. */
   unknown: Set<ClusterEntry["unknown"][number]>;
-  /** Keeps a version of a Kubernetes object in the recording. Undefined: it was deleted. */
+  /** Records a version of a Kubernetes object, or its deletion if `object` is undefined. */
   keep(key: string, object: unknown): void;
-  /** Whether somebody watches the page, or something has happened a short time ago. */
+  /** Whether a browser is connected or there was recent activity. */
   isWatched(): boolean;
-  /** Whether something has happened right now. */
+  /** Whether something has just happened. */
   isEventful(): boolean;
-  /** Unix milliseconds at which this flotillad has started. Sources with a memory aren't asked for older events. */
+  /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
   since_ms: number;
 }
 export type NodeFacts = Pick<MachineEntry, "ready" | "unschedulable" | "cpuMillicores" | "memoryBytes"> & { address: string };
 
-/** What can be seen of every cluster, wherever it runs. Collectors that need no more also observe the cluster in a browser's tab. */
+/** The interface common to all kinds of cluster. Collectors that need nothing else also work in the playground. */
 export interface AnyCluster {
   apiClient(): ApiClient;
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover">;
   readonly state: { readonly wanted: "running" | "stopped" };
-  /** The port of this machine that leads to all Services. A browser's tab has none. */
+  /** The host port of the Service proxy. The playground has none. */
   readonly servicesPort?: { readonly port: number | undefined };
 }
 
 /**
- * Observes one part of the cluster. Invariants:
- * 1. `look` doesn't run twice at the same time. One that waits for something that hangs only delays itself.
- * 2. What costs processor time in the cluster is only observed while somebody watches (`watched_ms`) or rarely (`idle_ms`).
+ * Polls one aspect of the cluster. Invariants:
+ * 1. Calls of `poll` are serialized. A collector that hangs only delays itself.
+ * 2. Anything that costs CPU in the cluster is polled only while the dashboard is open (`watched_ms`), or rarely (`idle_ms`).
  */
 export interface Collector<C = AnyCluster> {
   name: string;
-  /** Time between two looks while somebody watches the page, and for a while after something has happened. */
+  /** Poll interval while the dashboard is open, and for a while after activity. */
   watched_ms: number;
-  /** Time between two looks otherwise. Undefined: it only looks while somebody watches the page. */
+  /** Poll interval otherwise. If undefined, it only polls while the dashboard is open. */
   idle_ms: number | undefined;
-  /** @throws Error if there is nothing to be seen just now */
+  /** @throws Error if the source is currently unavailable */
   look(cluster: C): Promise<void> | void;
-  /** Called when nobody watches any longer, if `idle_ms` is undefined. */
+  /** Called when the dashboard is no longer open, if `idle_ms` is undefined. */
   rest?(): void;
   close?(): void;
 }
 
-/** Runs work for several targets side by side. A target that still works on the last call is left out, so it can't delay the others. */
+/** Runs work for several targets concurrently. A target whose previous call is still in flight is skipped, so it can't delay the others. */
 export class Turns {
   private readonly running = new Set<string>();
 
@@ -60,7 +60,7 @@ export class Turns {
     if (this.running.has(target)) return;
     this.running.add(target);
     void work()
-      .catch(() => {}) // `work` has already recorded that the target doesn't answer
+      .catch(() => {}) // `work` has already recorded that the target is unreachable
       .finally(() => this.running.delete(target));
   }
 }

@@ -14,7 +14,7 @@ const ACTIONS: Record<string, ActRequest_Action> = {
   restart: ActRequest_Action.RESTART,
 };
 
-/** Writes a command for this cluster as the user would type it. */
+/** Formats a command for this cluster as the user would type it. */
 export type Spell = (...words: (string | undefined)[]) => string;
 
 export const speller =
@@ -30,7 +30,7 @@ export interface CommandBackend extends FaultBackend {
   start(target: string): Promise<void>;
 }
 
-/** What the page does to the cluster. Each answer names the command that does the same. */
+/** Routes that change the cluster. Each response includes the equivalent CLI command. */
 export function pageCommands(backend: CommandBackend, spelled: Spell): Record<string, Answer> {
   const act = async ({ action, target }: ActionRequest): Promise<ActionReply> => {
     if (typeof target !== "string" || target === "") throw new UsageError("say what to act on");
@@ -53,7 +53,7 @@ export function pageCommands(backend: CommandBackend, spelled: Spell): Record<st
   };
 
   return {
-    // The answers check what they use of the request.
+    // The handlers validate the request fields that they use.
     "POST act": (_query, body) => act(body as ActionRequest),
     "POST faults": (_query, body) => fault(body as FaultRequest),
     "DELETE faults": async (_query, _body, id): Promise<ActionReply> => {

@@ -1,6 +1,6 @@
 import type { Node } from "@flotilla/api";
 import { joinHostPort } from "@flotilla/base";
-import { answers } from "../tcp-probe.ts";
+import { isTcpReachable } from "../tcp-probe.ts";
 import { addressOf } from "./hosts.ts";
 import { machinesOf } from "./status.ts";
 
@@ -14,7 +14,7 @@ export async function unreachableKubeletWarnings(nodes: readonly Node[]): Promis
   const warnings = nodes.map(async (node) => {
     const name = node.metadata.name!;
     const [host, port] = [addressOf(node), node.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT];
-    if (!running.has(name) || (await answers(host, port))) return [];
+    if (!running.has(name) || (await isTcpReachable(host, port))) return [];
     return [
       `the kubelet of ${name} can't be reached at ${joinHostPort(host, port)}, so \`kubectl logs\` and \`exec\` don't work there. Open this port in its firewall. If it is behind a router with NAT, \`flotilla reset\` it, and join again with --behind-nat`,
     ];

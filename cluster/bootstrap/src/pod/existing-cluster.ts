@@ -1,5 +1,5 @@
 import { type Clock, retry } from "@flotilla/base";
-import { answers } from "../tcp-probe.ts";
+import { isTcpReachable } from "../tcp-probe.ts";
 
 /** Nodes that are still waiting for a cluster don't listen on this port. */
 const KUBELET_PORT = 10_250;
@@ -13,7 +13,7 @@ const START_MS = 20_000;
 export async function clusterExists(clock: Clock, addresses: readonly string[]): Promise<boolean> {
   if (addresses.length === 0) return false;
   const probe = async (address: string) => {
-    if (!(await answers(address, KUBELET_PORT))) throw new Error(`${address} is unreachable`);
+    if (!(await isTcpReachable(address, KUBELET_PORT))) throw new Error(`${address} is unreachable`);
   };
   const any = () => Promise.any(addresses.map(probe));
   return retry(clock, { timeout_ms: START_MS, interval_ms: 1000 }, any).then(

@@ -6,7 +6,7 @@ import type { Component, FlagSpecs, Flags } from "@flotilla/process";
 import type { HostDeps } from "../dependencies.ts";
 import { hostLayout } from "../layout.ts";
 import { installNode } from "../node-start.ts";
-import { createKeeper } from "../supervisor.ts";
+import { createSupervisor } from "../supervisor.ts";
 import { firstStart, isMember } from "./first-start.ts";
 import { readJoinCredentials, syncJoinCredentials } from "./join-credentials.ts";
 import { checkOuterConflicts, egressRoute, NodeNetwork } from "./node-network.ts";
@@ -51,7 +51,7 @@ export async function startPodNode(ports: HostDeps, flags: Flags<typeof POD_FLAG
   const address = addressOf(range, ordinal);
   const network = await startNetwork(ports, flags, { name, range, address });
   const running: Component[] = [];
-  const supervise = () => void running.push(createKeeper(layout, name, ports, dashboardOptions(flags)));
+  const supervise = () => void running.push(createSupervisor(layout, name, ports, dashboardOptions(flags)));
   const machine = {
     ...{ name, address, place: ordinal, ...readJoinCredentials(flags["join-dir"]) },
     ...{ endpoint: flags.endpoint, podSubnet: flags["pod-cidr"], serviceSubnet: flags["service-cidr"] },

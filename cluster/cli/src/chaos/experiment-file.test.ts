@@ -5,14 +5,14 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { experimentFile } from "./experiment-file.ts";
 
-test("an experiment is found by its path, and those of Flotilla by their name", (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const examples = join(folder, "examples");
+test("finds an experiment by path, and built-in ones by name", (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const examples = join(dir, "examples");
   mkdirSync(join(examples, "dockercoins"), { recursive: true });
-  for (const file of ["examples/some-leader.yaml", "examples/dockercoins/worker.yaml", "mine.yaml"]) writeFileSync(join(folder, file), "");
+  for (const file of ["examples/some-leader.yaml", "examples/dockercoins/worker.yaml", "mine.yaml"]) writeFileSync(join(dir, file), "");
 
-  assert.equal(experimentFile(join(folder, "mine.yaml"), examples), join(folder, "mine.yaml"));
+  assert.equal(experimentFile(join(dir, "mine.yaml"), examples), join(dir, "mine.yaml"));
   assert.equal(experimentFile(examples, examples), examples);
   const leader = join(examples, "some-leader.yaml");
   for (const name of ["some-leader", "some-leader.yaml", "examples/chaos/some-leader.yaml"]) {

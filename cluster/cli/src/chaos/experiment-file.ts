@@ -3,10 +3,10 @@ import { basename, join, resolve } from "node:path";
 import { UsageError } from "../errors.ts";
 
 /**
- * Finds an experiment by the path of a file or folder, or by the name of one that comes with Flotilla, such as `etcd-leader`. Its path in
- * Flotilla's repository also works everywhere.
- * @param examples the folder with the experiments that come with Flotilla
- * @throws UsageError with the known names if there is none
+ * Resolves a file, a directory, or the name of a built-in experiment such as `etcd-leader`. A built-in's path in the repository also works
+ * from any directory.
+ * @param examples the directory with the built-in experiments
+ * @throws UsageError listing the known names if there is no match
  */
 export function experimentFile(given: string, examples: string): string {
   const path = resolve(given);

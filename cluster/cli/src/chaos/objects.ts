@@ -17,7 +17,7 @@ const POLL_INTERVAL_MS = 500;
 /** Waits until the API server serves all kinds. The controller creates the CRD of WorkflowNode last. @throws UsageError */
 export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> {
   let problem = "";
-  for (const end_ms = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < end_ms; await sleep(clock, POLL_INTERVAL_MS)) {
+  for (const deadline_ms = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < deadline_ms; await sleep(clock, POLL_INTERVAL_MS)) {
     try {
       // This request is cheap as long as it fails, unlike a list of all schemas.
       await api.get(CustomResourceDefinitions, `workflownodes.${GROUP}`);
@@ -31,7 +31,7 @@ export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> 
   throw new UsageError(`the Chaos Mesh CRDs are not established yet: ${problem}`);
 }
 
-/** Lists the objects of Chaos Mesh's kinds, each with its name and what its conditions say. Without `chaos install` there are none. */
+/** Lists Chaos Mesh objects with their names and true conditions. Empty before `chaos install`. */
 export async function chaosObjects(api: ApiClient): Promise<{ kind: string; name: string; state: string }[]> {
   const { items } = await api.list(CustomResourceDefinitions, { resourceVersion: "0" });
   // The steps of a workflow are shown by the workflow itself.

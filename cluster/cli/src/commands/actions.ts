@@ -16,7 +16,7 @@ A target is a node (worker1), a component on a node (etcd@cp1, kubelet@worker2),
 controller-manager-leader). If there is currently no leader, a single-host cluster
 waits up to 10 seconds for one to be elected.`;
 
-/** Adds the commands that act on machines: kill, pause, resume and restart. */
+/** Adds kill, pause, resume and restart. */
 export function actCommands(program: Command, context: CommandContext): void {
   for (const [name, action, summary] of ACTIONS) {
     common(program.command(`${name} <target>`))
@@ -24,9 +24,9 @@ export function actCommands(program: Command, context: CommandContext): void {
       .description(`${summary}.\n${TARGETS}`)
       .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: from your kubectl context)")
       .action((given: string, options) =>
-        context.withCluster(options, async ({ control, settings, meantNamespace }) => {
+        context.withCluster(options, async ({ control, settings, meantNamespace: resolveNamespace }) => {
           const pod = /^pod\/([^/]+)$/.exec(given)?.[1];
-          const target = pod === undefined ? given : `pod/${await meantNamespace(options.namespace)}/${pod}`;
+          const target = pod === undefined ? given : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
           const reply = await control.call(ControlService.act, { action, target });
           if (settings.output === "json")
             context.print(`${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`);

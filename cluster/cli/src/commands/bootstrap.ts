@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import type { Context } from "../context.ts";
-import { runHere } from "../run-local.ts";
+import { runLocal } from "../run-local.ts";
 
 const COMMANDS = {
   init: "Set up this host as the first control plane node of a multi-host cluster",
@@ -14,10 +14,10 @@ const COMMANDS = {
 
 const HOSTS = "hosts";
 
-/** Whether a command is about this host itself, and not about a cluster on it. */
+/** Whether a command applies to this host itself rather than to a cluster on it. */
 export const isHostCommand = (name: string | undefined): boolean => name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
 
-/** Adds the commands for clusters over several hosts. A program of its own knows their options and does what they say. */
+/** Adds the multi-host commands. They delegate to a separate binary, which parses their options. */
 export function hostCommands(program: Command, context: Context): void {
   const add = (name: string, summary: string, argv: readonly string[]) =>
     program
@@ -29,7 +29,7 @@ export function hostCommands(program: Command, context: Context): void {
       .passThroughOptions()
       .argument("[arguments...]")
       .action(async (words: string[]) => {
-        const { code } = await runHere([...argv, ...words], true);
+        const { code } = await runLocal([...argv, ...words], true);
         process.exitCode = code;
       });
   const { dist } = context.around;

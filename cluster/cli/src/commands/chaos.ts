@@ -10,22 +10,22 @@ import { type ActiveFault, ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { experimentFile } from "../chaos/experiment-file.ts";
 import { chaosObjects, waitForKinds } from "../chaos/objects.ts";
-import { fromOutside } from "../container-hints.ts";
+import { containerCommands } from "../container-hints.ts";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { DEFAULT_NAME } from "../select-cluster.ts";
 import { type CommonOptions, type Settings, settingsOf } from "../settings.ts";
-import { common, count, wholeNumber } from "./common.ts";
+import { common, count, parseInteger } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 
-/** Reports of all clusters are in one folder, so that they can be compared. */
+/** All clusters share one report directory, so that their reports can be compared. */
 const reportsOf = ({ stateDir }: Settings, given?: string): string => resolve(given ?? join(stateDir, "../.reports"));
 
 const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
-/** How to run an experiment on this cluster, without its file. */
-const runCommand = ({ name }: Settings, { around }: Context): string =>
-  `${around.command} chaos run${name === DEFAULT_NAME ? "" : ` --name ${name}`}`;
-const examplesOf = ({ around }: Context): string => join(around.dist, "../examples/chaos");
+/** The command that runs an experiment on this cluster, without the file argument. */
+const runCommand = ({ name }: Settings, { around: hostEnv }: Context): string =>
+  `${hostEnv.command} chaos run${name === DEFAULT_NAME ? "" : ` --name ${name}`}`;
+const examplesOf = ({ around: hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
 const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
 
 /** Adds `flotilla chaos` with its subcommands. */
@@ -38,12 +38,16 @@ export function chaosCommands(program: Command, context: Context): void {
 }
 
 function experimentCommands(chaos: Command, context: Context): void {
-  const conducted = (command: Command) =>
+  const withRunOptions = (command: Command) =>
     common(command)
       .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
-      .option("--seed <n>", "random seed, to repeat the choices of an earlier run", wholeNumber)
-      .option("--report <folder>", "directory for reports (default: .reports next to the cluster directories)");
-  const conduct = async (settings: Settings, files: readonly string[], options: { report?: string; runs?: number; seed?: number }) => {
+      .option("--seed <n>", "random seed, to repeat the choices of an earlier run", parseInteger)
+      .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)");
+  const runExperiments = async (
+    settings: Settings,
+    files: readonly string[],
+    options: { report?: string; runs?: number; seed?: number },
+  ) => {
     const reports = reportsOf(settings, options.report);
     const code = await runChaos(context.around.dist, [
       ...files.map((file) => `--file=${experimentFile(file, examplesOf(context))}`),
@@ -55,23 +59,23 @@ function experimentCommands(chaos: Command, context: Context): void {
       ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
       ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
     ]);
-    const outside = fromOutside(context.around, reports);
+    const outside = containerCommands(context.around, reports);
     if (outside) context.tell(`Reports are in the container. Copy them with: ${outside.copy}\n`);
     return code;
   };
 
-  conducted(chaos.command("run <files...>"))
+  withRunOptions(chaos.command("run <files...>"))
     .summary("Run experiments and report a verdict")
     .description(
       "Runs experiments and reports a verdict for each. An argument is a file, a directory of files, or the name of a built-in experiment such as etcd-leader. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
     )
     .action((files: string[], options) =>
       withControl(context, options, async ({ settings }) => {
-        process.exitCode = await conduct(settings, files, options);
+        process.exitCode = await runExperiments(settings, files, options);
       }),
     );
 
-  conducted(chaos.command("suite"))
+  withRunOptions(chaos.command("suite"))
     .summary("Run all built-in experiments")
     .description(
       "Runs all built-in experiments: the control plane experiments, and the DockerCoins experiments if it is running in the default namespace.",
@@ -85,7 +89,7 @@ function experimentCommands(chaos: Command, context: Context): void {
         );
         if (!hasApplication)
           context.tell("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
-        process.exitCode = await conduct(settings, hasApplication ? [onCluster, onApplication] : [onCluster], options);
+        process.exitCode = await runExperiments(settings, hasApplication ? [onCluster, onApplication] : [onCluster], options);
       }),
     );
 
@@ -119,7 +123,7 @@ function reportCommands(chaos: Command, context: Context): void {
   common(chaos.command("report [experiment]"))
     .summary("List previous reports")
     .description("Lists the reports of all experiments, or shows how the results of one have changed over time.")
-    .option("--report <folder>", "directory of the reports (default: .reports next to the cluster directories)")
+    .option("--report <dir>", "directory of the reports (default: .reports next to the cluster directories)")
     .option("--open", "open the latest HTML report in the browser")
     .action(async (experiment: string | undefined, options: CommonOptions & { report?: string; open?: boolean }) => {
       const settings = settingsOf(options, context.around);
@@ -135,16 +139,12 @@ function reportCommands(chaos: Command, context: Context): void {
   common(chaos.command("compare <a> <b>"))
     .summary("Compare two reports")
     .description("Compares two JSON reports, such as those of two versions, and shows the differences that are larger than the noise.")
-    .option("--report <folder>", "directory for the HTML comparison (default: .reports next to the cluster directories)")
+    .option("--report <dir>", "directory for the HTML comparison (default: .reports next to the cluster directories)")
     .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
       const missing = [a, b].find((report) => !existsSync(report));
       if (missing) throw new UsageError(`${missing}: no such file`);
-      const folder = reportsOf(settingsOf(options, context.around), options.report);
-      process.exitCode = await runChaos(context.around.dist, [
-        `--compare=${resolve(a)}`,
-        `--compare=${resolve(b)}`,
-        `--report-dir=${folder}`,
-      ]);
+      const dir = reportsOf(settingsOf(options, context.around), options.report);
+      process.exitCode = await runChaos(context.around.dist, [`--compare=${resolve(a)}`, `--compare=${resolve(b)}`, `--report-dir=${dir}`]);
     });
 }
 
@@ -165,7 +165,7 @@ function objectCommands(chaos: Command, context: Context): void {
       withControl(context, options, async ({ control, settings }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
         const experiments = readRunning<{ experiment: string; since: string }>(runningOf(settings));
-        // Faults can be seen and healed even if no API server answers.
+        // Faults can be listed and healed even if the API server is down.
         const objects = await objectsOf(settings, context).catch((error: Error) => {
           context.tell(`Objects can't be listed: ${error.message}\n`);
           return [];
@@ -185,19 +185,19 @@ const row = ({ id, owner, effect }: ActiveFault): string[] => [id, owner, effect
 
 const objectsOf = (settings: Settings, context: Context) => withApi(settings, context, chaosObjects);
 
-/** Connects to the cluster's API as its administrator. */
+/** Runs `use` with an admin client for the cluster. */
 async function withApi<T>(settings: Settings, { clock }: Context, use: (api: ApiClient) => Promise<T>): Promise<T> {
   const readFile = (path: string) => readFileSync(path, "utf8");
-  const ports = { clock, random: systemRandom, log: createLogger("flotilla", 0), readFile };
-  const api = createClient(ports, loadKubeconfig(kubeconfigOf(settings), readFile));
+  const deps = { clock, random: systemRandom, log: createLogger("flotilla", 0), readFile };
+  const api = createClient(deps, loadKubeconfig(kubeconfigOf(settings), readFile));
   return use(api).finally(() => api.close());
 }
 
-/** Runs the program that conducts experiments. Resolves to its exit code. */
+/** Spawns the experiment runner. Resolves to its exit code. */
 function runChaos(dist: string, args: string[]): Promise<number> {
   return new Promise((done, reject) => {
     const child = spawn(process.execPath, [join(dist, "chaos.mjs"), ...args], { stdio: "inherit" });
-    // The terminal sends Ctrl-C to both processes. The experiment then heals its faults and ends by itself.
+    // The terminal sends Ctrl-C to both processes. The runner then heals its faults and exits.
     process.on("SIGINT", () => {});
     child.on("error", reject);
     child.on("exit", (code) => done(code ?? 3));

@@ -4,7 +4,7 @@ import { ControlService } from "@flotilla/rpc/control";
 import { Argument, type Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
-import { common, wholeNumber } from "./common.ts";
+import { common, parseInteger } from "./common.ts";
 
 type Listed = Exclude<keyof Resources, "faults">;
 type Columns = { [R in Listed]: Record<string, (one: Resources[R]) => string | number> };
@@ -45,13 +45,17 @@ const COLUMNS: Columns = {
   zones: { ID: ({ id }) => id, REGION: ({ region }) => region },
 };
 
-/** Does something with the cloud, and prints what it returns. */
-type Ask = <T extends object>(options: object, work: (client: CloudClient) => Promise<T>, print: (result: T) => string) => Promise<void>;
+/** Calls the cloud API and prints the result. */
+type CloudCall = <T extends object>(
+  options: object,
+  work: (client: CloudClient) => Promise<T>,
+  print: (result: T) => string,
+) => Promise<void>;
 
 /** Adds the commands cloud ls, create, stop, start, delete and scale. */
 export function cloudCommands(program: Command, context: Context): void {
   const cloud = program.command("cloud").summary("Manage the simulated cloud provider (up --cloud; experimental)");
-  const ask: Ask = (options, work, print) =>
+  const call: CloudCall = (options, work, print) =>
     withControl(context, options, async ({ control, settings }) => {
       const { socket, token } = await control.call(ControlService.cloudAccess, {});
       const client = new CloudClient({ socketPath: socket, token });
@@ -69,18 +73,18 @@ export function cloudCommands(program: Command, context: Context): void {
     .action((what: Listed, options) => {
       const columns = Object.entries(COLUMNS[what]) as [string, (one: object) => string | number][];
       const rows = (found: object[]) => found.map((one) => columns.map(([, read]) => String(read(one))));
-      return ask<object[]>(
+      return call<object[]>(
         options,
         (client) => client.list(what),
         (found) => table([columns.map(([title]) => title), ...rows(found)]),
       );
     });
-  instanceCommands(cloud, ask);
+  instanceCommands(cloud, call);
   common(cloud.command("scale <group>"))
     .summary("set the target size of a node group")
-    .argument("<target>", "the number of instances", wholeNumber)
+    .argument("<target>", "the number of instances", parseInteger)
     .action((group: string, target: number, options) =>
-      ask(
+      call(
         options,
         (client) => client.put("node-groups", group, { target }),
         () => `${group} should have ${target} instance${target === 1 ? "" : "s"}\n`,
@@ -88,24 +92,24 @@ export function cloudCommands(program: Command, context: Context): void {
     );
 }
 
-function instanceCommands(cloud: Command, ask: Ask): void {
+function instanceCommands(cloud: Command, call: CloudCall): void {
   common(cloud.command("create"))
     .summary("create an instance that joins the cluster as a worker node")
     .option("--instance-name <name>", "name of the instance and its node (default: generated)")
     .option("--zone <zone>", "zone of the instance (default: the zone with the fewest instances)")
     .option("--type <type>", "its size: small, medium, large or host")
     .action(({ instanceName: name, zone, type, ...options }) =>
-      ask(
+      call(
         options,
         (client) => client.create("instances", { name, zone, type }),
-        (made) => `${made.name} (${made.id}) runs in ${made.zone}. Its node will be Ready soon\n`,
+        (created) => `${created.name} (${created.id}) runs in ${created.zone}. Its node will be Ready soon\n`,
       ),
     );
   const act = (verb: "stop" | "start" | "delete", summary: string, done: string) =>
     common(cloud.command(`${verb} <instance>`))
       .summary(summary)
       .action((id: string, options) =>
-        ask<object>(
+        call<object>(
           options,
           async (client) => {
             if (verb !== "delete") return client.act("instances", id, verb);

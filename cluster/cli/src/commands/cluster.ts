@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { ForeignDirectoryError, ownershipOf } from "@flotilla/process/owned-directory.ts";
 import type { Command } from "commander";
-import { type Context, meansHostCluster } from "../context.ts";
+import { type Context, targetsHostCluster } from "../context.ts";
 import { addContext, removeContexts } from "../context-files.ts";
 import { clusterExists, runRemoval } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
@@ -13,7 +13,7 @@ import { common } from "./common.ts";
 import { powerCommands } from "./power.ts";
 import { upCommand } from "./up.ts";
 
-/** Adds the commands for the life of a cluster: up, down, start and stop. */
+/** Adds the cluster lifecycle commands: up, down, start and stop. */
 export function clusterCommands(program: Command, context: Context): void {
   upCommand(program, context);
 
@@ -27,7 +27,7 @@ export function clusterCommands(program: Command, context: Context): void {
   powerCommands(program, context, {
     stopped: async (options) => {
       const { controlSocket, stateDir } = settingsOf(options, context.around);
-      await gone(context, controlSocket);
+      await waitForDaemonExit(context, controlSocket);
       return stateDir;
     },
     started: async (options, kubeconfig) => void (await addContext(settingsOf(options, context.around), kubeconfig, context.clock)),
@@ -37,7 +37,7 @@ export function clusterCommands(program: Command, context: Context): void {
 async function down(context: Context, options: any): Promise<void> {
   const settings = settingsOf(options, context.around);
   const clusters = clustersIn(dirname(settings.stateDir));
-  // Without its cluster, the container would go on and do nothing.
+  // Otherwise the container would keep running without a cluster.
   if (!options.name && context.around.removal) {
     throw new UsageError(`this cluster is in a container. Remove both, outside of it, with: ${context.around.removal}`);
   }
@@ -46,7 +46,7 @@ async function down(context: Context, options: any): Promise<void> {
       `there are several clusters (${clusters.join(", ")}); specify which one to delete: flotilla down --name ${settings.name}`,
     );
   }
-  if (await meansHostCluster(options, settings)) {
+  if (await targetsHostCluster(options, settings)) {
     throw new UsageError(
       "this host belongs to a multi-host cluster; leave it with `flotilla reset`. To delete a local cluster, specify its --name",
     );
@@ -62,12 +62,12 @@ async function down(context: Context, options: any): Promise<void> {
   context.tell(existed ? `Cluster "${settings.name}" deleted.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
 }
 
-const GONE_PATIENCE_MS = 5000;
+const EXIT_TIMEOUT_MS = 5000;
 
-/** Waits until flotillad has ended, at which point it removes its socket. */
-async function gone(context: Context, socket: string): Promise<void> {
-  const end_ms = context.clock.monotonic() + GONE_PATIENCE_MS;
-  while (existsSync(socket) && context.clock.monotonic() < end_ms) {
+/** Waits until flotillad has exited, which removes its socket. */
+async function waitForDaemonExit(context: Context, socket: string): Promise<void> {
+  const deadline_ms = context.clock.monotonic() + EXIT_TIMEOUT_MS;
+  while (existsSync(socket) && context.clock.monotonic() < deadline_ms) {
     await new Promise<void>((resolve) => context.clock.setTimeout(resolve, 20));
   }
 }

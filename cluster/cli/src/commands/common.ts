@@ -9,15 +9,18 @@ export function common(command: Command): Command {
     .option("-o, --output <format>", "text or json", "text");
 }
 
-/** Returns a function that reads the value of an option, and throws an InvalidArgumentError if it is out of range. */
+/** Returns a parser for an integer option, which throws InvalidArgumentError if the value is out of range. */
 export const count = (min: number, max: number) => (text: string) => {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < min || value > max) throw new InvalidArgumentError(`Use an integer from ${min} to ${max}.`);
   return value;
 };
 
-/** Reads the value of an option. @throws InvalidArgumentError */
-export function wholeNumber(text: string): number {
+/**
+ * Parses a non-negative integer option.
+ * @throws InvalidArgumentError
+ */
+export function parseInteger(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError("Use an integer.");
   return Number(text);
 }

@@ -55,7 +55,7 @@ const camelCase = (option: string): string => option.replaceAll(/-(.)/g, (_, let
 
 export interface ConfigFile {
   text: string;
-  /** Relative paths in the file are relative to this folder. */
+  /** The base directory for relative paths in the file. */
   folder: string;
   /** The cluster's name, if the file contains one. */
   name: string | undefined;

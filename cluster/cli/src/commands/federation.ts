@@ -17,21 +17,21 @@ interface MemberOptions extends CommonOptions {
   clusterZones?: string[];
 }
 
-/** Returns the folder of the federation that a command means: --name, or the only one. */
-function federationFolder(options: CommonOptions, context: Context): string {
+/** Returns the state directory of the federation selected by --name, or of the only one. */
+function federationDir(options: CommonOptions, context: Context): string {
   if (options.name) return settingsOf(options, context.around).stateDir;
   const { stateDir } = settingsOf({ ...options, name: "any" }, context.around);
-  const folder = dirname(stateDir);
-  const found = clustersIn(folder).filter((name) => {
-    const { spec } = JSON.parse(readFileSync(joinPath(folder, name, "cluster.json"), "utf8")) as { spec?: { federation?: true } };
+  const dir = dirname(stateDir);
+  const found = clustersIn(dir).filter((name) => {
+    const { spec } = JSON.parse(readFileSync(joinPath(dir, name, "cluster.json"), "utf8")) as { spec?: { federation?: true } };
     return spec?.federation;
   });
-  if (found.length === 1) return joinPath(folder, found[0]!);
+  if (found.length === 1) return joinPath(dir, found[0]!);
   if (found.length > 1) throw new UsageError(`there are several federations: ${found.join(", ")}; choose one with --name`);
   throw new UsageError("there is no federation; create one with: flotilla up --name fleet --federation");
 }
 
-/** Returns the kubeconfig of a member: the given one, or that of the cluster of this name on this machine. */
+/** Returns a member's kubeconfig: the given one, or that of the local cluster with this name. */
 function memberFile(name: string, options: MemberOptions, federation: string): string {
   if (options.clusterKubeconfig) return options.clusterKubeconfig;
   const file = joinPath(dirname(federation), name, "admin.conf");
@@ -39,7 +39,7 @@ function memberFile(name: string, options: MemberOptions, federation: string): s
   throw new UsageError(`there is no cluster "${name}" on this host; --cluster-kubeconfig names the kubeconfig of another one`);
 }
 
-/** The options with which a command finds a member. Names and meanings are those of karmadactl. */
+/** The options that locate a member cluster, as in karmadactl. */
 const memberOptions = (command: Command): Command =>
   common(command)
     .option("--cluster-kubeconfig <file>", "kubeconfig of the cluster (default: that of the cluster with this name on this host)")
@@ -47,7 +47,7 @@ const memberOptions = (command: Command): Command =>
 
 /** Adds the commands federation join and federation unjoin. */
 export function federationCommands(program: Command, context: Context): void {
-  const { clock, print, tell } = context;
+  const { clock, print, tell: printErr } = context;
   const federation = program.command("federation").summary("Manage several clusters through one API (up --federation; experimental)");
   memberOptions(federation.command("join <cluster>"))
     .summary("add a cluster to the federation")
@@ -55,13 +55,15 @@ export function federationCommands(program: Command, context: Context): void {
     .option("--cluster-region <name>", "region of the cluster; placements can select it")
     .option("--cluster-zones <names>", "zones of the cluster, separated by commas", (text: string) => text.split(","))
     .action(async (name: string, options: MemberOptions) => {
-      const folder = federationFolder(options, context);
-      const file = memberFile(name, options, folder);
+      const dir = federationDir(options, context);
+      const file = memberFile(name, options, dir);
       const server = serverIn(readFileSync(file, "utf8"), options.clusterContext);
       const { clusterProvider: provider, clusterRegion: region, clusterZones: zones } = options;
-      const place = { ...(provider ? { provider } : {}), ...(region ? { region } : {}), ...(zones ? { zones } : {}) };
-      const problem = await withApi(clock, folder, ({ api }) =>
-        withKubeconfig(clock, file, options.clusterContext, (member) => join(clock, api, { api: member.api, server }, { name, ...place })),
+      const location = { ...(provider ? { provider } : {}), ...(region ? { region } : {}), ...(zones ? { zones } : {}) };
+      const problem = await withApi(clock, dir, ({ api }) =>
+        withKubeconfig(clock, file, options.clusterContext, (member) =>
+          join(clock, api, { api: member.api, server }, { name, ...location }),
+        ),
       );
       if (problem) throw new Error(`cluster(${name}) has joined, but the federation can't use it yet: ${problem}`);
       print(`cluster(${name}) is joined successfully\n`);
@@ -69,14 +71,14 @@ export function federationCommands(program: Command, context: Context): void {
   memberOptions(federation.command("unjoin <cluster>"))
     .summary("remove a cluster from the federation, and delete the objects that the federation created in it")
     .action(async (name: string, options: MemberOptions) => {
-      const folder = federationFolder(options, context);
-      const gone = await withApi(clock, folder, ({ api }) => unjoin(clock, api, name));
-      if (!gone)
+      const dir = federationDir(options, context);
+      const isRemoved = await withApi(clock, dir, ({ api }) => unjoin(clock, api, name));
+      if (!isRemoved)
         throw new Error(`cluster(${name}) is leaving, but still has objects of the federation: kubectl get works -n karmada-es-${name}`);
       try {
-        await withKubeconfig(clock, memberFile(name, options, folder), options.clusterContext, ({ api }) => removeAccess(api, name));
+        await withKubeconfig(clock, memberFile(name, options, dir), options.clusterContext, ({ api }) => removeAccess(api, name));
       } catch (error) {
-        tell(`The account karmada-${name} may still be in the cluster: ${(error as Error).message}\n`);
+        printErr(`The account karmada-${name} may still be in the cluster: ${(error as Error).message}\n`);
       }
       print(`cluster(${name}) is unjoined successfully\n`);
     });

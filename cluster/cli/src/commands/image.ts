@@ -116,9 +116,9 @@ function environment(pairs: string[]): Record<string, string> {
 }
 
 /** Runs the host's docker command. With the Docker runtime, workers share the host's images, so this is all that is needed. */
-function docker(around: Context["around"], ...args: string[]): Promise<number> {
+function docker(hostEnv: Context["around"], ...args: string[]): Promise<number> {
   return new Promise((done, reject) => {
-    const env = { PATH: around.path, HOME: around.home, ...(around.dockerHost ? { DOCKER_HOST: around.dockerHost } : {}) };
+    const env = { PATH: hostEnv.path, HOME: hostEnv.home, ...(hostEnv.dockerHost ? { DOCKER_HOST: hostEnv.dockerHost } : {}) };
     const child = spawn("docker", args, { stdio: "inherit", env });
     child.on("error", (error) => reject(new Error(`docker: ${error.message}`)));
     child.on("exit", (code) => done(code ?? 1));

@@ -8,7 +8,7 @@ import { serviceCommand } from "./service.ts";
 import { statusCommands } from "./status.ts";
 
 /** Adds the commands that only show information: status, logs, kubeconfig, open and service. */
-export function lookCommands(program: Command, context: Context): void {
+export function inspectCommands(program: Command, context: Context): void {
   statusCommands(program, context);
   common(program.command("kubeconfig"))
     .summary("Print the cluster's kubeconfig")

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
-import { fromOutside } from "../container-hints.ts";
-import { type Context, isOverHosts, withControl } from "../context.ts";
+import { containerCommands } from "../container-hints.ts";
+import { type Context, isMultiHost, withControl } from "../context.ts";
 import { contextFiles } from "../context-files.ts";
 import { UsageError } from "../errors.ts";
 import { languageOf } from "../language.ts";
@@ -12,7 +12,7 @@ import { common, count } from "./common.ts";
 interface LabCommand {
   usage: string;
   summary: string;
-  /** Whether it works without a cluster. */
+  /** Whether the command works without a cluster. */
   alone?: true;
 }
 
@@ -30,10 +30,10 @@ const COMMANDS: LabCommand[] = [
   { usage: "test [labs...]", summary: "for authors: run the solutions, and fail if a check is wrong" },
 ];
 
-/** Adds `flotilla lab` with its subcommands. The tutor, a program of its own, does what they say. */
+/** Adds `flotilla lab`. Its subcommands delegate to the lab runner, a separate binary. */
 export function labCommands(program: Command, context: Context): void {
   const lab = program.command("lab").summary("Learn with guided labs: predict, break, observe, explain");
-  for (const { usage, summary, alone } of COMMANDS) {
+  for (const { usage, summary, alone: offline } of COMMANDS) {
     const command = common(lab.command(usage))
       .summary(summary)
       .description(`${summary[0]!.toUpperCase()}${summary.slice(1)}.`)
@@ -47,35 +47,40 @@ export function labCommands(program: Command, context: Context): void {
       const options = given.at(-2);
       const args = [given.slice(0, -2)].flat(2).filter((word) => word !== undefined) as string[];
       const run = async () => {
-        process.exitCode = await runTutor(context, name, args, options);
+        process.exitCode = await spawnLabRunner(context, name, args, options);
       };
-      const outside = fromOutside(context.around, "");
+      const outside = containerCommands(context.around, "");
       if (name === "start" && outside) {
         context.tell(`In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${outside.shell}\n\n`);
       }
-      if (alone) return run();
+      if (offline) return run();
       return withControl(context, options, ({ settings }) => {
-        if (isOverHosts(settings)) throw new UsageError("labs need a cluster created by `flotilla up`: specify one with --name");
+        if (isMultiHost(settings)) throw new UsageError("labs need a cluster created by `flotilla up`: specify one with --name");
         return run();
       });
     });
   }
 }
 
-/** Runs the tutor on the user's terminal. Resolves to its exit code. */
-function runTutor({ around }: Context, command: string, args: readonly string[], options: Record<string, any>): Promise<number> {
-  const settings = settingsOf(options as Parameters<typeof settingsOf>[0], around);
-  // The last file is the one that terminals on the live page use.
+/** Spawns the lab runner on the user's terminal. Resolves to its exit code. */
+function spawnLabRunner(
+  { around: hostEnv }: Context,
+  command: string,
+  args: readonly string[],
+  options: Record<string, any>,
+): Promise<number> {
+  const settings = settingsOf(options as Parameters<typeof settingsOf>[0], hostEnv);
+  // The dashboard's terminals use the last file.
   const kubeconfigs = [settings.kubeconfigFiles.join(":"), ...contextFiles(settings), join(settings.stateDir, "admin.conf")];
   const flags = {
     command,
     args: JSON.stringify(args),
-    language: languageOf(options["language"], around.locale),
+    language: languageOf(options["language"], hostEnv.locale),
     student: options["student"] ?? "",
     "state-dir": settings.stateDir,
     "cluster-name": settings.name,
     kubeconfigs: JSON.stringify([...new Set(kubeconfigs)]),
-    program: around.command,
+    program: hostEnv.command,
     json: settings.output === "json",
     watch: options["watch"] === true,
     file: options["file"] ? resolve(options["file"]) : "",
@@ -83,10 +88,10 @@ function runTutor({ around }: Context, command: string, args: readonly string[],
   };
   const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   return new Promise((done, reject) => {
-    const child = spawn(process.execPath, [join(around.dist, "tutor.mjs"), ...words], {
+    const child = spawn(process.execPath, [join(hostEnv.dist, "tutor.mjs"), ...words], {
       stdio: "inherit",
     });
-    // The terminal sends Ctrl-C to both processes. The tutor then says how to go on.
+    // The terminal sends Ctrl-C to both processes. The lab runner then prints how to continue.
     process.on("SIGINT", () => {});
     child.on("error", reject);
     child.on("exit", (code) => done(code ?? 1));

@@ -13,7 +13,7 @@ const started = {
 /** The commands without their explanations. */
 const commands = (text: string) => [...text.matchAll(/^ {2}(.*?)(?: {6}#.*)?$/gm)].map(([, command]) => command);
 
-test("what to type next calls the program as the user did, and names a cluster that isn't the usual one", () => {
+test("next steps use the command as the user typed it, with --name for a non-default cluster", () => {
   const text = nextSteps({ ...started, name: "b" }, "npx flotilla");
   assert.match(text, /^Cluster "b" is up after 12\.3 s: .*, context flotilla-flotilla in \/home\/me\/\.kube\/config$/m);
   assert.deepEqual(commands(text), [
@@ -40,7 +40,7 @@ test("for a cluster in Docker, all commands work outside of the container", () =
   ]);
 });
 
-test("a federation runs no pods, so clusters join it", () => {
+test("next steps for a federation join clusters instead of running pods", () => {
   assert.deepEqual(commands(nextSteps({ ...started, name: "fleet", isFederation: true }, "./flotilla")), [
     "./flotilla federation join CLUSTER --name fleet",
     "kubectl get clusters",

@@ -4,10 +4,10 @@ import { DEFAULT_NAME } from "../select-cluster.ts";
 export interface Started {
   name: string;
   kubeconfig: Pick<KubeconfigReply, "server" | "context">;
-  /** The file that has the cluster's context. */
+  /** The kubeconfig file with the cluster's context. */
   file: string;
   elapsed_s: number;
-  /** Addresses of the port for all Services, and of the live page. */
+  /** URLs of the Service proxy and the dashboard. */
   services: string;
   page: string;
   /** Whether the cluster runs no pods and distributes its objects to others. */
@@ -15,15 +15,15 @@ export interface Started {
 }
 
 /**
- * Says what a user can do with a new cluster.
- * @param command how the user calls this program, such as `npx flotilla`
- * @param removal how the cluster is removed, if it is in a container. The user types all commands outside of it then.
+ * Returns the suggested commands for a new cluster.
+ * @param command how the user invokes the CLI, such as `npx flotilla`
+ * @param removal the command that removes the cluster, if it is in a container. The user then runs all commands outside of it.
  */
 export function nextSteps(started: Started, command: string, removal?: string): string {
   const { name, kubeconfig, file, elapsed_s, services, page, isFederation } = started;
   const flag = name === DEFAULT_NAME ? "" : ` --name ${name}`;
   const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
-  // A terminal would change the ends of the lines.
+  // A TTY would change the line endings.
   const saving = `  ${command.replace("compose exec", "compose exec -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
   const forPods = [
     `  ${kubectl} get nodes -o wide`,

@@ -5,8 +5,8 @@ import { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { common } from "./common.ts";
 
-/** Adds the commands that run a program inside a machine: etcdctl and ssh. */
-export function insideCommands(program: Command, context: Context): void {
+/** Adds the commands that run a process on a node: etcdctl and ssh. */
+export function nodeExecCommands(program: Command, context: Context): void {
   program
     .command("etcdctl [arguments...]")
     .summary("Run etcdctl against the cluster's etcd")
@@ -23,7 +23,7 @@ export function insideCommands(program: Command, context: Context): void {
         if (!machine) throw new Error("no control plane node is running; see: flotilla status");
         const enter = await control.call(ControlService.enter, { machine });
         const etcdctl = [process.execPath, join(context.around.dist, "etcdctl.mjs")];
-        process.exitCode = await runInside({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.around.path);
+        process.exitCode = await runOnNode({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.around.path);
       });
     });
 
@@ -31,10 +31,10 @@ export function insideCommands(program: Command, context: Context): void {
     .summary("Run a shell or a command on a node")
     .passThroughOptions()
     .action((machine: string, rest: string[], before) => {
-      const { command, options } = ownOptions(ssh, rest);
+      const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control }) => {
         const enter = await control.call(ControlService.enter, { machine });
-        process.exitCode = await runInside(enter, command, context.around.path);
+        process.exitCode = await runOnNode(enter, command, context.around.path);
       });
     });
 }
@@ -43,7 +43,7 @@ export function insideCommands(program: Command, context: Context): void {
  * Separates flotilla's own options from the command to run. In `ssh worker1 --name b ls -l`, options before `ls` are flotilla's,
  * and everything after it belongs to the command.
  */
-function ownOptions(ssh: Command, rest: string[]): { command: string[]; options: object } {
+function splitOptions(ssh: Command, rest: string[]): { command: string[]; options: object } {
   const parser = common(new Command("ssh"))
     .argument("[command...]")
     .passThroughOptions()
@@ -54,7 +54,7 @@ function ownOptions(ssh: Command, rest: string[]): { command: string[]; options:
   return { command: parser.args, options: Object.fromEntries(given) };
 }
 
-/** Takes `--name` and `--state-dir`, which say which cluster is meant, out of a command line for etcdctl. */
+/** Extracts `--name` and `--state-dir`, which select the cluster, from an etcdctl command line. */
 function clusterOptions(args: readonly string[]): { own: { name?: string; stateDir?: string }; rest: string[] } {
   const rest = [...args];
   const take = (option: string): string | undefined => {
@@ -64,12 +64,13 @@ function clusterOptions(args: readonly string[]): { own: { name?: string; stateD
     const [word, next] = rest.splice(at, rest[at] === option ? 2 : 1);
     return word === option ? next : word!.slice(option.length + 1);
   };
-  const [name, stateDir] = [take("--name"), take("--state-dir")];
+  const name = take("--name");
+  const stateDir = take("--state-dir");
   return { own: { ...(name && { name }), ...(stateDir && { stateDir }) }, rest };
 }
 
-/** Runs a command inside a machine, connected to the user's terminal. Resolves to its exit code. */
-function runInside(enter: EnterReply, command: string[], path: string): Promise<number> {
+/** Runs a command on a node, attached to the user's terminal. Resolves to its exit code. */
+function runOnNode(enter: EnterReply, command: string[], path: string): Promise<number> {
   const inner = command.length === 0 ? [enter.shell] : command.length === 1 ? [enter.shell, "-c", command[0]!] : command;
   const [program, ...args] = [...enter.argv, ...inner];
   return new Promise((resolve, reject) => {
@@ -78,7 +79,7 @@ function runInside(enter: EnterReply, command: string[], path: string): Promise<
       cwd: enter.workdir,
       env: { ...enter.env, PATH: path, TERM: "xterm-256color" },
     });
-    // Ctrl-C is handled by the command inside the machine.
+    // The command on the node handles Ctrl-C.
     process.on("SIGINT", () => {});
     child.on("error", reject);
     child.on("exit", (code, signal) => resolve(code ?? (signal ? 130 : 1)));

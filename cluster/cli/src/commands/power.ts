@@ -4,23 +4,25 @@ import { type CommandContext, display } from "../command-context.ts";
 import type { CommonOptions } from "../settings.ts";
 import { common, count } from "./common.ts";
 
-/** What follows on this machine when a whole cluster was stopped or started. */
-export interface WholeCluster {
-  /** Returns the folder that has the data. */
+/** Hooks that run after an entire cluster was stopped or started. */
+export interface ClusterPowerHooks {
+  /** Returns the data directory. */
   stopped(options: CommonOptions): Promise<string>;
   started(options: CommonOptions, kubeconfig: string): Promise<void>;
 }
 
-/** Adds the commands that switch machines off and on: stop and start. */
-export function powerCommands(program: Command, context: CommandContext, whole: WholeCluster): void {
+/** Adds the commands that power nodes off and on: stop and start. */
+export function powerCommands(program: Command, context: CommandContext, hooks: ClusterPowerHooks): void {
   common(program.command("stop [node]"))
     .summary("Stop a cluster or a node, keeping its data")
     .action((machine: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
         await control.follow(ControlService.stop, { machine: machine ?? "" }, display(context));
-        const goOn = machine ? `flotilla start ${machine}` : "flotilla start";
+        const startCommand = machine ? `flotilla start ${machine}` : "flotilla start";
         context.tell(
-          machine ? `Start it with: ${goOn}\n` : `Stopped; its data is in ${await whole.stopped(options)}. Start it with: ${goOn}\n`,
+          machine
+            ? `Start it with: ${startCommand}\n`
+            : `Stopped; its data is in ${await hooks.stopped(options)}. Start it with: ${startCommand}\n`,
         );
       }),
     );
@@ -34,7 +36,7 @@ export function powerCommands(program: Command, context: CommandContext, whole: 
         await control.follow(ControlService.start, request, display(context));
         if (machine) return;
         const { yaml } = await control.call(ControlService.kubeconfig, {});
-        await whole.started(options, yaml);
+        await hooks.started(options, yaml);
       }),
     );
 }

@@ -14,8 +14,8 @@ export function serviceCommand(program: Command, context: CommandContext): void 
     .option("-n, --namespace <namespace>", "the service's namespace (default: from your kubectl context)")
     .option("--url", "print only the URL")
     .action((name: string, options) =>
-      context.withCluster(options, async ({ control, settings, meantNamespace }) => {
-        const namespace = await meantNamespace(options.namespace);
+      context.withCluster(options, async ({ control, settings, meantNamespace: resolveNamespace }) => {
+        const namespace = await resolveNamespace(options.namespace);
         const { urls } = await control.call(ControlService.serviceUrl, { namespace, name, beside: false });
         if (settings.output === "json") context.print(`${JSON.stringify({ urls })}\n`);
         else if (options.url) context.print(`${urls.join("\n")}\n`);

@@ -5,7 +5,7 @@ import type { CommandContext } from "../command-context.ts";
 import { UsageError } from "../errors.ts";
 import { common } from "./common.ts";
 
-/** Adds the commands that show what runs: status and logs. */
+/** Adds status and logs. */
 export function statusCommands(program: Command, context: CommandContext): void {
   common(program.command("status"))
     .summary("Show the status of nodes and components")
@@ -52,7 +52,7 @@ function toJson(status: StatusReply): object {
   };
 }
 
-/** The address that leads to all Services. Empty until the cluster has found a free port. */
+/** The URL of the Service proxy. Empty until the cluster has found a free port. */
 const servicesUrl = ({ config }: StatusReply): string => (config?.servicesPort ? `http://localhost:${config.servicesPort}` : "");
 
 function toText(status: StatusReply): string {

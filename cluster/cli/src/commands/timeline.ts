@@ -9,14 +9,14 @@ import { common } from "./common.ts";
 
 const SAVED_TIMELINE = /<title>Flotilla<\/title>.*<script id="recording"/s;
 
-/** An event of the live page. What else it has depends on its type. */
-interface Happened {
+/** A dashboard event. Its other fields depend on its type. */
+interface TimelineEvent {
   at: number;
   type: string;
   [detail: string]: unknown;
 }
 
-/** Adds `flotilla timeline`, which prints the events of the live page's time axis. */
+/** Adds `flotilla timeline`, which prints the events on the dashboard's timeline. */
 export function timelineCommand(program: Command, context: Context): void {
   common(program.command("timeline"))
     .summary("Print recent events: faults, elections, requests and pod changes")
@@ -29,29 +29,32 @@ export function timelineCommand(program: Command, context: Context): void {
         const { url } = await control.call(ControlService.page, { once: true });
         const from = context.clock.now() - since_ms;
         if (options.save) {
-          writeOutputFile(options.save, await ask(url, `file?from=${from}`), SAVED_TIMELINE);
+          writeOutputFile(options.save, await fetchDashboard(url, `file?from=${from}`), SAVED_TIMELINE);
           return context.print(`Saved. Open it in a browser: ${resolve(options.save)}\n`);
         }
-        const { events } = JSON.parse(await ask(url, `history?from=${from}`)) as { events: Happened[] };
+        const { events } = JSON.parse(await fetchDashboard(url, `history?from=${from}`)) as { events: TimelineEvent[] };
         if (settings.output === "json") context.print(`${JSON.stringify(events, null, 2)}\n`);
         else context.print(events.length > 0 ? events.map(toLine).join("") : `No events in the last ${options.since}.\n`);
       }),
     );
 }
 
-/** Asks the live page. @throws Error with its answer if that isn't a success */
-async function ask(link: string, path: string): Promise<string> {
-  const entrance = await fetch(link, { redirect: "manual" });
-  const page = new URL(entrance.headers.get("location") ?? "/", link);
-  const cookie = entrance.headers.get("set-cookie")?.split(";")[0] ?? "";
-  const reply = await fetch(new URL(path, page), { headers: { cookie } });
+/**
+ * Logs in to the dashboard and fetches a path.
+ * @throws Error with the response body unless the status is 2xx
+ */
+async function fetchDashboard(link: string, path: string): Promise<string> {
+  const login = await fetch(link, { redirect: "manual" });
+  const base = new URL(login.headers.get("location") ?? "/", link);
+  const cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";
+  const reply = await fetch(new URL(path, base), { headers: { cookie } });
   const text = await reply.text();
   if (!reply.ok) throw new Error(`the dashboard returned ${reply.status}: ${text}`);
   return text;
 }
 
 /** "02:20:58.123  role-changed       member/cp3 role=leader term=5": the first detail is what the event is about. */
-export function toLine({ at, type, ...details }: Happened): string {
+export function toLine({ at, type, ...details }: TimelineEvent): string {
   const time = new Date(at).toISOString().slice(11, 23);
   const shown = Object.entries(details).filter(([, value]) => value !== "" && !(Array.isArray(value) && value.length === 0));
   const words = shown.map(([name, value], i) => (i === 0 ? String(value) : `${name}=${Array.isArray(value) ? value.join(",") : value}`));

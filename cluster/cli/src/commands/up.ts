@@ -58,7 +58,7 @@ export function upCommand(program: Command, context: Context): void {
     });
 }
 
-/** The zones of `--cloud`, which can also be given without any. */
+/** Parses the optional value of `--cloud`. */
 const zonesOf = (cloud: string | true | undefined): string[] =>
   cloud === undefined ? [] : (cloud === true ? "eu-1a,eu-1b,eu-1c" : cloud).split(",").map((zone) => zone.trim());
 
@@ -96,7 +96,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
     options,
     async ({ control, settings }) => {
       const config = configOf(context, settings.name, options, clusterFile);
-      const begun_ms = context.clock.monotonic();
+      const start_ms = context.clock.monotonic();
       const failure = await control
         .follow(ControlService.up, { config, timeoutMs: options.timeout * 1000 }, display(context))
         .catch((error) => error);
@@ -106,7 +106,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       const kubeconfig = await control.call(ControlService.kubeconfig, {});
       const file = await addContext(settings, kubeconfig.yaml, context.clock);
       if (failure) throw failure;
-      const elapsed_s = (context.clock.monotonic() - begun_ms) / 1000;
+      const elapsed_s = (context.clock.monotonic() - start_ms) / 1000;
       // Users may have removed the proxy for Ingresses.
       const ingress = { namespace: "kube-system", name: "ingress", beside: false };
       const { urls } = await control.call(ControlService.serviceUrl, ingress).catch((error) => {

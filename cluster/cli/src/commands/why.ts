@@ -2,20 +2,20 @@ import type { Command } from "commander";
 import type { CommandContext, CommandSession } from "../command-context.ts";
 import { UsageError } from "../errors.ts";
 import { languageOf } from "../language.ts";
-import { type LookPorts, look, type Named } from "../why/explain.ts";
-import { allWell, explanationText } from "../why/print.ts";
+import { type ExplainDeps, explainTarget, type Named } from "../why/explain.ts";
+import { explanationText, healthyMessage } from "../why/print.ts";
 import { toJson } from "../why/to-json.ts";
 import { common } from "./common.ts";
 
-export interface WhyPorts {
+export interface WhyDeps {
   /** The locale of messages, such as "es_ES.UTF-8". */
   readonly locale: string | undefined;
-  /** Does some work with a connection to the API. */
-  withApi<T>(session: CommandSession, work: (ports: LookPorts) => Promise<T>): Promise<T>;
+  /** Runs `work` with a connection to the API. */
+  withApi<T>(session: CommandSession, work: (deps: ExplainDeps) => Promise<T>): Promise<T>;
 }
 
 /** Adds `flotilla why`. */
-export function whyCommand(program: Command, context: CommandContext, { locale, withApi }: WhyPorts): void {
+export function whyCommand(program: Command, context: CommandContext, { locale, withApi }: WhyDeps): void {
   common(program.command("why [object...]"))
     .summary("Explain the state of an object, or diagnose the cluster")
     .description(
@@ -28,16 +28,16 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
       context.withCluster(options, async (session) => {
         const language = languageOf(options.language, locale);
         const named = parseObject(words);
-        const { snapshot, found, warnings } = await withApi(session, (ports) => look(ports, session, named, options.namespace));
+        const { snapshot, found, warnings } = await withApi(session, (deps) => explainTarget(deps, session, named, options.namespace));
         if (session.settings.output === "json") {
           context.print(`${JSON.stringify(found.map(toJson), null, 2)}\n`);
           return;
         }
         for (const warning of warnings) context.print(`Warning: ${warning}\n`);
-        const well = warnings.length === 0 && found.every(({ weight }) => weight === "fact");
+        const isHealthy = warnings.length === 0 && found.every(({ weight }) => weight === "fact");
         const spell = (command: string) => context.spell(`: ${command}`).slice(2);
         const text = explanationText(found, { language, now_ms: snapshot.now_ms, verbose: options.verbose === true, spell });
-        context.print(`${text}${well ? `${text && "\n"}${allWell(language, !named)}` : ""}`);
+        context.print(`${text}${isHealthy ? `${text && "\n"}${healthyMessage(language, !named)}` : ""}`);
       }),
     );
 }

@@ -10,14 +10,14 @@ export interface ClientOptions {
   timeout_ms: number;
 }
 
-/** One member, or rather one of its addresses. */
+/** One client address of a member. */
 export interface Endpoint {
-  /** As it was given, without a scheme or with one. */
+  /** As given, with or without a scheme. */
   address: string;
   channel: Channel;
 }
 
-/** The members that the command line names. */
+/** A client for the endpoints on the command line. */
 export class EtcdClient {
   private readonly options: ClientOptions;
   readonly endpoints: Endpoint[];
@@ -34,8 +34,7 @@ export class EtcdClient {
   }
 
   /**
-   * Calls a member, or the next one if the request can't have reached the first. A request that may have been carried out is not
-   * repeated.
+   * Calls an endpoint, and fails over to the next only if the request was never sent. A request that may have been applied isn't retried.
    * @throws RpcError
    */
   async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
@@ -54,7 +53,10 @@ export class EtcdClient {
     return channel.call(method, request, { timeout_ms: this.options.timeout_ms, ...options });
   }
 
-  /** Returns the first member that can be connected. @throws RpcError */
+  /**
+   * Returns the first endpoint that accepts a connection.
+   * @throws RpcError
+   */
   async connected(): Promise<Channel> {
     for (const [i, { channel }] of this.endpoints.entries()) {
       try {
@@ -67,7 +69,7 @@ export class EtcdClient {
     throw new RpcError(Code.UNAVAILABLE, "no endpoint is given");
   }
 
-  /** The given members or, with `--cluster`, all that the store has. */
+  /** Returns the given endpoints or, with `--cluster`, those of all members. */
   async chosen(cluster: boolean): Promise<Endpoint[]> {
     if (!cluster) return this.endpoints;
     const { members } = await this.call(ClusterService.memberList, { linearizable: true });

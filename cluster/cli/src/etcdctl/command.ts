@@ -4,29 +4,29 @@ import type { Command } from "commander";
 import type { EtcdClient } from "./client.ts";
 import type { Format } from "./output.ts";
 
-/** What the commands get from outside. */
-export interface CtlPorts {
+/** The injected dependencies of the commands. */
+export interface CtlDeps {
   clock: Clock;
   print: (text: string | Buffer) => void;
   tell: (text: string) => void;
-  /** Reads the standard input to its end. */
+  /** Reads stdin to EOF. */
   input: () => Promise<Buffer>;
-  /** Runs a program with these variables besides those that etcdctl has. Resolves to its exit code. */
+  /** Runs a command with additional environment variables. Resolves to its exit code. */
   run: (command: readonly string[], variables: Readonly<Record<string, string>>) => Promise<number>;
-  /** Writes a file, which gets its name only when it is complete. */
-  save: (file: string, parts: AsyncIterable<Buffer>) => Promise<void>;
+  /** Writes a file atomically. */
+  save: (file: string, chunks: AsyncIterable<Buffer>) => Promise<void>;
   /** Opens connections. By default they are real sockets. */
   dial?: Dial;
-  /** Returns a signal that is aborted by Ctrl-C or SIGTERM. They end the process at once if nobody has called this. */
+  /** Returns a signal that Ctrl-C or SIGTERM aborts. Until this is called, they terminate the process immediately. */
   interruption: () => AbortSignal;
 }
 
-export interface Session extends CtlPorts {
+export interface Session extends CtlDeps {
   client: EtcdClient;
   format: Format;
 }
 
-/** Adds a command that talks to the store. `work` gets its arguments and options. */
+/** Adds a command that calls etcd. `work` gets its arguments and options. */
 export type Add = (
   parent: Command,
   usage: string,

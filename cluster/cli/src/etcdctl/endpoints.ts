@@ -16,17 +16,22 @@ import { CtlError, hex, idFromHex, json, size, table } from "./output.ts";
 const CLUSTER = ["--cluster", "use all endpoints from the cluster member list"] as const;
 const NOT_FOUND = 7;
 
-/** Asks each member. Those that fail are reported, and the command then fails in the end. */
-async function each<T>(session: Session, cluster: boolean, what: string, ask: (endpoint: Endpoint) => Promise<T>): Promise<[string, T][]> {
-  const { client, tell } = session;
+/** Sends a request to each endpoint. Failures are reported and make the command exit with an error. */
+async function forEndpoints<T>(
+  session: Session,
+  cluster: boolean,
+  what: string,
+  request: (endpoint: Endpoint) => Promise<T>,
+): Promise<[string, T][]> {
+  const { client, tell: printErr } = session;
   let last: Error | undefined;
   const found: [string, T][] = [];
   for (const endpoint of await client.chosen(cluster)) {
     try {
-      found.push([endpoint.address, await ask(endpoint)]);
+      found.push([endpoint.address, await request(endpoint)]);
     } catch (error) {
       last = error as Error;
-      tell(`Failed to ${what} endpoint ${endpoint.address} (${last.message})\n`);
+      printErr(`Failed to ${what} endpoint ${endpoint.address} (${last.message})\n`);
     }
   }
   if (last && found.length === 0) throw new CtlError(last.message);
@@ -34,12 +39,14 @@ async function each<T>(session: Session, cluster: boolean, what: string, ask: (e
   return found;
 }
 
-/** Adds the commands that ask or change members one by one: endpoint, defrag and move-leader; and those about alarms. */
+/** Adds the per-member commands (endpoint, defrag, move-leader) and alarm. */
 export function addEndpointCommands(program: Command, add: Add): void {
   const endpoint = program.command("endpoint").summary("Endpoint related commands");
   add(endpoint, "status", "Prints out the status of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
     const { client, print, format } = session;
-    const found = await each(session, cluster, "get the status of", ({ channel }) => client.callAt(channel, MaintenanceService.status, {}));
+    const found = await forEndpoints(session, cluster, "get the status of", ({ channel }) =>
+      client.callAt(channel, MaintenanceService.status, {}),
+    );
     if (format === "json") {
       const items = found.map(([address, status]) => `{"Endpoint":${JSON.stringify(address)},"Status":${statusJson(status)}}`);
       return print(`[${items.join(",")}]\n`);
@@ -53,7 +60,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
   add(endpoint, "hashkv", "Prints the KV history hash for each endpoint in --endpoints", async (session, _args, { cluster, rev }) => {
     const { client, print, format } = session;
     const revision = Number(rev);
-    const found = await each(session, cluster, "get the hash of", ({ channel }) =>
+    const found = await forEndpoints(session, cluster, "get the hash of", ({ channel }) =>
       client.callAt(channel, MaintenanceService.hashKv, { revision }),
     );
     if (format === "json") {
@@ -72,24 +79,24 @@ export function addEndpointCommands(program: Command, add: Add): void {
     .option("--rev <revision>", "maximum revision to hash (default: all revisions)", "0");
 
   add(endpoint, "health", "Checks the healthiness of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
-    const { client, clock, print, tell } = session;
-    const asked = (await client.chosen(cluster)).map(async ({ address, channel }) => {
-      const began_ms = clock.monotonic();
+    const { client, clock, print, tell: printErr } = session;
+    const requested = (await client.chosen(cluster)).map(async ({ address, channel }) => {
+      const start_ms = clock.monotonic();
       const problem = await client.callAt(channel, KVService.range, RangeRequest.create({ key: Buffer.from("health") })).then(
         () => undefined,
         (error: Error) => error.message,
       );
-      const took = `${(clock.monotonic() - began_ms).toFixed(3)}ms`;
+      const took = `${(clock.monotonic() - start_ms).toFixed(3)}ms`;
       if (problem === undefined) print(`${address} is healthy: successfully committed proposal: took = ${took}\n`);
-      else tell(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
+      else printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
       return problem === undefined;
     });
-    if ((await Promise.all(asked)).includes(false)) throw new CtlError("unhealthy cluster");
+    if ((await Promise.all(requested)).includes(false)) throw new CtlError("unhealthy cluster");
   }).option(...CLUSTER);
 
   add(program, "defrag", "Defragments the storage of the etcd members with given endpoints", async (session, _args, { cluster }) => {
     const { client, print } = session;
-    await each(session, cluster, "defragment etcd member at", async ({ address, channel }) => {
+    await forEndpoints(session, cluster, "defragment etcd member at", async ({ address, channel }) => {
       await client.callAt(channel, MaintenanceService.defragment, {});
       print(`Finished defragmenting etcd member[${address}]\n`);
     });

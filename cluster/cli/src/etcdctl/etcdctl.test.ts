@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Command } from "commander";
-import { afterPrefix } from "./keys.ts";
+import { prefixRangeEnd } from "./keys.ts";
 import { json, size, table } from "./output.ts";
 import { commandFirst } from "./program.ts";
 import { comparison, operation } from "./txn.ts";
 
-test("a prefix ends before the next text of the same length", () => {
-  assert.equal(afterPrefix(Buffer.from("app/")).toString(), "app0");
-  assert.deepEqual([...afterPrefix(Buffer.from([97, 0xff]))], [98]);
-  assert.deepEqual([...afterPrefix(Buffer.from([0xff]))], [0]);
+test("the range end of a prefix is the next key of the same length", () => {
+  assert.equal(prefixRangeEnd(Buffer.from("app/")).toString(), "app0");
+  assert.deepEqual([...prefixRangeEnd(Buffer.from([97, 0xff]))], [98]);
+  assert.deepEqual([...prefixRangeEnd(Buffer.from([0xff]))], [0]);
 });
 
-test("transactions are read as etcdctl's users write them", () => {
+test("parses transactions in etcdctl's syntax", () => {
   const { target, key, targetUnion } = comparison('mod("a b") > "5"');
   assert.deepEqual([target, key.toString(), targetUnion], [2, "a b", { $case: "modRevision", value: 5 }]);
   assert.throws(() => comparison("nonsense"), /malformed comparison: nonsense/);
@@ -31,7 +31,7 @@ test("options may come before the command", () => {
   ]);
 });
 
-test("output looks like etcdctl's", () => {
+test("output matches etcdctl's", () => {
   assert.deepEqual([0, 9, 20480, 1_400_000, 999_000].map(size), ["0 B", "9 B", "20 kB", "1.4 MB", "999 kB"]);
   assert.equal(table(["ID", "HASH"], [["m1", "7"]]), "+----+------+\n| ID | HASH |\n+----+------+\n| m1 |    7 |\n+----+------+\n");
   const header = { clusterId: "9223372036854775808", memberId: "2", revision: 3, raftTerm: 0 };

@@ -15,11 +15,11 @@ import { BAD_ARGS, CtlError, idFromHex, json, pairs } from "./output.ts";
 
 const BAD_FEATURE = 4;
 const NOTHING = Buffer.alloc(0);
-/** As a key or as the end of a range, this byte means that there is no limit. */
+/** As a key or range end, this byte means unbounded. */
 const ZERO = Buffer.from([0]);
 
 /** Returns the end of the range that has all keys with this prefix. */
-export function afterPrefix(prefix: Buffer): Buffer {
+export function prefixRangeEnd(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix);
   for (let i = end.length - 1; i >= 0; i--) {
     if (end[i]! === 0xff) continue;
@@ -43,10 +43,10 @@ export function rangeOf(args: readonly string[], { prefix, fromKey }: RangeOptio
   if (end !== undefined && (prefix || fromKey))
     throw new CtlError(`too many arguments, only accept one argument when \`--${prefix ? "prefix" : "from-key"}\` is set`, BAD_ARGS);
   const key = Buffer.from(first);
-  const whole = first === "" && (prefix || fromKey);
+  const allKeys = first === "" && (prefix || fromKey);
   return {
-    key: whole ? ZERO : key,
-    rangeEnd: end !== undefined ? Buffer.from(end) : whole || fromKey ? ZERO : prefix ? afterPrefix(key) : NOTHING,
+    key: allKeys ? ZERO : key,
+    rangeEnd: end !== undefined ? Buffer.from(end) : allKeys || fromKey ? ZERO : prefix ? prefixRangeEnd(key) : NOTHING,
   };
 }
 

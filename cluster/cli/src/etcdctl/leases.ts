@@ -5,11 +5,11 @@ import type { Command } from "commander";
 import type { Add, Session } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, leaseHex, pairs } from "./output.ts";
 
-/** A lease is renewed after a third of its time. */
+/** A lease is renewed after a third of its TTL. */
 const RENEWALS = 3;
 const leaseId = (text: string) => idFromHex(text, (why) => `bad lease ID (${why}), expecting ID in Hex`);
 
-/** Renews a lease once. Resolves to the seconds that it has now, or to 0 if it has expired. */
+/** Renews a lease once. Resolves to its TTL in seconds, or to 0 if it has expired. */
 async function renew({ client }: Session, id: string): Promise<number> {
   const channel = await client.connected();
   return new Promise((resolve, reject) => {
@@ -35,7 +35,7 @@ async function keepAlive(session: Session, id: string, signal: AbortSignal, rene
   }
 }
 
-/** Adds the commands about leases, and `lock`. */
+/** Adds the lease commands and `lock`. */
 export function addLeaseCommands(program: Command, add: Add): void {
   const lease = program.command("lease").summary("Lease related commands");
   add(lease, "grant <ttl>", "Creates leases", async ({ client, print }, [ttl = ""]) => {
@@ -62,12 +62,12 @@ export function addLeaseCommands(program: Command, add: Add): void {
     print([`found ${leases.length} leases`, ...leases.map(({ ID }) => leaseHex(ID)), ""].join("\n"));
   });
   add(lease, "keep-alive <leaseID>", "Keeps leases alive (renew)", async (session, [id = ""], { once }) => {
-    const over = new AbortController();
+    const done = new AbortController();
     const renewed = (ttl: number) => {
       session.print(`lease ${id} keepalived with TTL(${ttl})\n`);
-      if (once) over.abort();
+      if (once) done.abort();
     };
-    const signal = AbortSignal.any([over.signal, session.interruption()]);
+    const signal = AbortSignal.any([done.signal, session.interruption()]);
     await keepAlive(session, leaseId(id), signal, renewed);
     if (!signal.aborted) session.print(`lease ${id} expired or revoked.\n`);
   }).option("--once", "Resets the keep-alive time to its original value and cobrautl.Exits immediately");
@@ -75,17 +75,17 @@ export function addLeaseCommands(program: Command, add: Add): void {
   add(program, "lock <lockname> [command...]", "Acquires a named lock", lock).option("--ttl <seconds>", "timeout for session", "10");
 }
 
-/** Holds a lock until it is interrupted, the command has ended, or the lease has expired. */
+/** Holds a lock until interrupted, the command exits, or the lease expires. */
 async function lock(session: Session, [name = "", ...command]: string[], { ttl }: Record<string, any>): Promise<void> {
   const { client, print } = session;
   const interrupted = session.interruption();
   const { ID } = await client.call(LeaseService.leaseGrant, { TTL: Number(ttl), ID: "0" });
-  const over = new AbortController();
-  const expired = keepAlive(session, ID, over.signal);
-  expired.catch(() => {}); // nobody waits for it while a command runs
+  const done = new AbortController();
+  const expired = keepAlive(session, ID, done.signal);
+  expired.catch(() => {}); // not awaited while a command runs
   const revoke = async () => {
-    over.abort();
-    await client.call(LeaseService.leaseRevoke, { ID }).catch(() => {}); // it has expired, or will once nobody renews it
+    done.abort();
+    await client.call(LeaseService.leaseRevoke, { ID }).catch(() => {}); // the lease has expired, or will without renewals
   };
   try {
     const taken = client.call(LockService.lock, { name: Buffer.from(name), lease: ID }, { timeout_ms: undefined!, signal: interrupted });

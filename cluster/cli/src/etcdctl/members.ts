@@ -9,7 +9,7 @@ const urls = (text: string | undefined): string[] => {
   return text.split(",");
 };
 
-/** Adds the commands that read and change who belongs to the store. */
+/** Adds the membership commands. */
 export function addMemberCommands(program: Command, add: Add): void {
   const member = program.command("member").summary("Membership related commands");
   add(member, "list", "Lists all members in the cluster", async ({ client, print, format }) => {
@@ -29,7 +29,9 @@ export function addMemberCommands(program: Command, add: Add): void {
   add(member, "add <memberName>", "Adds a member into the cluster", async ({ client, print }, [name = ""], { peerUrls, learner }) => {
     const added = await client.call(ClusterService.memberAdd, { peerURLs: urls(peerUrls), isLearner: learner === true });
     const id = added.member!.ID;
-    const all = added.members.flatMap((each) => each.peerURLs.map((url) => `${each.ID === id ? name : each.name}=${url}`));
+    const all = added.members.flatMap((forEndpoints) =>
+      forEndpoints.peerURLs.map((url) => `${forEndpoints.ID === id ? name : forEndpoints.name}=${url}`),
+    );
     print(`Member ${hex(id).padStart(16)} added to cluster ${hex(added.header!.clusterId).padStart(16)}
 
 ETCD_NAME="${name}"

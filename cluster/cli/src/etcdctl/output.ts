@@ -14,10 +14,10 @@ export class CtlError extends Error {
   }
 }
 
-/** The exit code for wrong arguments. */
+/** The exit code for invalid arguments. */
 export const BAD_ARGS = 128;
 
-/** Ids are numbers with 64 bits. The API has them as decimal texts, and people see them in hexadecimal. */
+/** IDs are uint64 values: decimal strings in the API, hexadecimal in the output. */
 export const hex = (id: string): string => BigInt.asUintN(64, BigInt(id)).toString(16);
 /** Leases are always shown with 16 digits. */
 export const leaseHex = (id: string): string => hex(id).padStart(16, "0");
@@ -30,7 +30,7 @@ export function idFromHex(text: string, problem: (why: string) => string): strin
 
 const KILO = 1000;
 
-/** Writes a size as etcdctl does: "20 kB", "1.4 MB". */
+/** Formats a size as etcdctl does: "20 kB", "1.4 MB". */
 export function size(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;
   const units = ["B", "kB", "MB", "GB", "TB"];
@@ -60,11 +60,11 @@ export const pairs = (kvs: readonly KeyValue[], valueOnly = false): Buffer => {
 
 /** Fields whose names in JSON are not in snake case. */
 const VERBATIM = new Set(["ID", "TTL", "memberID", "peerURLs", "clientURLs", "isLearner", "dbSize", "dbSizeInUse"]);
-/** Texts that are numbers with 64 bits. */
+/** String fields that hold 64-bit integers. */
 const NUMBERS = new Set(["ID", "clusterId", "memberId", "memberID", "leader", "lease"]);
 const snakeCase = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** Writes a response as Go's encoding/json writes etcd's types, without fields that are zero. */
+/** Encodes a response as Go's encoding/json encodes etcd's types, omitting zero values. */
 export function json(value: unknown, field = ""): string {
   if (Buffer.isBuffer(value)) return JSON.stringify(value.toString("base64"));
   if (Array.isArray(value)) return `[${value.map((item) => json(item, field)).join(",")}]`;

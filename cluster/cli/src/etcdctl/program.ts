@@ -3,7 +3,7 @@ import { GIT_VERSION, parseDuration } from "@flotilla/base";
 import { Code, RpcError, type TlsOptions } from "@flotilla/rpc";
 import { Command, CommanderError, Option } from "commander";
 import { EtcdClient } from "./client.ts";
-import type { Add, CtlPorts } from "./command.ts";
+import type { Add, CtlDeps } from "./command.ts";
 import { addEndpointCommands } from "./endpoints.ts";
 import { addKeyCommands } from "./keys.ts";
 import { addLeaseCommands } from "./leases.ts";
@@ -13,7 +13,7 @@ import { addSnapshotCommand } from "./snapshot.ts";
 import { addTxnCommand } from "./txn.ts";
 import { addWatchCommand } from "./watch.ts";
 
-/** Options of every command. Each can also be set by a variable, such as ETCDCTL_ENDPOINTS for --endpoints. */
+/** Global options. Each can also be set by an environment variable, such as ETCDCTL_ENDPOINTS for --endpoints. */
 const GLOBAL: [flags: string, help: string, value?: string][] = [
   ["--endpoints <list>", "gRPC endpoints", "127.0.0.1:2379"],
   ["--cacert <file>", "verify certificates of TLS-enabled secure servers using this CA bundle"],
@@ -22,8 +22,8 @@ const GLOBAL: [flags: string, help: string, value?: string][] = [
   ["--command-timeout <duration>", "timeout for short running command", "5s"],
 ];
 
-/** A client for any store with etcd's v3 API. Its commands, options and output are those of upstream's etcdctl. */
-export function createProgram(ports: CtlPorts): Command {
+/** A client for any server with etcd's v3 API. Its commands, options and output match upstream's etcdctl. */
+export function createProgram(deps: CtlDeps): Command {
   const program = new Command("etcdctl").description("A simple command line client for etcd3.");
   const add: Add = (parent, usage, summary, work) => {
     const command = parent.command(usage).summary(summary).description(summary);
@@ -35,14 +35,14 @@ export function createProgram(ports: CtlPorts): Command {
     return command.action(async () => {
       const options = command.opts();
       const client = new EtcdClient({
-        clock: ports.clock,
-        dial: ports.dial,
+        clock: deps.clock,
+        dial: deps.dial,
         endpoints: options["endpoints"].split(","),
         tls: tlsOf(options),
         timeout_ms: timeoutOf(options["commandTimeout"]),
       });
       try {
-        await work({ ...ports, client, format: options["writeOut"] as Format }, command.args, options);
+        await work({ ...deps, client, format: options["writeOut"] as Format }, command.args, options);
       } finally {
         client.close();
       }
@@ -58,7 +58,7 @@ export function createProgram(ports: CtlPorts): Command {
   program
     .command("version")
     .summary("Prints the version of etcdctl")
-    .action(() => ports.print(`etcdctl version: ${GIT_VERSION}\nAPI version: 3.5\n`));
+    .action(() => deps.print(`etcdctl version: ${GIT_VERSION}\nAPI version: 3.5\n`));
   return program;
 }
 
@@ -87,17 +87,17 @@ export function commandFirst(program: Command, argv: readonly string[]): string[
 }
 
 /** Runs one command line. Resolves to the exit code. */
-export async function runEtcdctl(ports: CtlPorts, argv: readonly string[]): Promise<number> {
-  const program = createProgram(ports);
+export async function runEtcdctl(deps: CtlDeps, argv: readonly string[]): Promise<number> {
+  const program = createProgram(deps);
   const everything = (command: Command): Command[] => [command, ...command.commands.flatMap(everything)];
-  for (const command of everything(program)) command.exitOverride().configureOutput({ writeOut: ports.print, writeErr: ports.tell });
+  for (const command of everything(program)) command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.tell });
   try {
     await program.parseAsync(commandFirst(program, argv), { from: "user" });
     return 0;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
-    const late = error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED;
-    ports.tell(`Error: ${late ? "context deadline exceeded" : (error as Error).message}\n`);
+    const timedOut = error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED;
+    deps.tell(`Error: ${timedOut ? "context deadline exceeded" : (error as Error).message}\n`);
     return error instanceof CtlError ? error.exit : 1;
   }
 }

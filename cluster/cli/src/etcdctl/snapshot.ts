@@ -7,10 +7,10 @@ export function addSnapshotCommand(program: Command, add: Add): void {
   const snapshot = program.command("snapshot").summary("Manages etcd node snapshots");
   add(snapshot, "save <filename>", "Stores an etcd node backend snapshot to a given file", async ({ client, print, save }, [file = ""]) => {
     const channel = await client.connected();
-    async function* parts() {
+    async function* chunks() {
       for await (const { blob } of channel.replies(MaintenanceService.snapshot, {})) yield blob;
     }
-    await save(file, parts());
+    await save(file, chunks());
     print(`Snapshot saved at ${file}\n`);
   });
 }

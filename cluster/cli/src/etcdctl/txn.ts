@@ -55,7 +55,7 @@ function unquoted(text: string): string {
   }
 }
 
-/** Splits a line into words. Quotes hold words with blanks together. */
+/** Splits a line into words, honoring quotes. */
 const wordsOf = (line: string): string[] =>
   [...line.matchAll(/"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+/g)].map(([word]) => (word.startsWith("'") ? word.slice(1, -1) : unquoted(word)));
 
@@ -79,19 +79,19 @@ export function operation(line: string): RequestOp {
   }
 }
 
-/** Adds `txn`. It reads comparisons, then what to do if all are true, then what to do otherwise. A blank line ends each part. */
+/** Adds `txn`. It reads the comparisons, the success requests and the failure requests. A blank line ends each section. */
 export function addTxnCommand(program: Command, add: Add): void {
   add(program, "txn", "Txn processes all the requests in one transaction", async ({ client, print, format, input }) => {
     const lines = (await input()).toString().replace(/\n$/, "").split("\n");
-    const part = () => {
+    const section = () => {
       const end = lines.findIndex((line) => line.trim() === "");
       return lines.splice(0, end < 0 ? lines.length : end + 1).filter((line) => line.trim() !== "");
     };
-    const request = { compare: part().map(comparison), success: part().map(operation), failure: part().map(operation) };
+    const request = { compare: section().map(comparison), success: section().map(operation), failure: section().map(operation) };
     const response = await client.call(KVService.txn, request);
     if (format === "json") return print(`${json(response)}\n`);
     print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
-    for (const each of response.responses) print(Buffer.concat([Buffer.from("\n"), textOf(each)]));
+    for (const forEndpoints of response.responses) print(Buffer.concat([Buffer.from("\n"), textOf(forEndpoints)]));
   });
 }
 

@@ -7,10 +7,10 @@ import { CtlError, json, pairs } from "./output.ts";
 
 const INTERRUPTED = 5;
 
-/** Adds `watch`, which prints changes until it is interrupted or the store ends it. */
+/** Adds `watch`, which prints events until it is interrupted or etcd cancels the watch. */
 export function addWatchCommand(program: Command, add: Add): void {
   add(program, "watch <key> [range_end]", "Watches events stream on keys or prefixes", async (session, args, options) => {
-    const { client, print, tell, format, interruption } = session;
+    const { client, print, tell: printErr, format, interruption } = session;
     const request = {
       ...rangeOf(args, options, "watch"),
       startRevision: Number(options["rev"]),
@@ -36,7 +36,7 @@ export function addWatchCommand(program: Command, add: Add): void {
       interruption().addEventListener("abort", () => resolve(undefined), { once: true });
     });
     if (reason === undefined) return;
-    tell(`watch was canceled (${reason})\n`);
+    printErr(`watch was canceled (${reason})\n`);
     throw new CtlError("watch is canceled by the server", INTERRUPTED);
   })
     .option("--prefix", "Watch on a prefix if prefix is set")

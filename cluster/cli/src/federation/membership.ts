@@ -16,9 +16,9 @@ import { type ApiClient, objectKey, parseKubeconfig } from "@flotilla/client";
 import { type Cluster, Clusters, CREDENTIALS_NAMESPACE } from "@flotilla/federation-api";
 import { UsageError } from "../errors.ts";
 
-/** How long a cluster may take to make a token, or to answer the federation. */
-const PATIENCE_MS = 60_000;
-const PAUSE_MS = 200;
+/** Timeout for a member cluster to issue a token or to become ready. */
+const TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_MS = 200;
 
 export interface JoinOptions {
   name: string;
@@ -39,9 +39,10 @@ const withOwner = <T extends KubeObject>(object: T): T => ({
 const accountOf = (name: string): string => `karmada-${name}`;
 const roleOf = (name: string): string => `karmada-controller-manager:${accountOf(name)}`;
 
-/** What the federation needs in a cluster: an account that may do everything there. The names are Karmada's. */
+/** The objects that give the federation full access to a member cluster. The names match Karmada's. */
 function accessObjects(name: string): [ResourceType<KubeObject>, KubeObject][] {
-  const [account, role] = [accountOf(name), roleOf(name)];
+  const account = accountOf(name);
+  const role = roleOf(name);
   const namespace = CREDENTIALS_NAMESPACE;
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role };
   const all = [
@@ -78,7 +79,7 @@ const find = <T extends KubeObject>(api: ApiClient, type: ResourceType<T>, { nam
   api.get(type, name!, namespace ? { namespace } : {}).catch(undefinedIfGone);
 
 /** @throws UsageError if the object exists and `join` has not created it */
-async function refuseForeign<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, metadata: KubeObject["metadata"]): Promise<void> {
+async function rejectForeign<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, metadata: KubeObject["metadata"]): Promise<void> {
   const existing = await find(api, type, metadata);
   if (!existing || isOwned(existing)) return;
   throw new UsageError(
@@ -94,17 +95,17 @@ async function deleteOwned<T extends KubeObject>(api: ApiClient, type: ResourceT
   await api.delete(type, name, { ...(namespace ? { namespace } : {}), preconditions: { uid } }).catch(undefinedIfGone);
 }
 
-/** Repeats `look` until it returns something. Returns undefined if the time is up. */
-async function wait<T>(clock: Clock, look: () => Promise<T | undefined>): Promise<T | undefined> {
-  const end_ms = clock.monotonic() + PATIENCE_MS;
+/** Polls until `check` returns a value. Returns undefined on timeout. */
+async function poll<T>(clock: Clock, check: () => Promise<T | undefined>): Promise<T | undefined> {
+  const deadline_ms = clock.monotonic() + TIMEOUT_MS;
   for (;;) {
-    const found = await look();
-    if (found !== undefined || clock.monotonic() > end_ms) return found;
-    await sleep(clock, PAUSE_MS);
+    const found = await check();
+    if (found !== undefined || clock.monotonic() > deadline_ms) return found;
+    await sleep(clock, POLL_INTERVAL_MS);
   }
 }
 
-/** Returns the address of a cluster for others. A kubeconfig often only has one that works on this machine. */
+/** Returns a cluster's externally reachable address. A kubeconfig often has only a loopback address. */
 async function addressOf(member: ApiClient, server: string): Promise<string> {
   if (!/^https?:\/\/(127\.|localhost[:/]|\[::1\])/.test(server)) return server;
   const info = await member.get(ConfigMaps, "cluster-info", { namespace: "kube-public" }).catch(undefinedIfGone);
@@ -122,12 +123,16 @@ async function checkFederation(federation: ApiClient): Promise<Cluster[]> {
   throw new UsageError("this cluster is not a federation; create one with: flotilla up --name fleet --federation");
 }
 
-/** Adds a cluster to a federation. @returns what is wrong if the federation can't use the cluster yet @throws UsageError */
+/**
+ * Adds a cluster to a federation.
+ * @returns the reason if the cluster isn't ready yet
+ * @throws UsageError
+ */
 export async function join(
   clock: Clock,
   federation: ApiClient,
   member: { api: ApiClient; server: string },
-  { name, ...place }: JoinOptions,
+  { name, ...location }: JoinOptions,
 ): Promise<string | undefined> {
   const known = await checkFederation(federation);
   if (await member.api.list(Clusters).catch(undefinedIfGone)) throw new UsageError(`"${name}" is a federation itself, and runs no pods`);
@@ -136,11 +141,11 @@ export async function join(
   if (same) throw new UsageError(`the cluster has joined already, as "${same.metadata.name}"`);
   const apiEndpoint = await addressOf(member.api, member.server);
   const secretRef = { namespace: CREDENTIALS_NAMESPACE, name };
-  await refuseForeign(federation, Secrets, secretRef);
-  for (const [type, { metadata }] of accessObjects(name)) await refuseForeign(member.api, type, metadata);
+  await rejectForeign(federation, Secrets, secretRef);
+  for (const [type, { metadata }] of accessObjects(name)) await rejectForeign(member.api, type, metadata);
   await create(member.api, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
-  const access = await wait(clock, async () => {
+  const access = await poll(clock, async () => {
     const secret = await member.api.get(Secrets, accountOf(name), { namespace: CREDENTIALS_NAMESPACE }).catch(undefinedIfGone);
     return secret?.data?.["token"] ? secret.data : undefined;
   });
@@ -150,9 +155,9 @@ export async function join(
   const data = { token: access["token"]!, caBundle: access["ca.crt"] ?? "" };
   await deleteOwned(federation, Secrets, secretRef); // an earlier cluster of this name may have left it
   await federation.create(Secrets, withOwner({ metadata: secretRef, data }));
-  await federation.create(Clusters, { metadata: { name }, spec: { id, syncMode: "Push", apiEndpoint, secretRef, ...place } });
+  await federation.create(Clusters, { metadata: { name }, spec: { id, syncMode: "Push", apiEndpoint, secretRef, ...location } });
   let last = "the federation has not reconciled it yet";
-  const ready = await wait(clock, async () => {
+  const ready = await poll(clock, async () => {
     const { status } = await federation.get(Clusters, name);
     last = status?.conditions?.find(({ type }) => type === "Ready")?.message ?? last;
     return isConditionTrue(status?.conditions, "Ready") || undefined;
@@ -160,7 +165,10 @@ export async function join(
   return ready ? undefined : last;
 }
 
-/** Takes a cluster out of a federation. The objects that the federation created there are deleted. @returns false if that takes longer */
+/**
+ * Removes a cluster from a federation, which deletes the objects that it created there.
+ * @returns false on timeout
+ */
 export async function unjoin(clock: Clock, federation: ApiClient, name: string): Promise<boolean> {
   const known = await checkFederation(federation);
   if (!known.some(({ metadata }) => metadata.name === name)) {
@@ -168,9 +176,9 @@ export async function unjoin(clock: Clock, federation: ApiClient, name: string):
     throw new UsageError(`no cluster "${name}" has joined; there are: ${names}`);
   }
   await federation.delete(Clusters, name);
-  const gone = await wait(clock, async () => ((await federation.get(Clusters, name).catch(undefinedIfGone)) ? undefined : true));
-  if (gone) await deleteOwned(federation, Secrets, { name, namespace: CREDENTIALS_NAMESPACE });
-  return gone === true;
+  const isRemoved = await poll(clock, async () => ((await federation.get(Clusters, name).catch(undefinedIfGone)) ? undefined : true));
+  if (isRemoved) await deleteOwned(federation, Secrets, { name, namespace: CREDENTIALS_NAMESPACE });
+  return isRemoved === true;
 }
 
 /** Removes the account of the federation from a cluster that has left it. */

@@ -19,7 +19,7 @@ export interface NodeSettings {
   readonly signal: AbortSignal;
 }
 
-/** Lets @flotilla/kubectl work on this machine, with its files and its network. */
+/** Runs @flotilla/kubectl on the host's file system and network. */
 export function nodeEnvironment({ clock, random, home, kubeconfig, editor, signal }: NodeSettings): Environment {
   const path = kubeconfig ?? join(home, ".kube/config");
   return {
@@ -64,8 +64,8 @@ function connection(context: Context, kubeconfig: string) {
 
 /** Opens the user's editor with a file. @throws Error if the editor fails */
 async function edit(content: string, editor: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "kubectl-edit-"));
-  const file = join(folder, "object.yaml");
+  const dir = mkdtempSync(join(tmpdir(), "kubectl-edit-"));
+  const file = join(dir, "object.yaml");
   try {
     writeFileSync(file, content);
     const child = spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
@@ -73,6 +73,6 @@ async function edit(content: string, editor: string): Promise<string> {
     if (code !== 0) throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
     return readFileSync(file, "utf8");
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }

@@ -18,5 +18,5 @@ const code = await kubectl(
     editor: env.KUBE_EDITOR || env.EDITOR || "vi",
   }),
 );
-// A watch or the standard input may still be open.
+// A watch or stdin may still be open.
 process.stdout.write("", () => process.exit(code));

@@ -3,12 +3,13 @@ import { resolve } from "node:path";
 import type { TlsConfig } from "@flotilla/client/kubeconfig.ts";
 import type { Context } from "@flotilla/kubectl";
 
-/** Returns the certificates that a context names. Paths are relative to the folder of the kubeconfig. */
-export function tlsOf({ cluster, user }: Context, folder: string): TlsConfig {
+/** Loads the TLS settings of a context. Paths are relative to the kubeconfig's directory. */
+export function tlsOf({ cluster, user }: Context, dir: string): TlsConfig {
   const read = (entry: Context["cluster"], name: string): string | undefined => {
-    const [data, path] = [entry[`${name}-data`], entry[name]];
+    const data = entry[`${name}-data`];
+    const path = entry[name];
     if (data) return Buffer.from(String(data), "base64").toString();
-    return path ? readFileSync(resolve(folder, String(path)), "utf8") : undefined;
+    return path ? readFileSync(resolve(dir, String(path)), "utf8") : undefined;
   };
   const serverName = cluster["tls-server-name"];
   return {

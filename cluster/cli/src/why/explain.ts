@@ -7,46 +7,46 @@ import type { CommandSession } from "../command-context.ts";
 import { findKind } from "./kinds.ts";
 import { readSnapshot } from "./read.ts";
 
-export interface LookPorts {
+export interface ExplainDeps {
   readonly clock: Clock;
   readonly api: ApiClient;
-  /** How to ask the API server which kinds it has. */
+  /** For API discovery. */
   readonly rest: Parameters<typeof findKind>[0];
 }
 
-/** What the user wants explained. */
+/** The object to explain. */
 export interface Named {
   kind: string;
   name: string;
 }
 
 /**
- * Explains an object or, without one, what is wrong in the cluster.
- * @param asked only this namespace
- * @returns also what `flotilla status` warns about, if no object is named
+ * Explains an object or, without one, diagnoses the cluster.
+ * @param requested restricts the result to this namespace
+ * @returns the explanations and, if no object is named, the warnings of `flotilla status`
  */
-export async function look(
-  { clock, api, rest }: LookPorts,
-  { control, meantNamespace }: CommandSession,
+export async function explainTarget(
+  { clock, api, rest }: ExplainDeps,
+  { control, meantNamespace: resolveNamespace }: CommandSession,
   named: Named | undefined,
-  asked: string | undefined,
+  requested: string | undefined,
 ): Promise<{ snapshot: ClusterSnapshot; found: Explanation[]; warnings: readonly string[] }> {
   const [status, type] = await Promise.all([control.call(ControlService.status, {}), named && findKind(rest, named.kind)]);
   const snapshot = await readSnapshot({ api, control, clock }, status);
   if (!named || !type) {
     const found = explainCluster(snapshot);
     const { warnings } = status;
-    return { snapshot, found: asked ? found.filter(({ about }) => about.metadata.namespace === asked) : found, warnings };
+    return { snapshot, found: requested ? found.filter(({ about }) => about.metadata.namespace === requested) : found, warnings };
   }
-  const namespace = type.namespaced ? await meantNamespace(asked) : undefined;
+  const namespace = type.namespaced ? await resolveNamespace(requested) : undefined;
   const known = snapshot.one<unknown>(type, named.name, namespace) as KubeObject | undefined;
   const object =
-    known ?? (await api.get(type, named.name, { namespace }).catch((error) => withAlternative(api, type, error, named.name, namespace)));
+    known ?? (await api.get(type, named.name, { namespace }).catch((error) => withSuggestion(api, type, error, named.name, namespace)));
   return { snapshot, found: explain({ kind: type.kind, ...object }, snapshot), warnings: [] };
 }
 
-/** Adds the name that the user probably meant to the error that an object doesn't exist. */
-async function withAlternative(
+/** Adds a "did you mean" suggestion to a NotFound error. */
+async function withSuggestion(
   api: ApiClient,
   type: ResourceType<KubeObject>,
   error: unknown,

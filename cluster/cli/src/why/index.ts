@@ -1,3 +1,3 @@
 /** Explains the state of objects, as `flotilla why` does. */
-export { type LookPorts, look } from "./explain.ts";
+export { type ExplainDeps, explainTarget } from "./explain.ts";
 export { toJson } from "./to-json.ts";

@@ -4,12 +4,12 @@ import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { UsageError } from "../errors.ts";
 
 /**
- * Finds the kind that the user means by "pod", "po", "pods", "Pod" or "deployments.apps", as kubectl does.
+ * Resolves "pod", "po", "pods", "Pod" or "deployments.apps" to a resource type, as kubectl does.
  * @throws UsageError with kubectl's message if there is none
  */
-export async function findKind(ports: RestPorts, word: string): Promise<ResourceType<KubeObject>> {
+export async function findKind(deps: RestPorts, word: string): Promise<ResourceType<KubeObject>> {
   const wanted = word.toLowerCase();
-  for (const { singular, shortNames, verbs, ...type } of await discoverKinds(ports)) {
+  for (const { singular, shortNames, verbs, ...type } of await discoverKinds(deps)) {
     const names = [type.resource, singular, type.kind.toLowerCase(), ...shortNames];
     if (verbs.includes("get") && names.some((name) => wanted === name || wanted === `${name}.${type.group}`)) return type;
   }

@@ -28,13 +28,13 @@ const WORDS = {
   },
 } as const;
 
-/** Longer evidence, such as lists of fields, is cut unless the user asks for everything. */
+/** Longer evidence, such as field lists, is truncated without --verbose. */
 const EVIDENCE_MAX = 240;
 
 export interface PrintOptions {
   language: Language;
   now_ms: number;
-  /** Whether to show who has written which fields, and all evidence in full. */
+  /** Whether to show field managers and untruncated evidence. */
   verbose: boolean;
   /** Rewrites a command so that the user can copy it. */
   spell: (command: string) => string;
@@ -66,5 +66,5 @@ function evidenceText({ kind, name, text, at_ms }: Evidence, { language, now_ms,
   return `${words[kind]} ${name}${age}: ${shown.replaceAll(/\s+/g, " ")}`;
 }
 
-/** What is said if nothing is wrong with the object, or with the whole cluster. */
-export const allWell = (language: Language, whole: boolean): string => WORDS[language][whole ? "healthy" : "nothing"];
+/** The message for a healthy object or cluster. */
+export const healthyMessage = (language: Language, isCluster: boolean): string => WORDS[language][isCluster ? "healthy" : "nothing"];

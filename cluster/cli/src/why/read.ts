@@ -6,7 +6,7 @@ import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { type Control, ControlError } from "../control.ts";
 
 const TIMEOUT_MS = 10_000;
-/** The pods of a Service usually run the same program, so only a few of them are looked into. */
+/** The pods of a Service usually run the same workload, so only a few are inspected. */
 const PODS_PER_SERVICE = 3;
 
 type Kinds = Map<string, KubeObject[]>;
@@ -45,7 +45,7 @@ async function readKinds(api: ApiClient, clock: Clock, types: readonly ResourceT
   return new Map(lists.flat());
 }
 
-/** Asks flotillad where the pods behind Services listen. If it can't tell, nothing is said about that. */
+/** Queries flotillad for the listening ports of the pods behind Services. Empty if it can't report them. */
 async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call">): Promise<PodSocket[]> {
   const chosen = (snapshot.all(Services) ?? []).flatMap(({ metadata, spec }) => {
     if (!spec?.selector) return [];
@@ -56,7 +56,7 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
   if (byUid.size === 0) return [];
   const request = { pods: [...byUid].map(([uid, { spec }]) => ({ uid, machine: spec.nodeName! })) };
   const { pods } = await control.call(ControlService.listening, request).catch((error) => {
-    // The explanation works without the ports, which clusters over several hosts don't report.
+    // The explanation works without the ports, which multi-host clusters don't report.
     if (!(error instanceof ControlError)) throw error;
     return { pods: [] };
   });
@@ -66,7 +66,7 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
   });
 }
 
-/** A machine that doesn't run explains why its components don't, so these are left out. */
+/** Components of a stopped node are omitted, since the node's state explains theirs. */
 function partsOf({ machines, components }: Pick<StatusReply, "machines" | "components">): Part[] {
   const running = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
   return [

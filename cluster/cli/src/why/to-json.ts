@@ -1,6 +1,6 @@
 import { type Explanation, refOf } from "@flotilla/explain";
 
-/** The form of `flotilla why -o json`, which the live page shows, too. */
+/** The output of `flotilla why -o json`, which the dashboard also shows. */
 export const toJson = ({ about, weight, text, evidence, alike, next }: Explanation) => ({
   object: refOf(about),
   namespace: about.metadata.namespace,

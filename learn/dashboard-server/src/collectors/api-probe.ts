@@ -4,7 +4,7 @@ import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 const TIMEOUT_MS = 1000;
 
-/** Whether objects can be read, as kubectl reads them: from any API server, with the newest state. */
+/** Probes whether a consistent read succeeds on any API server, as it would for kubectl. */
 export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluster> {
   let ok: boolean | undefined;
   return {

@@ -1,6 +1,6 @@
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
-/** The cluster as a whole, and what can't be known about it. */
+/** Collects the overall cluster state, including which sections are unavailable. */
 export function clusterState({ live, unknown }: Sources): Collector<AnyCluster> {
   let answered = false;
   return {

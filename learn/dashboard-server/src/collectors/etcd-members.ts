@@ -6,15 +6,15 @@ import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/etcd";
 import { type Collector, type Sources, Turns } from "../collector.ts";
 
 const TIMEOUT_MS = 1000;
-/** A member on a busy machine may miss a time-out once. One whose process has ended is noticed at once. */
+/** A member on a busy host may time out once. One whose process has exited is detected immediately. */
 const LATE_MAX = 1;
 const ROLES = new Set(["leader", "candidate", "follower"]);
 
-/** How to reach the members of the store by the name of their machine. */
+/** Connects to etcd members by node name. */
 export interface MemberAccess {
-  /** By etcd's API. */
+  /** Connects to etcd's API. */
   store(machine: string): Promise<Channel>;
-  /** By the API of our own members, which tells more. Undefined: it isn't reachable here. */
+  /** Connects to the more detailed API of our own members. Undefined if it isn't reachable from here. */
   member?: (machine: string) => Promise<Channel>;
 }
 
@@ -22,14 +22,14 @@ interface StoreCluster {
   spec: Pick<ClusterSpec, "machines" | "etcd">;
 }
 
-/** The members of the store. Each is asked by its own connection, and remembers when its role has changed. */
+/** Collects the etcd members, each over its own connection. Members keep a history of their role changes. */
 export function members({ clock, live, faults, unknown, since_ms }: Sources & { faults: MemberAccess }): Collector<StoreCluster> {
   const turns = new Turns();
   const seen_ms = new Map<string, number>();
-  /** How many answers in a row have not come in time. */
+  /** Consecutive timeouts per member. */
   const late = new Map<string, number>();
 
-  /** Upstream's etcd doesn't remember when its role has changed, so the change is reported when it is seen. */
+  /** Upstream etcd keeps no history of role changes, so a change is reported when it is observed. */
   const askUpstream = async (machine: string) => {
     const key: Key<"member"> = `member/${machine}`;
     const channel = await faults.store(machine);

@@ -7,7 +7,7 @@ import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 export type Listed = Pick<FaultLeases, "list">;
 
-/** The faults that last now, whoever injected them. */
+/** Collects all active faults, whoever injected them. */
 export function faultList({ clock, live, faults }: Sources & { faults: { leases: Listed } }): Collector<AnyCluster> {
   return {
     name: "faults",
@@ -19,7 +19,7 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
       for (const fault of found) {
         const key: Key<"fault"> = `fault/${fault.id}`;
         const before = live.get(key);
-        // A fault of a leader keeps the target that it had at the beginning.
+        // A fault that targets a leader keeps its initial target.
         const entry = before ? { ...before, struck: fault.struck } : entryOf(fault, live);
         live.set(key, entry);
         if (!before) live.report({ type: "fault-started", at: entry.since, fault: key, action: entry.action, targets: entry.targets });
@@ -88,7 +88,7 @@ function placesOf({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets"
   return { targets: [...machines, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
 }
 
-/** Faults name pods by their uid, which the page doesn't know. So the machine of the pod is shown as the target. */
+/** Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the target. */
 const podAt = (place: PodPlace | undefined): Key[] => (place ? [`machine/${place.machine}`] : []);
 
 function storeAction(faults: FaultSet | undefined): string {

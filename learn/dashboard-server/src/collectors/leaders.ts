@@ -6,7 +6,10 @@ import type { AnyCluster, Collector, Sources } from "../collector.ts";
 const COMPONENTS = ["kube-scheduler", "kube-controller-manager"] as const;
 const TIMEOUT_MS = 800;
 
-/** Who leads the scheduler and the controller manager. Their Leases contain the time of the last change, so seldom looks are enough. */
+/**
+ * Collects the leaders of the scheduler and the controller manager. Their Leases have the time of the last transition, so infrequent polls
+ * suffice.
+ */
 export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluster> {
   const holders = new Map<string, string>();
   return {
@@ -18,7 +21,7 @@ export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluste
         const { spec } = await cluster.apiClient().get(Leases, component, { namespace: "kube-system", signal });
         const key: Key<"leader"> = `leader/${component}`;
         const holder = spec?.holderIdentity;
-        // A leader that has ended in order gives its Lease back.
+        // A leader releases its Lease on graceful shutdown.
         if (!holder) return live.delete(key);
         const machine = holder.split("_")[0]!;
         live.set(key, { machine, transitions: spec.leaseTransitions ?? 0 });

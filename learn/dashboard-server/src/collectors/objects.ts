@@ -9,8 +9,8 @@ import { ViewWatch } from "../objects/watch.ts";
 import { WORKLOADS } from "../objects/workloads.ts";
 
 /**
- * Pods, nodes, workloads, Services and events of Kubernetes. They are always watched: that costs nothing while nothing changes,
- * and the recording must contain them from before the page was opened.
+ * Watches pods, nodes, workloads, Services and events. The watches are always open: they are free while nothing changes, and the recording
+ * must cover the time before the dashboard is opened.
  */
 export function objects(sources: Sources): Collector<AnyCluster> {
   const { clock, random, log, live } = sources;
@@ -27,7 +27,7 @@ export function objects(sources: Sources): Collector<AnyCluster> {
     watched_ms: 200,
     idle_ms: 5000,
     look(cluster) {
-      // The connection of a watch stays open if its API server freezes or its packets are lost, and nothing arrives any longer.
+      // A watch stays half-open and silent if its API server is paused or its packets are dropped.
       const now = new Set([...pausedServers(), ...networkFaults()]);
       if ([...now].some((key) => !silent.has(key))) close();
       silent = now;

@@ -3,7 +3,7 @@ import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 const TIMEOUT_MS = 3000;
 
-/** Processor time and memory of each machine, as `kubectl top nodes` shows them. */
+/** Collects CPU and memory usage per node, as `kubectl top nodes` shows it. */
 export function usage({ nodes }: Sources): Collector<AnyCluster> {
   return {
     name: "usage",

@@ -7,7 +7,7 @@ import { writeProbe } from "./write-probe.ts";
 
 const DOWN_MS = 60_000;
 
-test("while writes stand still, few are tried, never two to one object, and the time is measured to a tenth", async () => {
+test("during a write outage, probes back off, never overlap on one object, and measure its duration to within 10%", async () => {
   const clock = new FakeClock();
   const reports: { ok: boolean; at: number }[] = [];
   const waiting = new Set<string>();
@@ -53,7 +53,7 @@ test("while writes stand still, few are tried, never two to one object, and the 
   assert.ok(deleted.length > 1);
 });
 
-test("a standstill has an end, even if nobody watches the page any longer", async () => {
+test("the end of an outage is recorded even if the dashboard is closed", async () => {
   const clock = new FakeClock();
   const state = { watched: true, works: true, writes: 0 };
   const reports: boolean[] = [];

@@ -7,24 +7,23 @@ import { Standstill } from "../outage.ts";
 const NAMESPACE = "kube-system";
 const TIMEOUT_MS = 2000;
 const CALM_MS = 500;
-/** The pause between two writes grows to this part of the time for which writes have stood still. */
+/** During an outage, the interval between writes is this fraction of its duration so far. */
 const PAUSE_PART = 1 / 10;
-/** Writes that wait for an answer. With more of them, the check itself would be a load. */
+/** Maximum writes in flight, so that the probe doesn't add significant load. */
 const PENDING_MAX = 20;
 
 /**
- * Finds out how long nobody could write to the cluster, by small writes to Leases. There are two each second while somebody watches,
- * and 20 each second after a fault. If nobody watches any longer, they go on until a standstill has ended. They must never become a
- * load, for a cluster that only lacks processor time would then not recover:
- * 1. Writes at the same time go to different Leases. On the same one, all but one would fail with a conflict, and API servers would
- *    repeat them again and again.
- * 2. The longer writes stand still, the rarer they are tried. The measured time is too long by a tenth at most.
+ * Measures write outages with small writes to Leases: 2 per second while the dashboard is open, and 20 per second after a fault. If the
+ * dashboard is closed, they continue until a current outage ends. They must never add enough load to keep a CPU-starved cluster from
+ * recovering:
+ * 1. Concurrent writes go to different Leases. On a single one, all but one would conflict, and API servers would keep retrying them.
+ * 2. Writes back off as the outage lasts. This overestimates its duration by at most 10%.
  */
 export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Collector<AnyCluster> {
-  /** Set while it writes. */
+  /** Set while the probe is active. */
   let client: ApiClient | undefined;
   let begun_ms = Number.NEGATIVE_INFINITY;
-  /** All Leases that were written, and whether a write to them waits for its answer. */
+  /** All Leases written so far, and whether a write to them is in flight. */
   const leases = new Map<string, boolean>();
   const writes = new Standstill((ok, at) => live.report({ type: "probe", at, probe: "writes", ok }));
 
@@ -36,7 +35,7 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
       return api.create(Leases, { metadata: { name, namespace: NAMESPACE }, ...body }, { signal });
     });
   };
-  /** Returns a Lease that no write waits for, or undefined if too many writes wait. */
+  /** Returns a Lease without a write in flight, or undefined if there is none. */
   const freeLease = () => {
     for (let n = 1; n <= PENDING_MAX; n++) if (!leases.get(`flotilla-page-${n}`)) return `flotilla-page-${n}`;
     return undefined;
@@ -47,7 +46,7 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
   };
   const rest = () => {
     writes.forget();
-    for (const name of leases.keys()) client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // only to be tidy
+    for (const name of leases.keys()) client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // best-effort cleanup
     leases.clear();
     client = undefined;
   };
@@ -56,7 +55,7 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
     watched_ms: 50,
     idle_ms: 2000,
     look(cluster) {
-      // A standstill must have an end in the recording. Otherwise the page would later say of every event that writes stand still.
+      // The recording must contain the end of an outage. Otherwise the dashboard would show writes as unavailable from then on.
       if (!isWatched() && writes.since === undefined) return rest();
       client = cluster.apiClient();
       writes.look(clock.now());

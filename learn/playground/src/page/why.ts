@@ -1,4 +1,4 @@
-import { look, toJson } from "@flotilla/cli/why/index.ts";
+import { explainTarget, toJson } from "@flotilla/cli/why/index.ts";
 import { kindOf } from "@flotilla/dashboard-server/core.ts";
 import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
 import { lookPorts, sessionOf } from "./control/session.ts";
@@ -10,6 +10,6 @@ export const whyAnswer =
   async (query) => {
     const [type, name, namespace] = ["type", "name", "namespace"].map((field) => query.get(field) ?? "") as [string, string, string];
     const named = type && name ? { kind: kindOf(type), name } : undefined;
-    const { found } = await look(lookPorts(site), sessionOf(site), named, namespace || undefined);
+    const { found } = await explainTarget(lookPorts(site), sessionOf(site), named, namespace || undefined);
     return found.map(toJson);
   };

@@ -1,6 +1,6 @@
 import { Control } from "@flotilla/cli/control.ts";
 import type { CommandSession } from "@flotilla/cli/portable-commands.ts";
-import type { LookPorts } from "@flotilla/cli/why/index.ts";
+import type { ExplainDeps } from "@flotilla/cli/why/index.ts";
 import { namespaceOf } from "../../terminal/kubeconfig.ts";
 import type { Site } from "../site.ts";
 import { controlOf } from "./connect.ts";
@@ -13,7 +13,7 @@ export const sessionOf = (site: Site, output: "text" | "json" = "text"): Command
 });
 
 /** What explanations are made from. */
-export const lookPorts = (site: Site): LookPorts => ({
+export const lookPorts = (site: Site): ExplainDeps => ({
   clock: site.clock,
   api: site.apiClient(),
   rest: { http: site.http, userAgent: "flotilla", tokens: { current: () => site.token, refused() {} } },
