@@ -1,7 +1,7 @@
 import { allTurns, Simulator } from "@flotilla/etcd/virtual/simulator.ts";
 import { connect } from "@flotilla/playground/parts/access.ts";
 import { SimProcess } from "@flotilla/playground/world/process.ts";
-import { Violation } from "@flotilla/raft/testing/checker.ts";
+import { ViolationError } from "@flotilla/raft/testing/checker.ts";
 import { checkAcknowledged } from "./checks/acknowledged.ts";
 import { unfinished } from "./checks/converged.ts";
 import { checkJobs } from "./checks/jobs.ts";
@@ -53,7 +53,7 @@ export async function simulateCluster(options: ClusterSimOptions): Promise<Clust
     return await run.run();
   } catch (error) {
     const { message, stack } = error as Error;
-    throw new Violation(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, { cause: stack });
+    throw new ViolationError(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, { cause: stack });
   }
 }
 
@@ -117,7 +117,7 @@ class ClusterSimulation {
       await this.pass(CHECK_MS);
       const left = [...unfinished(this.written), ...this.watcher.missing(this.written)];
       if (left.length === 0) return waited_ms;
-      if (waited_ms >= CONVERGE_MS_MAX) throw new Violation(`after ${waited_ms / 1000} s without faults: ${left.join("; ")}`);
+      if (waited_ms >= CONVERGE_MS_MAX) throw new ViolationError(`after ${waited_ms / 1000} s without faults: ${left.join("; ")}`);
     }
   }
 
@@ -136,6 +136,6 @@ class ClusterSimulation {
   }
 
   private must(wrong: string | undefined): void {
-    if (wrong) throw new Violation(wrong);
+    if (wrong) throw new ViolationError(wrong);
   }
 }

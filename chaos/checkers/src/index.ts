@@ -1,7 +1,7 @@
 export * from "./checks/index.ts";
-export { type HistoryVerdict, judgeHistory, type ShortHistory } from "./judge.ts";
+export { MemberClient } from "./etcd/member-client.ts";
+export { execute, type Range, watch } from "./etcd/operate.ts";
+export { OperationChooser } from "./etcd/operation-chooser.ts";
+export { EtcdWatcher } from "./etcd/watcher.ts";
 export { Recording } from "./recording.ts";
-export { MemberClient } from "./store/member-client.ts";
-export { execute, type Range, watch } from "./store/operate.ts";
-export { OperationChooser } from "./store/operation-chooser.ts";
-export { StoreWatcher } from "./store/watcher.ts";
+export { type HistoryVerdict, type ShortHistory, validateHistory } from "./validate.ts";

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type { KvInput, KvOutput, Operation, WatchStream } from "./checks/index.ts";
 
-/** Everything that clients of a store have done and seen. All times are milliseconds since the beginning of the recording. */
+/** The operations and watch streams that etcd's clients observed. Times are milliseconds since the recording started. */
 export class Recording {
   readonly operations: Operation<KvInput, KvOutput>[] = [];
   readonly streams: WatchStream[] = [];

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
-  type ClusterAuthorities,
-  createAuthority,
+  type ClusterCas,
+  createCa,
   createServiceAccountKey,
   type IssueEnv,
   issue,
@@ -43,7 +43,7 @@ function ensureCa(base: string, commonName: string, env: IssueEnv, say: Print): 
     say(`[certs] Using existing ${base} certificate authority`);
     return { cert: readFileSync(crt, "utf8"), key: readFileSync(key, "utf8") };
   }
-  const pair = createAuthority(commonName, env);
+  const pair = createCa(commonName, env);
   write(base, pair, say);
   return pair;
 }
@@ -55,7 +55,7 @@ function write(base: string, pair: KeyPair, say: Print): void {
   replaceFile(join(PKI, `${base}.key`), pair.key, SECRET);
 }
 
-function serviceAccountKey(say: Print): ClusterAuthorities["serviceAccount"] {
+function serviceAccountKey(say: Print): ClusterCas["serviceAccount"] {
   const [pub, key] = [join(PKI, "sa.pub"), join(PKI, "sa.key")];
   if (existsSync(pub) && existsSync(key)) {
     say(`[certs] Using the existing "sa" key`);
@@ -76,7 +76,7 @@ export function writeControlPlaneCredentials(
 ): void {
   say(`[certs] Using certificateDir folder ${JSON.stringify(PKI)}`);
   mkdirSync(join(PKI, "etcd"), { recursive: true });
-  const cas: ClusterAuthorities = {
+  const cas: ClusterCas = {
     ca: ensureCa("ca", "kubernetes", env, say),
     frontProxyCa: ensureCa("front-proxy-ca", "front-proxy-ca", env, say),
     etcdCa: ensureCa("etcd/ca", "etcd-ca", env, say),

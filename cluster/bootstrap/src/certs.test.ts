@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { reissue } from "./certs.ts";
 
 test("a renewed certificate keeps its subject, SANs and key usages, and is valid for another year", () => {
   const random = seededRandom(1);
   const now_ms = Date.parse("2026-01-02T03:04:05Z");
-  const authority = createAuthority("kubernetes", { now_ms, random });
+  const authority = createCa("kubernetes", { now_ms, random });
   const subject = { commonName: "system:node:berlin", organizations: ["system:nodes", "a group"] };
   const altNames = ["berlin", "10.61.1.2", "::1"];
   const old = new X509Certificate(issue(authority, { subject, altNames, usages: ["server", "client"] }, { now_ms, random }).cert);

@@ -4,12 +4,12 @@ import { ConfigMaps } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import type { ClientConfig } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import { caCertHash, createAuthority, detachedSignature, kubeconfigYaml } from "@flotilla/pki";
+import { caCertHash, createCa, detachedSignature, kubeconfigYaml } from "@flotilla/pki";
 import { FakeClock } from "@flotilla/testing";
 import { discover } from "./discovery.ts";
 
 const token = { id: "abcdef", secret: "0123456789abcdef" };
-const ca = createAuthority("kubernetes", { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) }).cert;
+const ca = createCa("kubernetes", { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) }).cert;
 const server = "https://10.0.0.1:6443";
 const kubeconfig = kubeconfigYaml({ clusterName: "", server, caCert: ca, user: "", credentials: { token: "" } });
 const signed = { kubeconfig, "jws-kubeconfig-abcdef": detachedSignature(kubeconfig, token) };

@@ -1,4 +1,4 @@
-/** The reasons why the store refuses a request. The service maps each code to etcd's gRPC code and message. */
+/** Why the MVCC store rejects a request. The server maps each code to etcd's gRPC code and message. */
 export type StoreErrorCode = "compacted" | "future-revision" | "lease-not-found" | "lease-exists" | "lease-ttl-too-large" | "key-not-found";
 
 export class StoreError extends Error {

@@ -3,7 +3,7 @@ export { hashKv } from "./hash.ts";
 export * from "./lessor.ts";
 export { range } from "./range.ts";
 export { Store, type StoreOptions } from "./store.ts";
-export { deleteRange, put, type Space, txn } from "./txn.ts";
+export { deleteRange, type KvSpace, put, txn } from "./txn.ts";
 export * from "./types.ts";
 export type { SlabFile } from "./values.ts";
 export { isTombstone, Version, type VersionFields } from "./version.ts";

@@ -46,7 +46,7 @@ test("an index holds the same as a map, whatever the order of writes and deletio
     const keys = 10 ** (1 + (seed % 3));
     let next = 0;
     for (let step = 0; step < 4000; step++) {
-      // Long runs of neighbouring keys alternate with random ones, and phases of growth with phases in which most keys vanish.
+      // Long runs of adjacent keys alternate with random ones, and growth phases with phases in which most keys are deleted.
       next = random.next() < 0.05 ? randomInt(random, keys) : (next + 1) % keys;
       const key = random.next() < 0.2 ? keyOf(randomInt(random, keys)) : keyOf(next);
       const other = keyOf(randomInt(random, keys));

@@ -12,25 +12,25 @@ interface Leaf {
 }
 
 /**
- * Maps each key to its newest version, in the order of the keys.
+ * An ordered map from each key to its newest version.
  *
- * The keys are in leaves of up to 64, and the leaves are in one sorted list. So finding a key takes a binary search for its leaf
- * and one in the leaf. A new leaf moves all leaves behind it, but only few new keys need one.
+ * Keys are kept in leaves of up to 64, and the leaves in one sorted array, so a lookup is two binary searches. Inserting a leaf shifts all
+ * later leaves, but few new keys need one.
  *
- *     leaves   [a b d]  [f g]  [k m n p]          find("g") → leaf 1, place 1
+ *     leaves   [a b d]  [f g]  [k m n p]          find("g") → leaf 1, slot 1
  *
- * A write looks up its key first, so the place is remembered and needn't be searched again. The same is true of new keys that
- * come in their order, as in a snapshot. Invariants:
+ * A write looks up its key first, so the position of the last lookup is cached. This also speeds up keys that are inserted in order, as
+ * from a snapshot. Invariants:
  * 1. No leaf is empty, except for the only leaf of an empty index.
  * 2. All keys of a leaf are less than those of the next leaf.
- * 3. `sought` is at (`leaf`, `place`), or would be inserted there.
+ * 3. `sought` is at (`leaf`, `slot`), or would be inserted there.
  *
- * The index must not be changed while it is iterated.
+ * The index must not be modified during iteration.
  */
 export class KeyIndex {
   size = 0;
   private readonly leaves: Leaf[] = [{ keys: [], heads: [] }];
-  /** The key of the last search, or undefined if its place may have changed since. */
+  /** The key of the last lookup, or undefined if its position may have changed since. */
   private sought: Bytes | undefined;
   private leaf = 0;
   private place = 0;
@@ -66,10 +66,10 @@ export class KeyIndex {
     for (let leaf = this.leaf; leaf < this.leaves.length; leaf++, at = 0) {
       const { keys, heads } = this.leaves[leaf]!;
       // Most leaves are in the range as a whole, so their keys needn't be compared.
-      const isWhole = keys.length === 0 || end === undefined || keys[keys.length - 1]! < end;
-      const to = isWhole ? keys.length : firstNotBelow(keys, end);
+      const isContained = keys.length === 0 || end === undefined || keys[keys.length - 1]! < end;
+      const to = isContained ? keys.length : firstNotBelow(keys, end);
       for (; at < to; at++) if (visit(heads[at]!)) return;
-      if (!isWhole) return;
+      if (!isContained) return;
     }
   }
 
@@ -83,7 +83,7 @@ export class KeyIndex {
     }
   }
 
-  /** Sets `leaf` and `place`. Returns whether the key is there. */
+  /** Sets `leaf` and `slot`. Returns whether the key exists. */
   private find(key: Bytes): boolean {
     if (key === this.sought) return this.isThere;
     this.sought = key;
@@ -105,7 +105,7 @@ export class KeyIndex {
     return this.isThere;
   }
 
-  /** Returns whether the key is the last one of the present leaf or follows it directly, and sets its place then. */
+  /** Returns whether the key is the last one of the current leaf or directly follows it, and if so sets `slot`. */
   private isNext(key: Bytes): boolean {
     const { keys } = this.currentLeaf;
     const last = keys[keys.length - 1]!;
@@ -120,7 +120,7 @@ export class KeyIndex {
     return this.leaves[this.leaf]!;
   }
 
-  /** Inserts a key at the place where `find` has looked for it. */
+  /** Inserts a key at the position that `find` has set. */
   private insert(key: Bytes, head: Version): void {
     if (this.currentLeaf.keys.length === LEAF_KEYS_MAX) this.split();
     const { keys, heads } = this.currentLeaf;
@@ -135,7 +135,7 @@ export class KeyIndex {
     this.size++;
   }
 
-  /** Makes room at the present place, which may be in another leaf afterwards. */
+  /** Splits the current leaf. The current position may be in the new leaf afterwards. */
   private split(): void {
     const { keys, heads } = this.currentLeaf;
     // If keys come in their order, the full leaf stays full, and the next one begins with the new key.

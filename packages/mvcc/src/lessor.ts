@@ -12,18 +12,17 @@ export interface Lease {
   ending: boolean;
 }
 
-/** The longest time to live in seconds, as in etcd (about 285 years). */
+/** The maximum TTL in seconds, as in etcd (about 285 years). */
 export const LEASE_TTL_S_MAX = 9_000_000_000;
 
 /**
- * The leases and the keys that are attached to them. Commands grant and revoke leases, so all members have the same ones. But
- * only the leader (`primary`) measures their time. A new leader gives every lease its full time again, so that none expires too
- * early.
+ * Tracks leases and their attached keys. Grants and revocations are replicated, but only the leader (`primary`) tracks expiry. A new leader
+ * refreshes every lease to its full TTL, so that none expires early.
  */
 export class Lessor {
   private readonly leases = new Map<string, Lease>();
   private primary = false;
-  /** The shortest time to live that is granted, in seconds. */
+  /** The minimum TTL that is granted, in seconds. */
   readonly ttl_s_min: number;
 
   constructor(ttl_s_min = 1) {
@@ -42,10 +41,7 @@ export class Lessor {
     return this.leases.values();
   }
 
-  /**
-   * Grants a lease.
-   * @throws StoreError if the id is in use or the time to live is too long
-   */
+  /** @throws StoreError if the id is in use or the TTL is too large */
   grant(id: string, ttl_s: number, now_ms: number): Lease {
     if (id === "0") throw new StoreError("lease-not-found");
     if (ttl_s > LEASE_TTL_S_MAX) throw new StoreError("lease-ttl-too-large");
@@ -79,7 +75,7 @@ export class Lessor {
   }
 
   /**
-   * Gives the lease its full time again. Returns its time to live in seconds.
+   * Refreshes the lease. Returns its TTL in seconds.
    * @throws StoreError if there is no such lease
    */
   renew(id: string, now_ms: number): number {
@@ -94,13 +90,13 @@ export class Lessor {
     return Math.max(0, Math.floor((lease.expires_ms - now_ms) / 1000));
   }
 
-  /** Called when this member becomes the leader. Every lease gets its full time again, plus `extend_ms`. */
+  /** Called when this member becomes the leader. Refreshes every lease to its full TTL plus `extend_ms`. */
   promote(now_ms: number, extend_ms: number): void {
     this.primary = true;
     for (const lease of this.leases.values()) lease.expires_ms = this.deadline(lease.ttl_s, now_ms) + extend_ms;
   }
 
-  /** Lets all leases last longer, because their holders could not reach this member for this time. */
+  /** Extends all leases, because their holders could not reach this member for this long. */
   postpone(by_ms: number): void {
     for (const lease of this.leases.values()) lease.expires_ms += by_ms;
   }
@@ -110,7 +106,7 @@ export class Lessor {
     for (const lease of this.leases.values()) lease.expires_ms = Number.POSITIVE_INFINITY;
   }
 
-  /** Returns expired leases that aren't ending yet, at most `count_max`. The list is empty if this member isn't the leader. */
+  /** Returns at most `count_max` expired leases that aren't being revoked yet. Empty unless this member is the leader. */
   expired(now_ms: number, count_max: number): Lease[] {
     const out: Lease[] = [];
     if (!this.primary) return out;

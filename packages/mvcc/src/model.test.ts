@@ -100,11 +100,11 @@ function step(random: Random, i: number, key: () => string, space: { store: Stor
     model.write([[k, `v${i}`]]);
   } else if (roll < 0.7) {
     const [from, to] = [key(), key()].sort() as [string, string];
-    const gone = [...model.states.get(model.revision)!.keys()].filter((k) => k >= from && k < to).sort();
+    const deleted = [...model.states.get(model.revision)!.keys()].filter((k) => k >= from && k < to).sort();
     const result = deleteRange(space, { key: from, end: from === to ? "" : to, prevKv: true });
     if (from === to) return;
-    assert.equal(result.deleted, gone.length);
-    model.write(gone.map((k) => [k, undefined]));
+    assert.equal(result.deleted, deleted.length);
+    model.write(deleted.map((k) => [k, undefined]));
   } else {
     const k = key();
     const old = model.states.get(model.revision)!.get(k);

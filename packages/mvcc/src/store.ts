@@ -9,8 +9,8 @@ import { isTombstone, Version, type VersionFields } from "./version.ts";
 /** The approximate memory for a version in addition to its key and value, for the quota and the status. */
 const VERSION_OVERHEAD_BYTES = 64;
 
-/** How many keys one call of `tidy` visits. */
-const TIDY_KEYS = 2000;
+/** How many keys one call of `defragment` visits. */
+const DEFRAGMENT_BATCH_KEYS = 2000;
 
 export type StoreOptions = ValuesOptions;
 
@@ -36,7 +36,7 @@ export class Store {
   private sub = 0;
   private holds = 0;
   private discarded = false;
-  /** The last key that the present pass of `tidy` has visited, or undefined if no pass is running. */
+  /** The last key that the current pass of `defragment` visited, or undefined if no pass is running. */
   private tidied: Bytes | undefined;
 
   constructor(options: StoreOptions = {}) {
@@ -53,7 +53,7 @@ export class Store {
     this.sub = 0;
   }
 
-  /** Ends a transaction. The revision grows by one if the transaction has written something. */
+  /** Commits a transaction. The revision is incremented if the transaction wrote something. */
   commit(): void {
     if (this.sub > 0) this.revision++;
     this.sub = 0;
@@ -167,7 +167,7 @@ export class Store {
     return true;
   }
 
-  /** Keeps all versions while a snapshot is being read. The returned function ends this. */
+  /** Pins all versions while a snapshot is being read. The returned function releases them. */
   hold(): () => void {
     this.holds++;
     let held = true;
@@ -218,8 +218,8 @@ export class Store {
   }
 
   /**
-   * Releases all values, because another store replaces this one. If a snapshot of this store is still being read, this happens
-   * afterwards. Otherwise the snapshot would contain whatever is written to the same places next.
+   * Releases all values, because another store replaces this one. This is deferred while a snapshot of this store is being read, which
+   * would otherwise see whatever is next written at the same offsets.
    */
   discard(): void {
     this.discarded = true;
@@ -227,8 +227,8 @@ export class Store {
   }
 
   /**
-   * Copies the remaining values out of slabs that are mostly empty after compactions. Each call visits a part of the keys.
-   * Returns true if there is more to do.
+   * Copies live values out of slabs that compactions have left sparse. Each call visits a batch of keys. Returns true if there is more to
+   * do.
    */
   private tidy(): boolean {
     if (this.tidied === undefined && !this.values.isWasteful) return false;
@@ -236,7 +236,7 @@ export class Store {
     for (const head of this.index.after(this.tidied)) {
       for (let v: Version | undefined = head; v; v = v.prev) v.tidy();
       this.tidied = head.key;
-      if (++count > TIDY_KEYS) return true;
+      if (++count > DEFRAGMENT_BATCH_KEYS) return true;
     }
     this.tidied = undefined;
     return false;

@@ -42,7 +42,7 @@ test("comparisons of transactions have the right results", () => {
   }
 });
 
-test("a refused transaction changes nothing", () => {
+test("a rejected transaction changes nothing", () => {
   const refused: [Op[], string][] = [
     [
       [
@@ -104,7 +104,7 @@ test("a lease keeps its keys until they are deleted or detached", () => {
   assert.throws(() => s.lessor.revoke("5"), StoreError);
 });
 
-test("only a leader lets leases expire, and a new leader gives them their full time again", () => {
+test("only the leader expires leases, and a new leader refreshes them to their full TTL", () => {
   const lessor = new Lessor(2);
   assert.equal(lessor.grant("1", 1, 0).ttl_s, 2, "not shorter than the minimum");
   assert.deepEqual(lessor.expired(1e9, 10), []);

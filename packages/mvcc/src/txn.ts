@@ -6,13 +6,13 @@ import type { Compare, DeleteOp, Op, OpResult, PutOp, TxnOp, TxnResult } from ".
 import { isTombstone, type Version } from "./version.ts";
 
 /** The store and the leases, which commands change together. */
-export interface Space {
+export interface KvSpace {
   readonly store: Store;
   readonly lessor: Lessor;
 }
 
 /** @throws StoreError without having changed anything */
-export function put(space: Space, op: PutOp): { prev: Version | undefined } {
+export function put(space: KvSpace, op: PutOp): { prev: Version | undefined } {
   checkPut(space, op, undefined);
   space.store.begin();
   const prev = writePut(space, op);
@@ -20,7 +20,7 @@ export function put(space: Space, op: PutOp): { prev: Version | undefined } {
   return { prev };
 }
 
-export function deleteRange(space: Space, op: DeleteOp): { deleted: number; prev: Version[] } {
+export function deleteRange(space: KvSpace, op: DeleteOp): { deleted: number; prev: Version[] } {
   space.store.begin();
   const prev = writeDelete(space, op);
   space.store.commit();
@@ -32,7 +32,7 @@ export function deleteRange(space: Space, op: DeleteOp): { deleted: number; prev
  * evaluated before anything is written.
  * @throws StoreError without having changed anything
  */
-export function txn(space: Space, op: TxnOp): TxnResult {
+export function txn(space: KvSpace, op: TxnOp): TxnResult {
   const plan = decide(space.store, op);
   check(space, plan, []);
   space.store.begin();
@@ -55,7 +55,7 @@ function decide(store: Store, op: TxnOp): Plan {
 }
 
 /** @param written the keys of the puts so far. They are seldom searched, so a list is cheaper than a set */
-function check(space: Space, plan: Plan, written: string[]): void {
+function check(space: KvSpace, plan: Plan, written: string[]): void {
   for (const op of plan.ops) {
     if (op.kind === "plan") check(space, op.plan, written);
     else if (op.kind === "put") {
@@ -69,12 +69,12 @@ function check(space: Space, plan: Plan, written: string[]): void {
   }
 }
 
-function checkPut(space: Space, op: PutOp, written: readonly string[] | undefined): void {
+function checkPut(space: KvSpace, op: PutOp, written: readonly string[] | undefined): void {
   if ((op.ignoreValue || op.ignoreLease) && !space.store.get(op.key) && !written?.includes(op.key)) throw new StoreError("key-not-found");
   if (op.lease !== "0" && !space.lessor.has(op.lease)) throw new StoreError("lease-not-found");
 }
 
-function run(space: Space, plan: Plan): TxnResult {
+function run(space: KvSpace, plan: Plan): TxnResult {
   const one = (op: Plan["ops"][number]): OpResult => {
     switch (op.kind) {
       case "range": {
@@ -101,7 +101,7 @@ function stamp(result: TxnResult, revision: number): void {
   for (const r of result.responses) if (r.kind === "txn") stamp(r.txn, revision);
 }
 
-function writePut({ store, lessor }: Space, op: PutOp): Version | undefined {
+function writePut({ store, lessor }: KvSpace, op: PutOp): Version | undefined {
   const head = store.head(op.key);
   const prev = head && !isTombstone(head) ? head : undefined;
   const value = op.ignoreValue && prev ? prev.bytes() : op.value;
@@ -114,13 +114,13 @@ function writePut({ store, lessor }: Space, op: PutOp): Version | undefined {
   return prev;
 }
 
-function writeDelete({ store, lessor }: Space, op: DeleteOp): Version[] {
-  const gone = store.latest(op);
-  for (const v of gone) {
+function writeDelete({ store, lessor }: KvSpace, op: DeleteOp): Version[] {
+  const deleted = store.latest(op);
+  for (const v of deleted) {
     store.delete(v);
     lessor.detach(v.lease, v.key);
   }
-  return gone;
+  return deleted;
 }
 
 /** Tells whether a comparison holds. On a range, it must hold for every key. For a missing key, all numbers count as 0. */

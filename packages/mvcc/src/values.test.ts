@@ -21,8 +21,8 @@ function run(random: Random, withFile: boolean): void {
     if (size > 0) kept.push({ slab, at: slab.used_bytes - size, bytes });
     if (random.next() < 0.3) file?.settle();
     while (kept.length > 0 && random.next() < 0.4) {
-      const [gone] = kept.splice(randomInt(random, Math.min(kept.length, 300)), 1);
-      values.release(gone!.slab, gone!.bytes.length);
+      const [deleted] = kept.splice(randomInt(random, Math.min(kept.length, 300)), 1);
+      values.release(deleted!.slab, deleted!.bytes.length);
     }
     const some = kept[randomInt(random, kept.length || 1)];
     if (some) assert.ok(Buffer.compare(values.read(some.slab, some.at, some.bytes.length), some.bytes) === 0, `value ${i}`);
@@ -37,7 +37,7 @@ test("values are read as they were written: from memory, from the file, and whil
   for (let seed = 1; seed <= 4; seed++) run(seededRandom(seed), seed > 1);
 });
 
-test("a store limits the memory for its values, and releases its places in the file when it is discarded", () => {
+test("a store bounds the memory for its values, and frees its file slots when it is discarded", () => {
   const file = new MemorySlabFile(() => false);
   const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
   for (let i = 0; i < 4000; i++) {
@@ -50,7 +50,7 @@ test("a store limits the memory for its values, and releases its places in the f
   assert.equal(file.places, 0);
 });
 
-test("the memory stays limited while no write to the file ends, as during a restart", () => {
+test("memory stays bounded while no asynchronous write completes, as during a restart", () => {
   const values = new Values({ file: new MemorySlabFile(() => false), resident_bytes_max: 2 << 20 });
   const kept = Array.from({ length: 400 }, (_, i) => {
     const slab = values.append(filled(100_000, i % 256));
@@ -81,7 +81,7 @@ test("a discarded store keeps its values until the snapshot that is being read f
   assert.equal(file.places, 0);
 });
 
-test("after a compaction the remaining values are moved together, and the other memory is released", () => {
+test("after a compaction the live values are defragmented, and the freed memory is released", () => {
   const file = new MemorySlabFile(() => false);
   const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
   const write = (key: string, byte: number) =>
@@ -98,7 +98,7 @@ test("after a compaction the remaining values are moved together, and the other 
   for (let i = 0; i < 10_000; i += 100) assert.equal(space.store.get(`kept${i}`)!.bytes()[9999], i % 256);
 });
 
-test("slabs that a full disk refuses are released with their values, and are moved when there is room again", () => {
+test("slabs that fail to spill to a full disk are released with their values, and are spilled once there is space", () => {
   let isFull = true;
   const file = new MemorySlabFile(() => isFull);
   const values = new Values({ file, resident_bytes_max: 4 << 20 });

@@ -14,12 +14,12 @@ import type { Bytes } from "./types.ts";
  * 3. `live_bytes` is the size of the values that are still in use. When it reaches zero, the slab is released.
  */
 export interface SlabFile {
-  /** Writes a slab. `done` is called later with its place in the file, or with undefined if it could not be written. */
-  write(bytes: Uint8Array, done: (place: number | undefined) => void): void;
-  /** Does the same as `write`, but blocks until it is done, and returns the place. */
+  /** Writes a slab. `done` is called later with its file offset, or with undefined if the write failed. */
+  write(bytes: Uint8Array, done: (offset: number | undefined) => void): void;
+  /** Synchronous version of `write`. Returns the offset. */
   writeNow(bytes: Uint8Array): number | undefined;
-  read(place: number, length: number): Uint8Array;
-  free(place: number): void;
+  read(offset: number, length: number): Uint8Array;
+  free(offset: number): void;
 }
 
 export const SLAB_BYTES = 1 << 20;
@@ -42,7 +42,7 @@ export interface Slab {
   live_bytes: number;
   /** The position in the file, once the slab has been written there. */
   place: number | undefined;
-  /** Whether the slab may be moved to the file. It may not while it is being written, or while the file refuses slabs. */
+  /** Whether the slab may be spilled to the file. It may not during a write, or after a failed one. */
   state: "movable" | "writing" | "refused";
   readonly owner: Values;
 }
@@ -92,7 +92,7 @@ export class Values {
     return slab !== this.open && slab.live_bytes * SPARSE < slab.used_bytes;
   }
 
-  /** Returns a slab with room for `length` more bytes, which begin at its `used_bytes`. */
+  /** Returns a slab with space for `length` more bytes, starting at its `used_bytes`. */
   private room(length: number): Slab {
     if (length > SHARED_BYTES_MAX) {
       const slab = this.newSlab(length);
@@ -118,7 +118,7 @@ export class Values {
     slab.used_bytes += length;
     slab.live_bytes += length;
     this.live_bytes += length;
-    // At most one slab leaves for each new one, so that a backlog after a full disk doesn't block the member.
+    // At most one slab is spilled per new slab, so that a backlog after a full disk doesn't block the member.
     if (at === 0 && this.resident_bytes > 2 * this.resident_bytes_max) this.spillNow();
     this.spill();
     return slab;
@@ -184,14 +184,14 @@ export class Values {
     if (!slab) return;
     slab.state = "writing";
     this.writing = true;
-    file.write(slab.bytes!.subarray(0, slab.used_bytes), (place) => {
+    file.write(slab.bytes!.subarray(0, slab.used_bytes), (offset) => {
       this.writing = false;
       if (this.gone) {
-        if (place !== undefined) file.free(place);
+        if (offset !== undefined) file.free(offset);
         return;
       }
-      if (place === undefined) this.refused(slab);
-      else this.moved(slab, place);
+      if (offset === undefined) this.refused(slab);
+      else this.moved(slab, offset);
       this.spill();
     });
   }
@@ -203,20 +203,20 @@ export class Values {
   private spillNow(): void {
     const slab = this.file && this.full.find((s) => s.state === "movable");
     if (!slab) return;
-    const place = this.file.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
-    if (place === undefined) this.refused(slab);
-    else this.moved(slab, place);
+    const offset = this.file.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
+    if (offset === undefined) this.refused(slab);
+    else this.moved(slab, offset);
   }
 
-  /** Called when the disk is full, for example. The slab stays in memory until the file has taken another one. */
+  /** Called when a write fails, e.g. on a full disk. The slab stays in memory until another write has succeeded. */
   private refused(slab: Slab): void {
     slab.state = "refused";
     if (slab.live_bytes === 0) this.drop(slab);
   }
 
-  private moved(slab: Slab, place: number): void {
+  private moved(slab: Slab, offset: number): void {
     this.unload(slab);
-    slab.place = place;
+    slab.place = offset;
     this.away.add(slab);
     if (slab.live_bytes === 0) this.forget(slab);
     for (const other of this.full) if (other.state === "refused") other.state = "movable";
@@ -243,7 +243,7 @@ export class Values {
   }
 }
 
-/** Returns a Buffer with the same memory. It converts texts many times as fast as a loop over their characters. */
+/** Returns a Buffer over the same memory. It converts strings much faster than a loop over their characters. */
 const bufferOver = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** Returns the bytes as text with one character for each byte. */

@@ -1,7 +1,7 @@
 import type { Bytes } from "./types.ts";
 import { type Slab, textOf, type Values } from "./values.ts";
 
-const NOTHING = new Uint8Array(0);
+const EMPTY = new Uint8Array(0);
 
 /** The contents of a version. */
 export interface VersionFields {
@@ -50,7 +50,7 @@ export class Version implements VersionFields {
 
   /** Returns a view of the value. It must be used at once, because the next write may move the value. */
   bytes(): Uint8Array {
-    return this.size === 0 ? NOTHING : this.slab.owner.read(this.slab, this.at, this.size);
+    return this.size === 0 ? EMPTY : this.slab.owner.read(this.slab, this.at, this.size);
   }
 
   get value(): Bytes {
@@ -62,7 +62,7 @@ export class Version implements VersionFields {
     if (this.size > 0) this.slab.owner.release(this.slab, this.size);
   }
 
-  /** Moves the value to another slab if its present one is mostly empty. */
+  /** Moves the value to another slab if its current one is sparse. */
   tidy(): void {
     const { slab } = this;
     if (this.size === 0 || !slab.owner.isSparse(slab)) return;

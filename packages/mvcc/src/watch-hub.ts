@@ -11,11 +11,11 @@ export interface WatchSpec extends KeyRange {
 
 /** Receives a watcher's events. `events` and `compacted` are only called during `publish` or `catchUp`. */
 export interface WatchSink {
-  /** Returns false if the receiver has not consumed earlier events yet. Then it gets no more for now. */
+  /** Backpressure: false while the receiver has not consumed earlier events. */
   writable(): boolean;
   /** Delivers all new matching versions up to some revision. The versions of one revision are never split. */
   events(watcher: Watcher, versions: Version[]): void;
-  /** Called when a compaction has removed events that the watcher still needs. The watcher is cancelled. */
+  /** Called when a compaction has removed events that the watcher still needs. The watcher is canceled. */
   compacted(watcher: Watcher, revision: number): void;
 }
 
@@ -34,10 +34,10 @@ const CATCH_UP_VERSIONS_MAX = 2048;
 const CATCH_UP_BYTES_MAX = 1 << 20;
 
 /**
- * Delivers changes to watchers in order, without gaps or repetitions. Invariants:
+ * Delivers events to watchers in order, without gaps or duplicates, like etcd's watchableStore. Invariants:
  * 1. A synced watcher has received everything up to `published`.
- * 2. A watcher that is behind gets its events only from the store's history, beginning with revision `next`.
- * 3. The hub queues nothing. A slow receiver falls behind and later reads from the history.
+ * 2. An unsynced ("behind") watcher gets its events only from the store's history, starting at revision `next`.
+ * 3. The hub queues nothing. A slow receiver becomes unsynced and later catches up from the history.
  */
 export class WatchHub {
   private store: Store;

@@ -3,7 +3,7 @@ import { AsnConvert, AsnParser, OctetString } from "@peculiar/asn1-schema";
 import { AlgorithmIdentifier, Extension, SubjectPublicKeyInfo } from "@peculiar/asn1-x509";
 import { fromBER } from "asn1js";
 
-/** Certificate requests are untrusted input. These limits leave room for about 500 alternative names. */
+/** CSRs are untrusted input. These limits allow about 500 SANs. */
 const BER_LIMITS = { maxDepth: 16, maxNodes: 600 };
 const SHA256_WITH_RSA = "1.2.840.113549.1.1.11";
 const ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";

@@ -22,8 +22,8 @@ export function parseBootstrapToken(text: string): BootstrapToken | undefined {
 }
 
 /**
- * Signs a text with a token: a JWS in compact form without its content (RFC 7515, appendix F). The control plane signs the ConfigMap
- * cluster-info so, and machines that join verify it.
+ * Signs content with a token, as a detached JWS (RFC 7515, appendix F). The control plane signs the cluster-info ConfigMap this way, and
+ * joining nodes verify it.
  */
 export function detachedSignature(content: string, { id, secret }: BootstrapToken): string {
   const header = Buffer.from(JSON.stringify({ alg: "HS256", kid: id })).toString("base64url");

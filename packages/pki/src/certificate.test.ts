@@ -6,13 +6,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { certify, createAuthority, createCsr, issue, parseCsr, pem, signCsr } from "./index.ts";
+import { certify, createCa, createCsr, issue, parseCsr, pem, signCsr } from "./index.ts";
 
 const env = { now_ms: Date.UTC(2026, 0, 2, 3, 4, 5), random: seededRandom(1) };
-const ca = createAuthority("kubernetes", env);
+const ca = createCa("kubernetes", env);
 const hasOpenssl = spawnSync("openssl", ["version"]).status === 0;
 
-test("an issued certificate names its subject, its names and its authority", () => {
+test("an issued certificate has the requested subject and SANs, and its CA as issuer", () => {
   const pair = issue(
     ca,
     {
@@ -34,7 +34,7 @@ test("an issued certificate names its subject, its names and its authority", () 
   assert.equal(new X509Certificate(ca.cert).ca, true);
 });
 
-test("a request keeps its subject and names through signing", () => {
+test("a CSR keeps its subject and SANs through signing", () => {
   const { csr } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes", "b"] }, ["w1", "10.0.0.1"]);
   const parsed = parseCsr(csr);
   assert.deepEqual(parsed.subject, { commonName: "system:node:w1", organizations: ["system:nodes", "b"] });
@@ -57,7 +57,7 @@ test("an IPv6 address may end in dotted decimal", () => {
   assert.equal(new X509Certificate(cert).subjectAltName, "IP Address:64:FF9B:0:0:0:0:A00:1");
 });
 
-test("hostile requests are refused before they cost much", () => {
+test("malicious CSRs are rejected cheaply", () => {
   const parse = (der: Uint8Array) => () => parseCsr(pem("CERTIFICATE REQUEST", der));
   const hosts = (count: number) => Array.from({ length: count }, (_, i) => `h${i}`);
   assert.throws(parse(Buffer.alloc(1 << 20, 0x30)), /larger than 16384 bytes/);
@@ -68,7 +68,7 @@ test("hostile requests are refused before they cost much", () => {
   assert.throws(() => parseCsr(createCsr({ commonName: "x" }, ["ñ"]).csr), /dNSName is malformed/);
 });
 
-test("e-mail addresses and URIs of a request are kept, also if it has no subject", () => {
+test("email and URI SANs of a CSR are kept, even if it has no subject", () => {
   const { csr } = createCsr({ commonName: "" }, [], { emails: ["ann@example.com"], uris: ["spiffe://example.com/ann"] });
   const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
   assert.equal(cert.subjectAltName, "email:ann@example.com, URI:spiffe://example.com/ann");
@@ -76,7 +76,7 @@ test("e-mail addresses and URIs of a request are kept, also if it has no subject
   assert.ok(cert.raw.includes("0603551d110101ff", "hex"), "the extension with the names is critical");
 });
 
-test("the usual parts of a request's subject are kept, and others are dropped", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
+test("the standard attributes of a CSR's subject are kept, and others are dropped", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const subject = "/CN=jane/OU=web/O=dev/DC=example/L=Ulm/C=DE/serialNumber=7";
@@ -86,7 +86,7 @@ test("the usual parts of a request's subject are kept, and others are dropped", 
   assert.deepEqual(cert.subject.split("\n"), ["C=DE", "L=Ulm", "O=dev", "OU=web", "CN=jane", "serialNumber=7"]);
 });
 
-test("a request whose content was changed after signing is refused", () => {
+test("a CSR that was modified after signing is rejected", () => {
   const { csr } = createCsr({ commonName: "system:node:w1" });
   const der = Buffer.from(csr.replace(/-----[^-]+-----/g, ""), "base64");
   der.write("system:node:w2", der.indexOf("system:node:w1"));
@@ -102,7 +102,7 @@ const KEYS = [
   "ec -pkeyopt ec_paramgen_curve:P-384 -sha384",
 ];
 
-test("requests of openssl are signed, whatever key and hash function they have", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
+test("CSRs from openssl are signed, for every key type and hash function", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
   for (const key of KEYS) {
@@ -112,7 +112,7 @@ test("requests of openssl are signed, whatever key and hash function they have",
   }
 });
 
-test("an authority never outlives itself", () => {
+test("a certificate never outlives its CA", () => {
   const spki = parseCsr(createCsr({ commonName: "x" }).csr).spki;
   const cert = certify(ca, spki, { subject: { commonName: "x" }, usages: ["client"], validity_ms: 100 * 365 * 86_400_000 }, env);
   assert.equal(new X509Certificate(cert).validTo, new X509Certificate(ca.cert).validTo);
@@ -122,7 +122,7 @@ test("openssl accepts the chain", (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const now = { now_ms: Date.now(), random: seededRandom(2) };
-  const own = createAuthority("kubernetes", now);
+  const own = createCa("kubernetes", now);
   const leaf = issue(own, { subject: { commonName: "kube-apiserver" }, altNames: ["kubernetes"], usages: ["server"] }, now);
   writeFileSync(join(dir, "ca.crt"), own.cert);
   writeFileSync(join(dir, "leaf.crt"), leaf.cert);

@@ -38,12 +38,12 @@ export type KeyUsage = "digital signature" | "key encipherment";
 
 export interface IssueOptions extends Partial<AltNames> {
   subject: Subject;
-  /** The name in the request that the certificate answers, from which further parts of the subject are taken. */
+  /** The subject of the CSR, from which further attributes are copied. */
   requestedName?: Name;
   /** DNS names and IP addresses that the certificate is valid for. They are told apart by their syntax. */
   altNames?: readonly string[];
   usages: readonly Usage[];
-  /** What the key may do. By default it may do both. An empty list sets no restriction. */
+  /** The key usages. Defaults to both. An empty list sets no restriction. */
   keyUsages?: readonly KeyUsage[];
   validity_ms?: number;
 }
@@ -57,7 +57,7 @@ export interface IssueEnv {
 const DAY_MS = 86_400_000;
 const CA_VALIDITY_MS = 3650 * DAY_MS;
 const LEAF_VALIDITY_MS = 365 * DAY_MS;
-/** Certificates are valid from this long ago, because another machine's clock may be slow. */
+/** Certificates are backdated to tolerate clock skew between nodes. */
 const BACKDATE_MS = 5 * 60_000;
 
 const EXTENDED_USAGE: Record<Usage, string> = { server: id_kp_serverAuth, client: id_kp_clientAuth };
@@ -67,8 +67,8 @@ const KEY_USAGE_FLAG: Record<KeyUsage, KeyUsageFlags> = {
 };
 const CA_KEY_USAGE = KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment | KeyUsageFlags.keyCertSign;
 
-/** A self-signed certificate authority, valid for ten years as kubeadm's. */
-export function createAuthority(commonName: string, env: IssueEnv): KeyPair {
+/** Creates a self-signed CA, valid for ten years like kubeadm's. */
+export function createCa(commonName: string, env: IssueEnv): KeyPair {
   const key = generateKey();
   const name = encodeName({ commonName });
   const spki = publicKeyDer(key);
@@ -96,7 +96,7 @@ export function issue(authority: KeyPair, options: IssueOptions, env: IssueEnv):
 
 /** Creates a certificate for a given public key. @param spki the key as Subject Public Key Info in DER */
 export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
-  const ca = parseAuthority(authority);
+  const ca = parseCa(authority);
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
   return signCertificate({
@@ -117,7 +117,7 @@ export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOpti
   });
 }
 
-interface ParsedAuthority {
+interface ParsedCa {
   name: Name;
   key: KeyObject;
   keyId: KeyIdentifier;
@@ -125,10 +125,10 @@ interface ParsedAuthority {
 }
 
 /** Parsing a CA costs as much as issuing a certificate, and a new cluster needs dozens of certificates from the same CA. */
-const parsedAuthorities = new WeakMap<KeyPair, ParsedAuthority>();
+const parsedCas = new WeakMap<KeyPair, ParsedCa>();
 
-function parseAuthority(authority: KeyPair): ParsedAuthority {
-  const cached = parsedAuthorities.get(authority);
+function parseCa(authority: KeyPair): ParsedCa {
+  const cached = parsedCas.get(authority);
   if (cached) return cached;
   const { raw, publicKey, validTo } = new X509Certificate(authority.cert);
   const parsed = {
@@ -137,7 +137,7 @@ function parseAuthority(authority: KeyPair): ParsedAuthority {
     keyId: keyId(publicKeyDer(publicKey)),
     notAfter_ms: new Date(validTo).getTime(),
   };
-  parsedAuthorities.set(authority, parsed);
+  parsedCas.set(authority, parsed);
   return parsed;
 }
 

@@ -1,25 +1,25 @@
-import { createAuthority, type IssueEnv, issue, type KeyPair } from "./certificate.ts";
+import { createCa, type IssueEnv, issue, type KeyPair } from "./certificate.ts";
 import { createServiceAccountKey } from "./keys.ts";
 
-/** The authorities and keys that all machines of a cluster share, as kubeadm's phase "certs" creates them. */
-export interface ClusterAuthorities {
+/** The CAs and keys that all nodes of a cluster share, as created by kubeadm's "certs" phase. */
+export interface ClusterCas {
   /** Signs every Kubernetes certificate. */
   ca: KeyPair;
-  /** Signs the certificates for the store. It is an authority of its own, so that a kubelet's certificate gives no access to the store. */
+  /** Signs etcd's certificates. It is a separate CA, so that a kubelet's certificate gives no access to etcd. */
   etcdCa: KeyPair;
   /**
-   * Signs the certificates that API servers show to extension servers. The owner of such a certificate may act as any user
-   * there, so no other certificate may be signed by it.
+   * Signs the client certificates that API servers present to extension API servers. Such a certificate can impersonate any user there, so
+   * this CA must sign nothing else.
    */
   frontProxyCa: KeyPair;
   serviceAccount: { privatePem: string; publicPem: string };
 }
 
-export function createClusterAuthorities(env: IssueEnv): ClusterAuthorities {
+export function createClusterCas(env: IssueEnv): ClusterCas {
   return {
-    ca: createAuthority("kubernetes", env),
-    etcdCa: createAuthority("etcd-ca", env),
-    frontProxyCa: createAuthority("front-proxy-ca", env),
+    ca: createCa("kubernetes", env),
+    etcdCa: createCa("etcd-ca", env),
+    frontProxyCa: createCa("front-proxy-ca", env),
     serviceAccount: createServiceAccountKey(),
   };
 }
@@ -27,7 +27,7 @@ export function createClusterAuthorities(env: IssueEnv): ClusterAuthorities {
 export interface ControlPlaneNames {
   node: string;
   address: string;
-  /** Further names and addresses under which clients reach the API server: the load balancer's and the service's. */
+  /** Extra SANs of the API server: those of the load balancer and of the kubernetes Service. */
   extra: readonly string[];
 }
 
@@ -45,12 +45,12 @@ export interface ControlPlaneCerts {
 const SERVICE_NAMES = ["kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 
-export function issueControlPlane(authorities: ClusterAuthorities, names: ControlPlaneNames, env: IssueEnv): ControlPlaneCerts {
+export function issueControlPlane(authorities: ClusterCas, names: ControlPlaneNames, env: IssueEnv): ControlPlaneCerts {
   const { ca, etcdCa } = authorities;
   const { node, address } = names;
   const user = (commonName: string, ...organizations: string[]) =>
     issue(ca, { subject: { commonName, organizations }, usages: ["client"] }, env);
-  const store = (commonName: string, usages: ("server" | "client")[]) =>
+  const etcdCert = (commonName: string, usages: ("server" | "client")[]) =>
     issue(etcdCa, { subject: { commonName }, altNames: [node, ...LOCAL, address], usages }, env);
   return {
     apiserver: issue(
@@ -64,21 +64,21 @@ export function issueControlPlane(authorities: ClusterAuthorities, names: Contro
     ),
     apiserverKubeletClient: user("kube-apiserver-kubelet-client", "system:masters"),
     apiserverEtcdClient: issue(etcdCa, { subject: { commonName: "kube-apiserver-etcd-client" }, usages: ["client"] }, env),
-    etcdServer: store(node, ["server", "client"]),
-    etcdPeer: store(node, ["server", "client"]),
+    etcdServer: etcdCert(node, ["server", "client"]),
+    etcdPeer: etcdCert(node, ["server", "client"]),
     etcdHealthcheckClient: issue(etcdCa, { subject: { commonName: "kube-etcd-healthcheck-client" }, usages: ["client"] }, env),
     scheduler: user("system:kube-scheduler"),
     controllerManager: user("system:kube-controller-manager"),
   };
 }
 
-/** Issues the administrator's certificate. Its group system:masters may do everything, independently of RBAC. */
-export function issueAdmin(authorities: ClusterAuthorities, env: IssueEnv): KeyPair {
+/** Issues the admin certificate. Its group system:masters bypasses RBAC. */
+export function issueAdmin(authorities: ClusterCas, env: IssueEnv): KeyPair {
   return issue(authorities.ca, { subject: { commonName: "kubernetes-admin", organizations: ["system:masters"] }, usages: ["client"] }, env);
 }
 
 export function issueKubelet(
-  authorities: ClusterAuthorities,
+  authorities: ClusterCas,
   node: { name: string; addresses: readonly string[] },
   env: IssueEnv,
 ): { client: KeyPair; serving: KeyPair } {
@@ -89,7 +89,7 @@ export function issueKubelet(
   };
 }
 
-/** Issues the certificate that API servers show to extension servers. */
-export function issueFrontProxy({ frontProxyCa }: Pick<ClusterAuthorities, "frontProxyCa">, env: IssueEnv): KeyPair {
+/** Issues the client certificate that API servers present to extension API servers. */
+export function issueFrontProxy({ frontProxyCa }: Pick<ClusterCas, "frontProxyCa">, env: IssueEnv): KeyPair {
   return issue(frontProxyCa, { subject: { commonName: "front-proxy-client" }, usages: ["client"] }, env);
 }

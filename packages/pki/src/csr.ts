@@ -85,7 +85,7 @@ function requestedAltNames(attributes: Attributes): AltNames {
   return decodeAltNames(altNames ? fromDer(altNames.extnValue.buffer, SubjectAlternativeName) : []);
 }
 
-/** Issues the certificate that a request asks for. The caller must have decided that the requester may have it. */
+/** Issues a certificate for a CSR. The caller must have approved the request. */
 export function signCsr(
   authority: KeyPair,
   csrPem: string,

@@ -2,7 +2,7 @@ export * from "./bootstrap-token.ts";
 export * from "./certificate.ts";
 export * from "./cluster.ts";
 export * from "./csr.ts";
-export { keyPairProblem } from "./key-pair.ts";
+export { validateKeyPair } from "./key-pair.ts";
 export { caCertHash, createServiceAccountKey, pem } from "./keys.ts";
 export * from "./kubeconfig.ts";
 export type { AltNames, Subject } from "./name.ts";

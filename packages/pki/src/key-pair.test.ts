@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { createPrivateKey, generateKeyPairSync, type KeyObject, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, keyPairProblem } from "./index.ts";
+import { createCa, validateKeyPair } from "./index.ts";
 
-const authority = createAuthority("kubernetes", { now_ms: 0, random: seededRandom(1) });
+const authority = createCa("kubernetes", { now_ms: 0, random: seededRandom(1) });
 const certificate = new X509Certificate(authority.cert).raw;
-const problemWith = (key: KeyObject, type: "pkcs1" | "pkcs8" | "sec1") => keyPairProblem(certificate, key.export({ type, format: "der" }));
+const problemWith = (key: KeyObject, type: "pkcs1" | "pkcs8" | "sec1") => validateKeyPair(certificate, key.export({ type, format: "der" }));
 
-test("a certificate goes with its own key in each form, and with no other", () => {
+test("a certificate matches its own key in every format, and no other key", () => {
   const other = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
   for (const type of ["pkcs8", "sec1"] as const) {
     assert.equal(problemWith(createPrivateKey(authority.key), type), undefined);
@@ -19,10 +19,10 @@ test("a certificate goes with its own key in each form, and with no other", () =
     assert.equal(problemWith(rsa, type), "tls: private key type does not match public key type");
 });
 
-test("damaged bytes are a problem and no exception", () => {
+test("malformed input is reported, not thrown", () => {
   const key = createPrivateKey(authority.key).export({ type: "pkcs8", format: "der" });
-  assert.equal(keyPairProblem(certificate.subarray(0, 100), key), "x509: malformed certificate");
-  assert.equal(keyPairProblem(certificate, certificate), "tls: failed to parse private key");
-  for (let at = 0; at < key.length; at++) keyPairProblem(certificate, key.with(at, 0));
-  for (let at = 0; at < certificate.length; at++) keyPairProblem(certificate.with(at, 0), key);
+  assert.equal(validateKeyPair(certificate.subarray(0, 100), key), "x509: malformed certificate");
+  assert.equal(validateKeyPair(certificate, certificate), "tls: failed to parse private key");
+  for (let at = 0; at < key.length; at++) validateKeyPair(certificate, key.with(at, 0));
+  for (let at = 0; at < certificate.length; at++) validateKeyPair(certificate.with(at, 0), key);
 });

@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 
-/** Returns what is wrong with a certificate and its private key, both in DER, in the words of Go's `tls.X509KeyPair`. */
-export function keyPairProblem(certificateDer: Uint8Array, privateKeyDer: Uint8Array): string | undefined {
+/** Validates a certificate and its private key, both DER. Returns the error message of Go's `tls.X509KeyPair`, or undefined. */
+export function validateKeyPair(certificateDer: Uint8Array, privateKeyDer: Uint8Array): string | undefined {
   const certificate = tryParse(() => new X509Certificate(certificateDer));
   const publicKey = tryParse(() => certificate?.publicKey);
   if (!certificate || !publicKey) return "x509: malformed certificate";

@@ -23,7 +23,7 @@ export function loadPrivateKey(pem: string): KeyObject {
   return createPrivateKey(pem);
 }
 
-/** The hash by which `kubeadm join` recognises a CA certificate: SHA-256 of its public key (Subject Public Key Info). */
+/** The hash by which `kubeadm join` pins a CA certificate: SHA-256 of its Subject Public Key Info. */
 export function caCertHash(certPem: string): string {
   const spki = new X509Certificate(certPem).publicKey.export({ type: "spki", format: "der" });
   return `sha256:${createHash("sha256").update(spki).digest("hex")}`;

@@ -48,7 +48,7 @@ export function encodeName({ commonName, organizations = [] }: Subject, requeste
   return new Name(attributes.map((attribute) => new RelativeDistinguishedName([attribute])));
 }
 
-/** @throws Error if the common name or an organization has a string type that Go's parser refuses too */
+/** @throws Error if the common name or an organization has a string type that Go's parser rejects too */
 export function decodeName(name: Name): Required<Subject> {
   const texts = (type: string) =>
     attributesOf(name, type).map(({ value }) => {

@@ -1,13 +1,13 @@
 import { becomeFollower, type CandidateRole, type Core, resetElection, setTerm } from "./core.ts";
 import { becomeLeader } from "./leader.ts";
 import { type Message, NONE, type VoteReply } from "./message.ts";
-import { everyone, isVoter, tally } from "./quorum.ts";
+import { allMembers, isVoter, tally } from "./quorum.ts";
 
 /** Starts an election. A pre-vote first finds out whether it could be won. */
 export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolean): void {
   const { id } = core.settings;
   if (kind === "vote") {
-    // Paper §5.2: raise the term, vote for oneself, and ask all others.
+    // Paper §5.2: increment the term, vote for self, and send RequestVote to all other voters.
     setTerm(core, core.term + 1);
     core.vote = id;
   }
@@ -17,7 +17,7 @@ export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolea
   core.leaderSuspected = false;
   resetElection(core);
   const term = kind === "vote" ? core.term : core.term + 1;
-  for (const to of everyone(core.conf)) {
+  for (const to of allMembers(core.conf)) {
     if (!isVoter(core.conf, to) || to === id) continue;
     const { lastIndex, lastTerm } = core.log;
     core.messages.push({ type: kind, from: id, to, term, lastIndex, lastTerm, transfer });
@@ -40,7 +40,7 @@ export function stepCandidate(core: Core, role: CandidateRole, m: Message): void
 }
 
 function countVote(core: Core, role: CandidateRole, m: VoteReply): void {
-  // Only the first answer of each member counts, so duplicates change nothing.
+  // Only the first response of each member counts, so duplicates are harmless.
   if (!role.votes.has(m.from)) role.votes.set(m.from, m.granted);
   switch (tally(core.conf, (id) => role.votes.get(id))) {
     case "won":

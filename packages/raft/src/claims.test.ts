@@ -18,7 +18,7 @@ function member(term: number, entries: Entry[] = [], more: Partial<NodeOptions> 
 }
 
 /** Handles all Readys as if the disk were always in sync. Returns the sent messages and the Readys. */
-function settle(node: RawNode): { sent: Message[]; readys: Ready[] } {
+function stabilize(node: RawNode): { sent: Message[]; readys: Ready[] } {
   const sent: Message[] = [];
   const readys: Ready[] = [];
   while (node.hasReady()) {
@@ -33,7 +33,7 @@ function settle(node: RawNode): { sent: Message[]; readys: Ready[] } {
 
 const step = (node: RawNode, m: object): Message[] => {
   node.step({ from: 2, to: 1, ...m } as Message);
-  return settle(node).sent;
+  return stabilize(node).sent;
 };
 
 const vote = (term: number, lastIndex: number, lastTerm: number, from = 2) => ({
@@ -57,7 +57,7 @@ const append = (term: number, prevIndex: number, prevTerm: number, entries: Entr
 function leader(term: number, entries: Entry[] = []): RawNode {
   const node = member(term, entries);
   node.campaign();
-  settle(node);
+  stabilize(node);
   step(node, { type: "pre-vote-reply", term: term + 1, granted: true });
   step(node, { type: "vote-reply", term: term + 1, granted: true });
   assert.equal(node.role, "leader");
@@ -66,7 +66,7 @@ function leader(term: number, entries: Entry[] = []): RawNode {
 
 const logOf = (node: RawNode) => Array.from({ length: node.log.lastIndex - 1 }, (_, i) => `${i + 2}/${node.log.termAt(i + 2)}`);
 
-test("RequestVote 1: a candidate with an older term is refused and told the newer one (§5.1)", () => {
+test("RequestVote 1: a candidate with an older term is rejected and learns the newer one (§5.1)", () => {
   const [reply] = step(member(5), vote(4, 9, 4));
   assert.deepEqual(reply, { type: "vote-reply", from: 1, to: 2, term: 5, granted: false });
 });
@@ -99,14 +99,14 @@ test("a vote is durable before it is sent (figure 2, persistent state)", () => {
   assert.equal((ready.afterPersist[0] as { granted?: boolean }).granted, true);
 });
 
-test("AppendEntries 1: a leader with an older term is refused (§5.1)", () => {
+test("AppendEntries 1: a leader with an older term is rejected (§5.1)", () => {
   const node = member(5);
   const [reply] = step(node, append(4, 1, 1, [entry(2, 4)])) as { term: number; rejected?: boolean }[];
   assert.deepEqual([reply!.term, reply!.rejected], [5, true]);
   assert.equal(node.log.lastIndex, 1);
 });
 
-test("AppendEntries 2: entries are refused if the previous entry is missing (§5.3)", () => {
+test("AppendEntries 2: entries are rejected if the previous entry is missing (§5.3)", () => {
   const node = member(2, [entry(2, 1)]);
   assert.equal((step(node, append(2, 5, 2, [entry(6, 2)])) as { rejected?: boolean }[])[0]!.rejected, true);
   assert.equal((step(node, append(2, 2, 2, [entry(3, 2)])) as { rejected?: boolean }[])[0]!.rejected, true, "another term there");
@@ -156,7 +156,7 @@ test("all servers: committed entries are applied in order, once, and only when t
     [2, 3],
   );
   assert.deepEqual(
-    settle(node).readys.flatMap((r) => r.committed),
+    stabilize(node).readys.flatMap((r) => r.committed),
     [],
   );
 });
@@ -184,10 +184,10 @@ test("election timeouts are random, between one and two times the shortest one (
   assert.ok(Math.min(...lengths) >= 10 && Math.max(...lengths) < 20 && lengths.size > 5, [...lengths].join());
 });
 
-test("candidates: raise the term, vote for themselves and ask all others (§5.2)", () => {
+test("candidates: increment the term, vote for themselves and request votes from all others (§5.2)", () => {
   const node = member(2);
   node.campaign();
-  settle(node);
+  stabilize(node);
   const sent = step(node, { type: "pre-vote-reply", term: 3, granted: true });
   assert.deepEqual(
     sent.map((m) => [m.type, m.to, m.term]),
@@ -202,7 +202,7 @@ test("candidates: raise the term, vote for themselves and ask all others (§5.2)
 test("candidates: follow a leader of the same term (§5.2)", () => {
   const node = member(2);
   node.campaign();
-  settle(node);
+  stabilize(node);
   step(node, { type: "pre-vote-reply", term: 3, granted: true });
   step(node, append(3, 1, 1));
   assert.deepEqual([node.role, node.leader], ["follower", 2]);
@@ -211,7 +211,7 @@ test("candidates: follow a leader of the same term (§5.2)", () => {
 test("candidates: become leader of three members with one more vote, but not with their own alone (§5.2)", () => {
   const node = member(2);
   node.campaign();
-  settle(node);
+  stabilize(node);
   step(node, { type: "pre-vote-reply", term: 3, granted: true });
   assert.equal(node.role, "candidate");
   step(node, { type: "vote-reply", term: 3, granted: true });
@@ -245,7 +245,7 @@ test("a write of entries that were replaced doesn't count, even if a later leade
   assert.deepEqual([node.log.persisted, node.ready().committed.length], [4, 3]);
 });
 
-test("leaders: after a refusal they send earlier entries, until the logs agree (§5.3)", () => {
+test("leaders: after a rejection they probe with earlier entries until the logs match (§5.3)", () => {
   const node = leader(2, [entry(2, 2)]);
   const [m] = step(node, { type: "append-reply", term: 3, index: 2, rejected: true, hintIndex: 1, hintTerm: 1 }) as unknown as {
     prevIndex: number;
@@ -258,7 +258,7 @@ test("leaders: after a refusal they send earlier entries, until the logs agree (
   );
 });
 
-test("leaders: commit entries of their own term that a majority has, together with all earlier ones (§5.3, §5.4.2)", () => {
+test("leaders: commit entries of their own term that a quorum has, together with all earlier ones (§5.3, §5.4.2)", () => {
   const node = leader(2, [entry(2, 2)]);
   step(node, { type: "append-reply", term: 3, index: 2, rejected: false, hintIndex: 0, hintTerm: 0 });
   assert.equal(node.log.committed, 1, "an older term's entry on a majority is not committed by that");
@@ -272,7 +272,7 @@ test("snapshots: a newer one replaces the log, and an older one changes nothing 
   assert.equal(node.log.lastIndex, 3);
   const bigger = { ...conf, voters: [1, 2, 3, 4] };
   node.step({ from: 2, to: 1, type: "snapshot", term: 2, snapshot: { index: 9, term: 2, conf: bigger } });
-  const { readys } = settle(node);
+  const { readys } = stabilize(node);
   assert.equal(readys[0]!.snapshot?.index, 9);
   assert.deepEqual([node.log.offset, node.log.lastIndex, node.log.committed, node.conf.voters.length], [9, 9, 9, 4]);
 });
@@ -292,7 +292,7 @@ test("membership: no second change is accepted before the first one has been app
   assert.equal(node.propose([change]), "busy");
 });
 
-test("membership: changes that followers pass on during a leadership transfer don't overlap either (dissertation §4.1)", () => {
+test("membership: changes that followers forward during a leadership transfer don't overlap either (dissertation §4.1)", () => {
   const node = leader(2);
   step(node, { type: "append-reply", term: 3, index: 2, rejected: false, hintIndex: 0, hintTerm: 0 });
   node.transferLeader(3);
@@ -306,7 +306,7 @@ test("membership: changes that followers pass on during a leadership transfer do
   assert.equal(node.log.lastIndex, 3, "only one of the changes was appended");
 });
 
-test("membership: if the target of a leadership transfer is removed, the proposals that followers passed on meanwhile are appended", () => {
+test("membership: if the transferee is removed, the proposals that followers forwarded during the transfer are appended", () => {
   const node = leader(2);
   node.transferLeader(3);
   step(node, { type: "propose", term: 3, id: 1, proposals: [{ kind: "normal", data: Buffer.from("any") }] });
@@ -319,11 +319,11 @@ test("membership: a member that isn't a voter does not campaign (dissertation §
   const node = member(2, [], { snapshot: { index: 1, term: 1, conf: { ...conf, voters: [2, 3], learners: [1] } } });
   for (let i = 0; i < 50; i++) node.tick();
   assert.equal(node.role, "follower");
-  assert.deepEqual(settle(node).sent, []);
+  assert.deepEqual(stabilize(node).sent, []);
 });
 
 // The simulation found this case: the only member added a second one, and was restarted before the new one had the log.
-test("membership: a new voter without the log gives up a silent leader, and gives it its vote again", () => {
+test("membership: a new voter without the log forgets an unresponsive leader, and can vote for it again", () => {
   const b = new RawNode({
     id: 2,
     snapshot: { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } },
@@ -340,7 +340,7 @@ test("membership: a new voter without the log gives up a silent leader, and give
   );
 });
 
-test("a disruptive candidate: a member that has heard its leader recently neither answers nor accepts the newer term (dissertation §4.2.3)", () => {
+test("a disruptive candidate: a member that recently heard from its leader ignores the request and its term (dissertation §4.2.3)", () => {
   const node = member(2);
   step(node, append(2, 1, 1));
   assert.deepEqual(step(node, vote(9, 9, 9, 3)), []);

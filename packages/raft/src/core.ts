@@ -1,7 +1,7 @@
 import { type Random, randomInt } from "@flotilla/base";
+import type { ForwardedProposals } from "./forwarded-proposals.ts";
 import type { RaftLog } from "./log.ts";
 import { type Conf, type Message, NONE, type NodeId, type Proposal } from "./message.ts";
-import type { PassedOn } from "./passed-on.ts";
 import type { FlowLimits, Progress } from "./progress.ts";
 import { isVoter } from "./quorum.ts";
 import type { ReadQueue, ReadState } from "./read-index.ts";
@@ -28,7 +28,7 @@ export interface FollowerRole {
 }
 
 export interface CandidateRole {
-  /** A pre-candidate asks whether it could win before it raises its term (dissertation §9.6). */
+  /** A pre-candidate checks whether it could win before it increments its term (PreVote, dissertation §9.6). */
   readonly kind: "pre-candidate" | "candidate";
   readonly votes: Map<NodeId, boolean>;
 }
@@ -39,7 +39,7 @@ export interface LeaderRole {
   readonly reads: ReadQueue;
   /** It is undefined if leases aren't used, or a leadership transfer has begun. */
   lease: ReadLease | undefined;
-  readonly passedOn: PassedOn;
+  readonly passedOn: ForwardedProposals;
   /** The index of the last membership change. Another one may be proposed only after this entry has been applied. */
   pendingConfIndex: number;
   transfer: Transfer | undefined;
@@ -55,8 +55,8 @@ export interface Transfer {
 }
 
 /**
- * The state of one member, which all rules work on. Outgoing messages go to `messages` if they may be sent at once. Promises go
- * to `afterPersist`, because they may be sent only after the state that they depend on is durable.
+ * The Raft state of one member. Outgoing messages go to `messages` if they may be sent immediately. Votes and acknowledgments go to
+ * `afterPersist` (etcd's msgsAfterAppend), because the state that they depend on must be durable first.
  *
  * Invariants: `term` never decreases. `vote` changes at most once per term. `leader` is NONE or the only leader of `term`.
  */
@@ -74,11 +74,14 @@ export interface Core {
   /** Ticks since the last message of the leader, the last campaign or the last quorum check. */
   elapsed_ticks: number;
   heartbeat_ticks: number;
-  /** The present election timeout. It is chosen at random from [election, 2 × election) each time (paper §5.2). */
+  /** The randomized election timeout, drawn from [election, 2 × election) on each reset (paper §5.2). */
   timeout_ticks: number;
-  /** True if the leader's process is known to have ended, so that members needn't wait for its timeout. */
+  /** True if the leader's process is known to have exited, so that members needn't wait for the election timeout. */
   leaderSuspected: boolean;
-  /** For this many ticks the member neither votes nor campaigns, because promises from before its start may still count. */
+  /**
+   * For this many ticks the member neither votes nor campaigns, because a read lease that it confirmed before restarting may still be
+   * valid.
+   */
   quiet_ticks: number;
 }
 
@@ -113,8 +116,8 @@ export function mayCampaign(core: Core): boolean {
 }
 
 /**
- * Tells whether the leader was heard within the shortest election timeout. If so, requests for votes are ignored. So a member
- * that cannot hear the leader disturbs nobody (dissertation §4.2.3), and a leader with a quorum stays in office.
+ * Whether the leader was heard from within the minimum election timeout. If so, vote requests are ignored, so that a partitioned member
+ * cannot disrupt a leader that has a quorum (dissertation §4.2.3).
  */
 export function inLease(core: Core): boolean {
   if (core.role.kind === "leader") return true;

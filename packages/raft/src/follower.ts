@@ -55,12 +55,12 @@ function handleHeartbeat(core: Core, m: Heartbeat): void {
 
 function handleSnapshot(core: Core, m: InstallSnapshot): void {
   const reply = { type: "append-reply", from: core.settings.id, to: m.from, term: core.term } as const;
-  installs(core, m.snapshot);
+  maybeInstallSnapshot(core, m.snapshot);
   core.afterPersist.push({ ...reply, index: core.log.committed, rejected: false, hintIndex: 0, hintTerm: 0 });
 }
 
 /** Installs the snapshot, unless the log already reaches as far (paper, figure 13, rule 6). Returns whether it was installed. */
-function installs(core: Core, snapshot: SnapshotMeta): boolean {
+function maybeInstallSnapshot(core: Core, snapshot: SnapshotMeta): boolean {
   const { log } = core;
   if (snapshot.index <= log.committed) return false;
   if (log.termAt(snapshot.index) === snapshot.term) {

@@ -1,9 +1,9 @@
 import { assert } from "@flotilla/base";
 import { becomeFollower, type Core, type LeaderRole, resetElection } from "./core.ts";
+import { ForwardedProposals } from "./forwarded-proposals.ts";
 import { type AppendReply, type Message, NONE, type NodeId, type Proposal } from "./message.ts";
-import { PassedOn } from "./passed-on.ts";
 import { Progress } from "./progress.ts";
-import { committedIndex, everyone, isVoter, tally } from "./quorum.ts";
+import { allMembers, committedIndex, isVoter, tally } from "./quorum.ts";
 import { ReadQueue } from "./read-index.ts";
 import { ReadLease } from "./read-lease.ts";
 import { broadcast, sendAppend, sendHeartbeats } from "./replication.ts";
@@ -13,13 +13,13 @@ export function becomeLeader(core: Core): void {
   const { id } = core.settings;
   assert(core.role.kind === "candidate", "only a candidate becomes leader");
   const progress = new Map<NodeId, Progress>();
-  for (const member of everyone(core.conf)) progress.set(member, new Progress(core.log.lastIndex + 1));
+  for (const member of allMembers(core.conf)) progress.set(member, new Progress(core.log.lastIndex + 1));
   core.role = {
     kind: "leader",
     progress,
     reads: new ReadQueue(),
     lease: core.settings.leaseReads ? new ReadLease(core.settings.rules.leaseTicks(core.settings.election_ticks)) : undefined,
-    passedOn: new PassedOn(),
+    passedOn: new ForwardedProposals(),
     // The log may contain a membership change that hasn't been applied, so no new one may be proposed before the whole log has
     // been applied.
     pendingConfIndex: core.log.lastIndex,
@@ -42,17 +42,17 @@ export function appendProposals(core: Core, role: LeaderRole, proposals: readonl
   role.broadcastDue = true;
 }
 
-/** Appends proposals from followers. Membership changes that may not be proposed now are left out. */
-function appendPassedOn(core: Core, role: LeaderRole, proposals: readonly Proposal[]): void {
+/** Appends proposals that followers forwarded. Drops membership changes while another one is pending. */
+function appendForwarded(core: Core, role: LeaderRole, proposals: readonly Proposal[]): void {
   for (const p of proposals) if (p.kind !== "conf" || mayProposeConf(core, role)) appendProposals(core, role, [p]);
   role.broadcastDue = true;
 }
 
-/** Goes on leading, and appends the proposals that have waited for the outcome of the transfer. */
-function giveUpTransfer(core: Core, role: LeaderRole): void {
+/** Aborts the transfer, and appends the proposals that were held during it. */
+function abortTransfer(core: Core, role: LeaderRole): void {
   const held = role.transfer?.held ?? [];
   role.transfer = undefined;
-  appendPassedOn(core, role, held);
+  appendForwarded(core, role, held);
 }
 
 /** Only one membership change may be in progress, so the last one must have been applied (dissertation §4.1). */
@@ -70,7 +70,7 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
     case "heartbeat-reply":
       if (!progress) return;
       progress.readRound = Math.max(progress.readRound, m.readRound);
-      // The leader repeats forever what may have been lost (paper §5.3).
+      // The leader retries indefinitely whatever may have been lost (paper §5.3).
       if (progress.match < core.log.lastIndex) {
         if (progress.blocked(core.settings.flow)) progress.alive();
         sendAppend(core, m.from, progress, true);
@@ -85,7 +85,7 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
       // can one leader twice.
       if (!role.passedOn.take(m.from, m.id)) return;
       if (role.transfer) role.transfer.held.push(...m.proposals);
-      else appendPassedOn(core, role, m.proposals);
+      else appendForwarded(core, role, m.proposals);
       return;
     default:
       return;
@@ -106,15 +106,15 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
   if (role.transfer?.to === m.from) maybeSendTimeoutNow(core, role);
 }
 
-/** Called when the leader's own disk has more of the log. It counts like a follower's answer. */
-export function acknowledgeOwn(core: Core, role: LeaderRole): void {
+/** Called when more of the leader's own log is durable. It counts like a follower's acknowledgment. */
+export function acknowledgeSelf(core: Core, role: LeaderRole): void {
   const own = role.progress.get(core.settings.id);
   if (own?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex))) maybeCommit(core, role);
 }
 
 /**
- * Commits the entries that a majority has stored, if the last one is of this term (paper §5.3, §5.4.2). Returns whether anything
- * was committed.
+ * Commits the entries that a quorum has stored, if the last one is of this term (paper §5.3, §5.4.2). Returns whether the commit index
+ * advanced.
  */
 export function maybeCommit(core: Core, role: LeaderRole): boolean {
   const { log } = core;
@@ -126,13 +126,13 @@ export function maybeCommit(core: Core, role: LeaderRole): boolean {
   return true;
 }
 
-/** Handles a request for a read index (dissertation §6.4). */
+/** Handles a ReadIndex request (dissertation §6.4). */
 export function requestRead(core: Core, role: LeaderRole, id: number, from: NodeId): void {
   if (!core.settings.rules.mayServeReads(core.log.termAt(core.log.committed), core.term)) {
     role.reads.hold(id, from);
     return;
   }
-  if (role.lease?.holds) return answerRead(core, { id, from, index: core.log.committed });
+  if (role.lease?.holds) return respondToRead(core, { id, from, index: core.log.committed });
   role.reads.add(id, from, core.log.committed);
 }
 
@@ -140,10 +140,10 @@ export function confirmReads(core: Core, role: LeaderRole): void {
   const { id } = core.settings;
   const rounds = committedIndex(core.conf, (m) => (m === id ? role.reads.round : (role.progress.get(m)?.readRound ?? 0)));
   role.lease?.confirmed(rounds);
-  for (const read of role.reads.confirm(rounds)) answerRead(core, read);
+  for (const read of role.reads.confirm(rounds)) respondToRead(core, read);
 }
 
-function answerRead(core: Core, { id, from, index }: { id: number; from: NodeId; index: number }): void {
+function respondToRead(core: Core, { id, from, index }: { id: number; from: NodeId; index: number }): void {
   const self = core.settings.id;
   if (from === self) core.reads.push({ id, index });
   else core.messages.push({ type: "read-reply", from: self, to: from, term: core.term, id, index });
@@ -155,14 +155,14 @@ export function tickLeader(core: Core, role: LeaderRole): void {
   core.elapsed_ticks++;
   if (core.elapsed_ticks >= core.settings.election_ticks) {
     core.elapsed_ticks = 0;
-    // A leader that cannot reach a majority steps down (dissertation §6.2). A removed leader doesn't, because it may be the only
-    // one who knows that its removal is committed. Without it, the others might need its vote for an election.
+    // CheckQuorum: a leader that cannot reach a quorum steps down (dissertation §6.2). A removed leader doesn't, because it may be the only
+    // member that knows its removal is committed, and the others might otherwise need its vote.
     if (!quorumActive(core, role) && isVoter(core.conf, core.settings.id)) {
       becomeFollower(core, core.term, NONE);
       return;
     }
   }
-  if (role.transfer && ++role.transfer.waited_ticks >= core.settings.election_ticks) giveUpTransfer(core, role);
+  if (role.transfer && ++role.transfer.waited_ticks >= core.settings.election_ticks) abortTransfer(core, role);
   if (core.heartbeat_ticks >= core.settings.heartbeat_ticks) {
     core.heartbeat_ticks = 0;
     sendHeartbeats(core, role);
@@ -175,7 +175,7 @@ function quorumActive(core: Core, role: LeaderRole): boolean {
   return active === "won";
 }
 
-/** Sends everything that has become due since the last Ready, so that all proposals of the meantime share one round. */
+/** Sends everything that has become due since the last Ready, so that proposals are batched into one round. */
 export function flushLeader(core: Core, role: LeaderRole): void {
   if (role.reads.due) {
     role.reads.due = false;
@@ -190,15 +190,15 @@ export function flushLeader(core: Core, role: LeaderRole): void {
 
 /** Called after a membership change. Forgets removed members and starts to replicate to new ones. */
 export function adoptConf(core: Core, role: LeaderRole): void {
-  const members = everyone(core.conf);
+  const members = allMembers(core.conf);
   for (const id of role.progress.keys()) if (!members.includes(id)) role.progress.delete(id);
   for (const id of members) {
     if (role.progress.has(id)) continue;
     const progress = new Progress(core.log.lastIndex + 1);
-    progress.recentlyActive = true; // a new member must not count as silent before it could answer
+    progress.recentlyActive = true; // a new member must not fail CheckQuorum before it could respond
     role.progress.set(id, progress);
   }
-  if (role.transfer && !isVoter(core.conf, role.transfer.to)) giveUpTransfer(core, role);
+  if (role.transfer && !isVoter(core.conf, role.transfer.to)) abortTransfer(core, role);
   role.lease?.drop();
   maybeCommit(core, role);
   role.broadcastDue = true;

@@ -2,12 +2,12 @@ import { assert } from "@flotilla/base";
 import type { Entry, SnapshotMeta } from "./message.ts";
 
 /**
- * One member's log: the entries since the last snapshot, in memory. It also tracks which entries are committed, applied and on
- * disk. Invariants:
+ * One member's log: the entries since the last snapshot, in memory. It also tracks which entries are committed, applied and durable.
+ * Invariants:
  * 1. offset <= applied <= committed <= lastIndex
- * 2. persisted <= handed <= lastIndex, where `handed` is what the disk was given, and `persisted` is what it has stored.
+ * 2. persisted <= submitted <= lastIndex, where `submitted` was passed to storage in a Ready, and `persisted` is durable.
  * 3. A committed entry is removed only if a snapshot covers it.
- * 4. An entry is applied only when it is committed and on this member's disk.
+ * 4. An entry is applied only when it is committed and durable on this member.
  */
 export class RaftLog {
   private entries: Entry[] = [];
@@ -18,7 +18,7 @@ export class RaftLog {
   applied = 0;
   persisted = 0;
   handed = 0;
-  /** What the disk has been given but has not reported as stored, with the oldest first. */
+  /** In-flight writes, oldest first. */
   private readonly writes: { readonly token: number; last: number }[] = [];
   /** The total size of the entries' data, so that callers can limit the log's memory. */
   bytes = 0;
@@ -56,7 +56,7 @@ export class RaftLog {
 
   /** Returns entries from `from` up to `to`, as many as fit into `bytes_max`, but at least one if there is one. */
   slice(from: number, bytes_max: number, to = this.lastIndex): Entry[] {
-    assert(from > this.offset, `entries before ${this.offset} are compacted, ${from} was asked for`);
+    assert(from > this.offset, `entries before ${this.offset} are compacted, ${from} was requested`);
     const out: Entry[] = [];
     let bytes = 0;
     for (let i = from; i <= to; i++) {
@@ -75,9 +75,8 @@ export class RaftLog {
   }
 
   /**
-   * Appends entries as a follower (paper, figure 2, AppendEntries rules 2 to 5): refuses them if the previous entry doesn't
-   * match, removes conflicting entries and adds missing ones. Returns the index of the last new entry, or undefined if they are
-   * refused.
+   * Appends entries as a follower (paper, figure 2, AppendEntries rules 2 to 5): rejects them if the previous entry doesn't match,
+   * truncates conflicting entries and adds missing ones. Returns the index of the last new entry, or undefined on rejection.
    */
   tryAppend(prevIndex: number, prevTerm: number, entries: readonly Entry[], commit: number): number | undefined {
     if (prevIndex < this.offset) {
@@ -112,7 +111,7 @@ export class RaftLog {
     this.committed = index;
   }
 
-  /** Tells whether there are entries that the disk has not been given yet. */
+  /** Whether there are entries that have not been submitted to storage yet. */
   hasUnhanded(): boolean {
     return this.handed < this.lastIndex;
   }
@@ -125,7 +124,7 @@ export class RaftLog {
     return out;
   }
 
-  /** Called when the disk has stored everything that it was given up to this token. */
+  /** Called when all writes up to this token are durable. */
   written(token: number): void {
     while (this.writes[0] && this.writes[0].token <= token) {
       this.persisted = Math.max(this.persisted, this.writes[0].last);
@@ -189,8 +188,8 @@ export class RaftLog {
   }
 
   /**
-   * Called when the entries from `first` on are replaced. Writes that are still under way store only the old ones. That counts even
-   * if a later leader brings the old ones back, because the disk may have the other ones in between.
+   * Called when the entries from `first` on are replaced. In-flight writes only cover the old ones. This holds even if a later leader
+   * restores the old entries, because the disk may hold the others in between (the ABA problem).
    */
   private replaced(first: number): void {
     for (const write of this.writes) write.last = Math.min(write.last, first - 1);

@@ -1,6 +1,6 @@
 /**
- * The messages between members, and the state that members store. The paper calls the messages AppendEntries, RequestVote and
- * InstallSnapshot. Heartbeats are separate from appends, so that flow control never delays them.
+ * Raft's messages and persistent state. The paper calls the messages AppendEntries, RequestVote and InstallSnapshot, and etcd MsgApp,
+ * MsgVote and MsgSnap. Heartbeats are separate from appends, so that flow control never delays them.
  */
 
 /** A member's id: a positive integer below 2^53. 0 means "none". */
@@ -21,10 +21,7 @@ export interface Proposal {
   readonly data: Uint8Array;
 }
 
-/**
- * The state that must be durable before any answer that depends on it (paper, figure 2: persistent state). `commit` is only a
- * hint.
- */
+/** The state that must be durable before any response that depends on it (paper, figure 2: persistent state). `commit` is only a hint. */
 export interface HardState {
   readonly term: number;
   readonly vote: NodeId;
@@ -58,10 +55,7 @@ export interface VoteRequest extends Envelope {
   readonly type: "vote" | "pre-vote";
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /**
-   * True if the old leader has asked for this election. Then the election is allowed even during the old leader's lease
-   * (dissertation §3.10).
-   */
+  /** True for a leadership transfer, whose election is allowed even during the old leader's lease (dissertation §3.10). */
   readonly transfer: boolean;
 }
 
@@ -80,10 +74,10 @@ export interface Append extends Envelope {
 
 export interface AppendReply extends Envelope {
   readonly type: "append-reply";
-  /** The last matching index, or the `prevIndex` that was refused. */
+  /** The last matching index, or the `prevIndex` that was rejected. */
   readonly index: number;
   readonly rejected: boolean;
-  /** If refused, the last index at which the logs may still agree, and the term of the follower's entry there. */
+  /** On rejection, the last index at which the logs may still match, and the term of the follower's entry there. */
   readonly hintIndex: number;
   readonly hintTerm: number;
 }
@@ -91,7 +85,7 @@ export interface AppendReply extends Envelope {
 export interface Heartbeat extends Envelope {
   readonly type: "heartbeat";
   readonly commit: number;
-  /** The number of the leader's newest round of reads (dissertation §6.4). The follower returns it. */
+  /** The leader's latest ReadIndex round (dissertation §6.4). The follower echoes it. */
   readonly readRound: number;
 }
 

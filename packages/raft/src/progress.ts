@@ -1,10 +1,10 @@
 import { assert } from "@flotilla/base";
 
-/** The way in which a leader sends to one follower. */
-export type Sending =
+/** The replication state of one follower (etcd's StateProbe, StateReplicate and StateSnapshot). */
+export type ProgressState =
   /** The leader sends one append at a time, until it knows an index at which the logs agree. */
   | { kind: "probe"; waiting: boolean }
-  /** The leader sends without waiting for answers (dissertation §10.2.1), so `next` runs ahead of them. */
+  /** The leader pipelines appends (dissertation §10.2.1), so `next` runs ahead of the responses. */
   | { kind: "replicate"; inflight: Inflight[]; inflight_bytes: number }
   /** The follower needs entries that have been compacted. Nothing is sent until the snapshot at `index` has arrived or failed. */
   | { kind: "snapshot"; index: number };
@@ -19,12 +19,12 @@ export interface FlowLimits {
   inflight_bytes_max: number;
 }
 
-/** What a leader knows about one follower. It is created anew after each election. Invariant: 0 <= match < next. */
+/** The leader's view of one follower, reset after each election. Invariant: 0 <= match < next. */
 export class Progress {
   match = 0;
   next: number;
-  sending: Sending = { kind: "probe", waiting: false };
-  /** True if the follower has answered since the last quorum check. */
+  sending: ProgressState = { kind: "probe", waiting: false };
+  /** True if the follower has responded since the last quorum check. */
   recentlyActive = false;
   /** The newest round of reads that this member has confirmed. */
   readRound = 0;
@@ -33,7 +33,7 @@ export class Progress {
     this.next = next;
   }
 
-  /** Tells whether flow control forbids to send more at the moment. */
+  /** Whether flow control has paused sending to this follower. */
   blocked(limits: FlowLimits): boolean {
     switch (this.sending.kind) {
       case "probe":
@@ -81,8 +81,8 @@ export class Progress {
   }
 
   /**
-   * Called when the follower has shown that it is alive although answers are missing. Earlier appends may have been lost, so one
-   * more may be sent. If it is refused, the logs are compared again.
+   * Called on a heartbeat response while appends are unacknowledged. They may have been lost, so one more may be sent. If it is rejected,
+   * the leader probes again.
    */
   alive(): void {
     if (this.sending.kind === "probe") this.sending.waiting = false;
@@ -92,18 +92,18 @@ export class Progress {
   }
 
   /**
-   * Called when the follower has refused an append after index `refused`. Its log may match up to `hint`. Returns false if the
-   * answer is outdated.
+   * Called when the follower has rejected an append after index `rejected`. Its log may match up to `hint`. Returns false if the response
+   * is stale.
    */
-  refused(refused: number, hint: number): boolean {
+  refused(rejected: number, hint: number): boolean {
     if (this.sending.kind === "replicate") {
-      if (refused <= this.match) return false;
+      if (rejected <= this.match) return false;
       this.next = this.match + 1;
       this.probe();
       return true;
     }
-    if (this.sending.kind === "snapshot" || this.next - 1 !== refused) return false;
-    this.next = Math.max(this.match + 1, Math.min(refused, hint + 1));
+    if (this.sending.kind === "snapshot" || this.next - 1 !== rejected) return false;
+    this.next = Math.max(this.match + 1, Math.min(rejected, hint + 1));
     this.sending = { kind: "probe", waiting: false };
     return true;
   }
@@ -119,7 +119,7 @@ export class Progress {
     this.sending = { kind: "snapshot", index };
   }
 
-  /** Called when a snapshot could not be delivered. Sending starts again from the last index that is known to match. */
+  /** Called when a snapshot could not be delivered. Probing resumes from the last index that is known to match. */
   snapshotFailed(): void {
     this.sending = { kind: "probe", waiting: false };
     this.next = this.match + 1;

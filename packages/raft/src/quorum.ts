@@ -7,13 +7,13 @@ import type { Conf, NodeId } from "./message.ts";
 
 export type Tally = "won" | "lost" | "pending";
 
-/** Returns the highest index that a majority of the voters have reached. */
+/** Returns the highest index that a quorum of the voters has reached. */
 export function committedIndex(conf: Conf, matchOf: (id: NodeId) => number): number {
   const incoming = majorityIndex(conf.voters, matchOf);
   return conf.outgoing.length === 0 ? incoming : Math.min(incoming, majorityIndex(conf.outgoing, matchOf));
 }
 
-/** Counts the votes. `voteOf` returns undefined for a member that has not answered. */
+/** Counts the votes. `voteOf` returns undefined for a member that has not responded. */
 export function tally(conf: Conf, voteOf: (id: NodeId) => boolean | undefined): Tally {
   const incoming = tallyOne(conf.voters, voteOf);
   if (conf.outgoing.length === 0) return incoming;
@@ -27,12 +27,12 @@ export function isVoter(conf: Conf, id: NodeId): boolean {
 }
 
 /** Returns all members that get the log: the voters of both configurations and the learners. */
-export function everyone(conf: Conf): NodeId[] {
+export function allMembers(conf: Conf): NodeId[] {
   return [...new Set([...conf.voters, ...conf.outgoing, ...conf.learners, ...conf.learnersNext])].sort((a, b) => a - b);
 }
 
 function majorityIndex(voters: readonly NodeId[], matchOf: (id: NodeId) => number): number {
-  // A configuration without voters agrees to everything.
+  // An empty configuration imposes no constraint.
   if (voters.length === 0) return Number.MAX_SAFE_INTEGER;
   const matches = voters.map(matchOf).sort((a, b) => b - a);
   return matches[voters.length >> 1]!;

@@ -3,21 +3,18 @@ import { campaign, stepCandidate } from "./candidate.ts";
 import { applyChange, type ConfChange } from "./conf-change.ts";
 import { becomeFollower, type Core, mayCampaign } from "./core.ts";
 import { stepFollower } from "./follower.ts";
-import { acknowledgeOwn, adoptConf, appendProposals, flushLeader, mayProposeConf, requestRead, stepLeader, tickLeader } from "./leader.ts";
+import { ForwardedIds } from "./forwarded-proposals.ts";
+import { acknowledgeSelf, adoptConf, appendProposals, flushLeader, mayProposeConf, requestRead, stepLeader, tickLeader } from "./leader.ts";
 import { RaftLog } from "./log.ts";
 import { type Conf, type HardState, type Message, NONE, type NodeId, type Proposal, type SnapshotMeta } from "./message.ts";
 import type { NodeOptions } from "./node-options.ts";
-import { PassedOnIds } from "./passed-on.ts";
 import type { Progress } from "./progress.ts";
 import type { Ready, Status } from "./ready.ts";
 import { RULES } from "./rules.ts";
 import { startTransfer } from "./transfer.ts";
-import { answerVote } from "./vote.ts";
+import { handleVoteRequest } from "./vote.ts";
 
-/**
- * What has happened to a proposal: it was appended here, forwarded to the leader, or not accepted. In the last case the caller
- * can try again later.
- */
+/** The outcome of a proposal: appended locally, forwarded to the leader, or dropped. The caller can retry a dropped proposal. */
 export type Proposed = "appended" | "forwarded" | "no-leader" | "busy";
 
 /**
@@ -30,7 +27,7 @@ export class RawNode {
   private lastHardState: HardState;
   private pendingSnapshot: SnapshotMeta | undefined;
   private token = 0;
-  private readonly passedOn: PassedOnIds;
+  private readonly passedOn: ForwardedIds;
   /** The messages to this member itself that wait until their Ready has been written. */
   private readonly toSelf: { token: number; messages: Message[] }[] = [];
 
@@ -39,7 +36,7 @@ export class RawNode {
     const election_ticks = options.election_ticks ?? 10;
     this.applyPerReady_max = options.applyPerReady_max ?? 4096;
     this.lastHardState = hardState;
-    this.passedOn = new PassedOnIds(options.boot, options.random);
+    this.passedOn = new ForwardedIds(options.boot, options.random);
     this.core = {
       settings: {
         id: options.id,
@@ -81,15 +78,15 @@ export class RawNode {
   /** Handles a message from another member. Messages may be lost, duplicated or reordered. */
   step(m: Message): void {
     const { core } = this;
-    if (m.type === "vote" || m.type === "pre-vote") return answerVote(core, m);
+    if (m.type === "vote" || m.type === "pre-vote") return handleVoteRequest(core, m);
     if (m.term > core.term) {
-      // A granted pre-vote has the term that the candidate asked about, which has not begun yet.
+      // A granted pre-vote carries the candidate's future term, which has not begun yet.
       if (!(m.type === "pre-vote-reply" && m.granted)) {
         const fromLeader = m.type === "append" || m.type === "heartbeat" || m.type === "snapshot";
         becomeFollower(core, m.term, fromLeader ? m.from : NONE);
       }
     } else if (m.term < core.term) {
-      // The answer tells the leader of an old term about the new one (paper §5.1).
+      // The response informs a stale leader of the new term (paper §5.1).
       if (m.type === "append" || m.type === "heartbeat") this.answerStale(m.from);
       return;
     }
@@ -127,8 +124,8 @@ export class RawNode {
   }
 
   /**
-   * Asks for an index that makes a read linearizable. `Ready.reads` returns it later, or never if messages are lost. Returns
-   * false if there is no leader.
+   * Requests a ReadIndex for a linearizable read. `Ready.reads` returns it later, or never if messages are lost. Returns false if there is
+   * no leader.
    */
   readIndex(id: number): boolean {
     const { core } = this;
@@ -138,21 +135,20 @@ export class RawNode {
     return true;
   }
 
-  /** Asks for an election now. It takes place only if a pre-vote succeeds. */
+  /** Starts a pre-vote now, and an election if it succeeds. */
   campaign(): void {
     const { core } = this;
     if (core.role.kind === "leader") return;
-    // A member that may not campaign gives up its silent leader all the same. Otherwise it would ignore requests for votes, although
-    // the others may need its vote: it may be a new voter that hasn't received the log yet.
+    // A member that may not campaign still forgets its unresponsive leader. Otherwise it would ignore vote requests although the others may
+    // need its vote: it may be a new voter that hasn't received the log yet.
     if (mayCampaign(core)) campaign(core, "pre-vote", false);
     else if (core.leader !== NONE) becomeFollower(core, core.term, NONE);
     else core.elapsed_ticks = 0;
   }
 
   /**
-   * Tells this member that the leader's process has ended, so that it needn't wait for the leader's timeout. Other members decide
-   * for themselves, and a new message from the leader revokes it. The caller should call `campaign` next. Returns false if `id`
-   * isn't the leader.
+   * Reports that the leader's process has exited, so that this member needn't wait for the election timeout. The suspicion is local, and a
+   * new message from the leader clears it. The caller should call `campaign` next. Returns false if `id` isn't the leader.
    */
   suspectLeader(id: NodeId): boolean {
     const { core } = this;
@@ -163,7 +159,7 @@ export class RawNode {
     return true;
   }
 
-  /** True if no leader is known, or only one whose process has ended. */
+  /** True if there is no known leader, or its process has exited. */
   get leaderless(): boolean {
     return this.core.leader === NONE || this.core.leaderSuspected;
   }
@@ -231,13 +227,13 @@ export class RawNode {
     const { core } = this;
     core.log.written(token);
     while (this.toSelf[0] && this.toSelf[0].token <= token) for (const m of this.toSelf.shift()!.messages) this.step(m);
-    if (core.role.kind === "leader") acknowledgeOwn(core, core.role);
+    if (core.role.kind === "leader") acknowledgeSelf(core, core.role);
   }
 
   /**
-   * Must be called when a committed membership change is applied. Returns the new configuration. A leader that was removed goes
-   * on leading, but accepts no more proposals. The caller should end it when the others know of the change.
-   * @throws ConfChangeError if the change is impossible
+   * Must be called when a committed membership change is applied. Returns the new configuration. A removed leader keeps leading but drops
+   * proposals. The caller should stop it once the others know of the change.
+   * @throws ConfChangeError if the change is invalid
    */
   applyConf(change: ConfChange): Conf {
     const { core } = this;
@@ -251,7 +247,7 @@ export class RawNode {
     this.core.log.compact(index);
   }
 
-  /** Called when a member could not be reached. The leader then waits for its answers before it sends more. */
+  /** Reports that a member is unreachable. The leader stops pipelining to it and probes. */
   reportUnreachable(id: NodeId): void {
     const progress = this.progressOf(id);
     if (progress?.sending.kind === "replicate") progress.probe();

@@ -8,16 +8,16 @@ export interface ReadState {
 
 export interface PendingRead {
   readonly id: number;
-  /** The member that has asked: the leader itself or a follower. */
+  /** The requesting member: the leader itself or a follower. */
   readonly from: NodeId;
   readonly index: number;
   readonly round: number;
 }
 
 /**
- * Serves linearizable reads without log entries (dissertation §6.4). Each read remembers the present commit index. It then waits
- * until a majority has answered a heartbeat of the read's round or a later one, which proves that this leader is still in office.
- * Rounds are numbered, so that one answer also confirms all earlier reads.
+ * ReadIndex: serves linearizable reads without log entries (dissertation §6.4). Each read records the current commit index, then waits
+ * until a quorum has acknowledged a heartbeat of the read's round or a later one, which proves that this member is still the leader. Rounds
+ * are numbered, so that one acknowledgment also confirms all earlier reads.
  */
 export class ReadQueue {
   round = 0;
@@ -45,7 +45,7 @@ export class ReadQueue {
     this.waiting.push({ id, from, index: commit, round: this.round });
   }
 
-  /** Returns the reads that are confirmed, because a majority has answered this round. */
+  /** Returns the reads that are confirmed now that a quorum has acknowledged this round. */
   confirm(round: number): PendingRead[] {
     let done = 0;
     while (done < this.waiting.length && this.waiting[done]!.round <= round) done++;

@@ -1,16 +1,16 @@
 /**
- * Lets a leader serve reads without asking other members (dissertation §6.4.1). A member that has received a heartbeat elects no
- * new leader during one election timeout. So if a majority has answered a heartbeat, this leader remains the only one for that
- * time, counted from when the heartbeat was sent and reduced by the possible difference of clocks:
+ * Lease-based reads: lets a leader serve reads without a round trip (dissertation §6.4.1). A member that has received a heartbeat elects no
+ * new leader for one election timeout. So once a quorum has acknowledged a heartbeat, this leader remains the only one for that time,
+ * counted from when the heartbeat was sent, minus the clock drift bound:
  *
- *   heartbeat sent      majority has answered                        lease ends   election possible
+ *   heartbeat sent      quorum acknowledged                          lease ends   election possible
  *   ├───────────────────┼────────────────────────────────────────────┤············┤
  *
- * This needs more than the rest of Raft does:
- * - All clocks run at about the same rate.
- * - All members know that leases are in use. After a start they elect nobody during the first election timeout, because they may
- *   have answered a heartbeat before. And they only believe that a leader is gone after the timeout.
- * - A leader that has begun to transfer its leadership stops using its lease.
+ * This needs stronger assumptions than the rest of Raft:
+ * - Clock drift is bounded.
+ * - All members know that leases are in use. After starting they don't vote for one election timeout, because they may have acknowledged a
+ *   heartbeat before. And they only consider a leader dead after the timeout.
+ * - A leader that has started a leadership transfer stops using its lease.
  */
 export class ReadLease {
   private readonly length_ticks: number;
@@ -37,12 +37,12 @@ export class ReadLease {
     this.sent.push({ round, at_ticks: this.now_ticks });
   }
 
-  /** Called when a majority has answered this round. */
+  /** Called when a quorum has acknowledged this round. */
   confirmed(round: number): void {
     while (this.sent[0] && this.sent[0].round <= round) this.until_ticks = this.sent.shift()!.at_ticks + this.length_ticks;
   }
 
-  /** Ends the lease, because its conditions have changed. Reads need a new confirmation. */
+  /** Invalidates the lease, because its assumptions no longer hold. Reads need a new confirmation. */
   drop(): void {
     this.until_ticks = 0;
     this.sent = [];

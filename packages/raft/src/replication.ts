@@ -38,7 +38,7 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
   }
 }
 
-/** Sends a snapshot, because the entries that the follower needs have been compacted (paper §7). A silent follower gets none. */
+/** Sends a snapshot, because the entries that the follower needs have been compacted (paper §7). Inactive followers are skipped. */
 function sendSnapshot(core: Core, to: NodeId, progress: Progress): void {
   if (!progress.recentlyActive) return;
   const { log } = core;

@@ -1,8 +1,8 @@
 import type { NodeId } from "./message.ts";
 
 /**
- * The decisions that Raft's safety depends on. Tests replace them by wrong ones in order to prove that the checker notices it.
- * Everything else uses `RULES`.
+ * The decisions that Raft's safety depends on. Mutation tests replace them with wrong ones to prove that the checker notices. Everything
+ * else uses `RULES`.
  */
 export interface Rules {
   /** Tells whether a member may vote for this candidate. Its one vote per term goes to the first candidate (paper §5.2). */
@@ -22,7 +22,7 @@ export interface Rules {
    * (dissertation §6.4, step 1).
    */
   mayServeReads(committedTerm: number | undefined, currentTerm: number): boolean;
-  /** Returns how long a lease lasts, counted from the heartbeat that a majority has answered (dissertation §6.4.1). */
+  /** Returns the lease duration, counted from the heartbeat that a quorum has acknowledged (dissertation §6.4.1). */
   leaseTicks(election_ticks: number): number;
 }
 

@@ -5,12 +5,12 @@ import { fileURLToPath } from "node:url";
 import { runTranscript } from "@flotilla/testing/datadriven.ts";
 import { TranscriptCluster } from "./testing/transcript.ts";
 
-// UPDATE_TESTDATA=1 writes the present output into the files. Check the difference before you commit it.
-const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), "testdata");
+// UPDATE_TESTDATA=1 rewrites the golden files. Review the diff before you commit it.
+const dir = join(dirname(dirname(fileURLToPath(import.meta.url))), "testdata");
 
-for (const name of readdirSync(folder)) {
+for (const name of readdirSync(dir)) {
   test(name, () => {
     const cluster = new TranscriptCluster();
-    runTranscript(join(folder, name), (command) => cluster.run(command));
+    runTranscript(join(dir, name), (command) => cluster.run(command));
   });
 }

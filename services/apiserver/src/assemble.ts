@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { keyPairProblem, parseCsr } from "@flotilla/pki";
+import { parseCsr, validateKeyPair } from "@flotilla/pki";
 import type { Component, MainPorts } from "@flotilla/process";
 import type { Config } from "./config.ts";
 import { type CorePorts, createCore } from "./core.ts";
@@ -20,7 +20,7 @@ export async function createApiServer(ports: MainPorts & Pick<CorePorts, "onEtcd
   const cryptography = {
     parseRequest: parseCsr,
     parseCertificate: (pem: string) => new X509Certificate(pem),
-    keyPairProblem,
+    keyPairProblem: validateKeyPair,
   };
   const core = createCore({ ...ports, certificates, cryptography }, config);
   const { handle } = core;

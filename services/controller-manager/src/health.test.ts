@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { request } from "node:https";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { type HealthCheck, serveSecure, systemClock, ZPages } from "@flotilla/process";
 
 test("/healthz reports each check over https", async () => {
   const env = { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(1) };
-  const pair = issue(createAuthority("ca", env), { subject: { commonName: "localhost" }, usages: ["server"] }, env);
+  const pair = issue(createCa("ca", env), { subject: { commonName: "localhost" }, usages: ["server"] }, env);
   let fault: string | undefined;
   const checks = (): HealthCheck[] => [
     { name: "leaderElection", check: () => undefined },

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
 import { connectPageAccess, createAccountClients, createClient, createPathReader, electionConfig, loadKubeconfig } from "@flotilla/client";
-import { createAuthority, issue, type KeyPair } from "@flotilla/pki";
+import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BasePorts, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
 import { createControllerManager } from "./assemble.ts";
 import { configOf, FLAGS } from "./flags.ts";
@@ -57,6 +57,6 @@ function servingPair(certFile: string, keyFile: string, { clock, random }: BaseP
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
   const env = { now_ms: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];
-  const authority = createAuthority("kube-controller-manager-ca", env);
+  const authority = createCa("kube-controller-manager-ca", env);
   return issue(authority, { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
 }

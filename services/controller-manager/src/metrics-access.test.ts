@@ -5,12 +5,12 @@ import { apiError, type SubjectAccessReview, type TokenReview } from "@flotilla/
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createPageAccess } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { serveSecure, ZPages } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 
 const env = { now_ms: Date.now(), random: seededRandom(1) };
-const authority = createAuthority("kubernetes", env);
+const authority = createCa("kubernetes", env);
 const certificate = (commonName: string, organizations: string[], by = authority) => {
   const { cert, key } = issue(by, { subject: { commonName, organizations }, usages: ["client"] }, env);
   return { cert, key };
@@ -64,7 +64,7 @@ test("/metrics requires permission from the API server, /healthz is open to ever
       [bearer("prometheus"), "200 up 1"],
       [certificate("jane", ["dev"]), forbidden("jane")],
       [certificate("admin", ["system:masters"]), "200 up 1"],
-      [certificate("admin", ["system:masters"], createAuthority("somebody else", env)), "401 Unauthorized"],
+      [certificate("admin", ["system:masters"], createCa("somebody else", env)), "401 Unauthorized"],
     ] as const) {
       assert.equal(await get("/metrics", who), answer);
     }

@@ -3,7 +3,7 @@ import { EndpointSlices, type Ingress, IngressClasses, Ingresses, isOwnIngress, 
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { type EventSource, Manager, ownKey, Reconciler } from "@flotilla/controller";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { BY_SERVICE, createEndpoints, serviceOfSlice } from "./endpoints.ts";
 import { GatewayController } from "./gateway/controller.ts";
 import { compileIngresses, type IngressPorts } from "./ingress/compile.ts";
@@ -77,7 +77,7 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
   const sources: Sources = { service: (key) => find(services.lister, key), secret: (key) => find(secrets.lister, key) };
   const env = { now_ms: clock.now(), random };
   const fallback: Certificate = issue(
-    createAuthority("Flotilla Ingress", env),
+    createCa("Flotilla Ingress", env),
     { subject: { commonName: "Kubernetes Ingress Controller Fake Certificate" }, altNames: ["ingress.local"], usages: ["server"] },
     env,
   );

@@ -3,7 +3,7 @@ import http from "node:http";
 import { after, before, test } from "node:test";
 import { type CustomResourceDefinition, CustomResourceDefinitions, type KubeObject, Services } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { eventually, freePort } from "@flotilla/testing";
 import { GATEWAY_ANNOTATION } from "./gateway/service.ts";
 import { type Gateway, GatewayClasses, type GatewayListener, Gateways, type HttpRoute, HttpRoutes } from "./gateway/types.ts";
@@ -99,7 +99,7 @@ test("a Gateway gets a service and an address, and its routes lead to pods", asy
 test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has a listener with TLS of its own", async () => {
   const env = { now_ms: Date.now(), random: seededRandom(3) };
   const { cert, key } = issue(
-    createAuthority("test", env),
+    createCa("test", env),
     { subject: { commonName: "a" }, altNames: ["a.test", "b.test"], usages: ["server"] },
     env,
   );

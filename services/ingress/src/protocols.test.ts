@@ -5,7 +5,7 @@ import { after, before, test } from "node:test";
 import { connect } from "node:tls";
 import { Secrets } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { until } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
 import { IngressFixture } from "./testing/fixture.ts";
@@ -18,7 +18,7 @@ before(async () => {
 after(() => fixture.stop());
 
 const env = { now_ms: Date.now(), random: seededRandom(7) };
-const authority = createAuthority("test", env);
+const authority = createCa("test", env);
 
 function certificate(commonName: string): { "tls.crt": string; "tls.key": string } {
   const { cert, key } = issue(authority, { subject: { commonName }, altNames: ["tls.test"], usages: ["server"] }, env);

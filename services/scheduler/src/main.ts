@@ -13,7 +13,7 @@ import {
   loadKubeconfig,
   PAGE_ACCESS_FLAGS,
 } from "@flotilla/client";
-import { createAuthority, issue, type KeyPair } from "@flotilla/pki";
+import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BasePorts, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
 import { createScheduler } from "./assemble.ts";
 import { backoffOf, withElection } from "./configuration/process-settings.ts";
@@ -109,5 +109,5 @@ function servingPair(certFile: string, keyFile: string, { clock, random }: BaseP
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
   const env = { now_ms: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];
-  return issue(createAuthority("kube-scheduler-ca", env), { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
+  return issue(createCa("kube-scheduler-ca", env), { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
 }

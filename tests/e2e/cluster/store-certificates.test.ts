@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { connect } from "node:tls";
-import { createAuthority, issue, type KeyPair } from "@flotilla/pki";
+import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process/system-random.ts";
 import { until } from "@flotilla/testing";
 import { StoreClient, waitForEachMember, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
@@ -16,8 +16,8 @@ const _pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve
 test("members use renewed certificates, as servers and as clients of each other, without a restart", async () => {
   const folder = mkdtempSync(join(tmpdir(), "store-certificates-"));
   const at = (name: string) => join(folder, name);
-  const old = createAuthority("old-ca", env());
-  const next = createAuthority("new-ca", env());
+  const old = createCa("old-ca", env());
+  const next = createCa("new-ca", env());
   const certificate = (authority: KeyPair) =>
     issue(authority, { subject: { commonName: "etcd" }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
   const install = (pair: KeyPair) => {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process/system-random.ts";
 import type { MessageFns } from "@flotilla/rpc";
 import { encode } from "@flotilla/rpc";
@@ -20,7 +20,7 @@ const pem = (name: string) => ({ type: name as "pkcs8", format: "pem" as const }
 test("users are authenticated by certificate and by signed token on every member, also after restarts and from snapshots", async () => {
   const folder = mkdtempSync(join(tmpdir(), "store-users-"));
   const at = (name: string) => join(folder, name);
-  const authority = createAuthority("ca", env());
+  const authority = createCa("ca", env());
   const certificate = (commonName: string) => {
     const pair = issue(authority, { subject: { commonName }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
     return { cert: pair.cert, key: pair.key, ca: authority.cert };

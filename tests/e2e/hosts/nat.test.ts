@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
 import { addImage } from "@flotilla/cri/images.ts";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
@@ -88,7 +88,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
 
   test("the API server asks a webhook that runs there", async () => {
     const env = { now_ms: Date.now(), random: systemRandom };
-    const authority = createAuthority("webhook", env);
+    const authority = createCa("webhook", env);
     const { cert, key } = issue(authority, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);
     const folders = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/program"];
     const webhooks = [

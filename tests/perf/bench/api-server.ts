@@ -4,7 +4,7 @@ import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "no
 import { Agent, request } from "node:https";
 import { join } from "node:path";
 import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
-import { createClusterAuthorities, issueAdmin, issueControlPlane } from "@flotilla/pki";
+import { createClusterCas, issueAdmin, issueControlPlane } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts } from "@flotilla/testing";
 import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
@@ -162,7 +162,7 @@ function nodeFlags(): string[] {
 
 function writeCertificates(folder: string): void {
   const env = { now_ms: Date.now(), random: systemRandom };
-  const authorities = createClusterAuthorities(env);
+  const authorities = createClusterCas(env);
   const { apiserver } = issueControlPlane(authorities, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
   const admin = issueAdmin(authorities, env);
   const files = {

@@ -1,6 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import type { Witness } from "@flotilla/playground/parts/kubelet/runtime.ts";
-import { Violation } from "@flotilla/raft/testing/checker.ts";
+import { ViolationError } from "@flotilla/raft/testing/checker.ts";
 
 interface Place {
   readonly node: string;
@@ -23,7 +23,7 @@ export class Running implements Witness {
     const other = this.places.get(name);
     if (other) {
       const what = other.uid === metadata.uid ? `pod ${name} runs twice` : `two pods named ${name} run at once`;
-      throw new Violation(`${what}: on ${other.node} and on ${node}`);
+      throw new ViolationError(`${what}: on ${other.node} and on ${node}`);
     }
     this.places.set(name, { node, uid: metadata.uid! });
   }

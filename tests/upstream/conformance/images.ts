@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createAuthority } from "@flotilla/pki";
+import { createCa } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { ok } from "../../support/run.ts";
 import { unpackPackages } from "./debian.ts";
@@ -111,7 +111,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     async fill(root) {
       program(root, "agnhost", "agnhost");
       symlinkSync("agnhost", join(root, "agnhost-2"));
-      const { cert, key } = createAuthority("localhost", { now_ms: Date.now(), random: systemRandom });
+      const { cert, key } = createCa("localhost", { now_ms: Date.now(), random: systemRandom });
       writeFileSync(join(root, "localhost.crt"), cert);
       writeFileSync(join(root, "localhost.key"), key);
       mkdirSync(join(root, "uploads"));

@@ -19,14 +19,15 @@ export function checkAcknowledged(operations: readonly KvOperation[], history: r
 }
 
 function checkWrites(operations: readonly KvOperation[], history: readonly WatchedEvent[]): string | undefined {
-  const byPlace = new Map(history.map((e) => [`${e.mod} ${e.key}`, e]));
-  const asked = new Set<string>();
-  for (const { input } of operations) for (const step of stepsOf(input)) if (step.kind === "put") asked.add(`${step.key}=${step.value}`);
+  const byRevisionAndKey = new Map(history.map((e) => [`${e.mod} ${e.key}`, e]));
+  const requested = new Set<string>();
+  for (const { input } of operations)
+    for (const step of stepsOf(input)) if (step.kind === "put") requested.add(`${step.key}=${step.value}`);
   const seen = new Map<string, number>();
   for (const { type, key, value, mod } of history) {
     if (type !== "put") continue;
     const name = `${key}=${value}`;
-    if (!asked.has(name)) return `${name} at ${mod}: never written by any client`;
+    if (!requested.has(name)) return `${name} at ${mod}: never written by any client`;
     const before = seen.get(name);
     if (before !== undefined) return `${name} took effect twice, at ${before} and ${mod}`;
     seen.set(name, mod);
@@ -35,7 +36,7 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
     if (!output || output.revision === undefined) continue;
     for (const step of branchOf(input, output)) {
       if (step.kind !== "put") continue;
-      const event = byPlace.get(`${output.revision} ${step.key}`);
+      const event = byRevisionAndKey.get(`${output.revision} ${step.key}`);
       const lost = event?.type !== "put" || event.value !== step.value;
       if (lost) return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
     }
@@ -43,18 +44,19 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
   return undefined;
 }
 
-/** Checks that a call never gets an older revision than an operation that was answered before the call began. */
+/** Checks that an operation never gets an older revision than one that returned before it was invoked. */
 function checkRealTime(operations: readonly KvOperation[]): string | undefined {
-  const answered = operations.filter((o) => o.output?.revision !== undefined);
-  const byCall = [...answered].sort((a, b) => a.call - b.call);
-  const byReturn = [...answered].sort((a, b) => a.return - b.return);
+  const completed = operations.filter((o) => o.output?.revision !== undefined);
+  const byCall = [...completed].sort((a, b) => a.call - b.call);
+  const byReturn = [...completed].sort((a, b) => a.return - b.return);
   let newest: KvOperation | undefined;
   let done = 0;
   for (const op of byCall) {
     for (; done < byReturn.length && byReturn[done]!.return < op.call; done++) {
       if (!newest || byReturn[done]!.output!.revision! > newest.output!.revision!) newest = byReturn[done];
     }
-    const [before, now] = [newest?.output?.revision ?? 0, op.output!.revision!];
+    const before = newest?.output?.revision ?? 0;
+    const now = op.output!.revision!;
     if (now < before) {
       return `client ${op.client} called at ${Math.round(op.call)} and got revision ${now}, after client ${newest?.client} had already got revision ${before}`;
     }
@@ -63,10 +65,10 @@ function checkRealTime(operations: readonly KvOperation[]): string | undefined {
 }
 
 /**
- * Uses the events to find out whether writes without an answer took effect. Those that did get their answer, and the others are
- * left out. This leaves fewer possibilities for the search. The history must be complete: no write may take effect after its end.
+ * Uses the watch events to resolve indeterminate writes: those that took effect get an output, and the others are dropped. This shrinks the
+ * search space. The history must be complete: no write may take effect after its end.
  */
-export function settle(operations: readonly KvOperation[], history: readonly WatchedEvent[]): KvOperation[] {
+export function resolveIndeterminate(operations: readonly KvOperation[], history: readonly WatchedEvent[]): KvOperation[] {
   const revisionOf = new Map(history.filter((e) => e.type === "put").map((e) => [`${e.key}=${e.value}`, e.mod]));
   const found = (steps: readonly KvStep[]) => {
     for (const s of steps) if (s.kind === "put" && revisionOf.has(`${s.key}=${s.value}`)) return revisionOf.get(`${s.key}=${s.value}`);

@@ -184,9 +184,7 @@ test("a transaction on two keys connects their histories", () => {
   assert.deepEqual([...partition(kvModel, [put("a"), put("b"), put("c"), both]).values()].map((group) => group.length).sort(), [1, 3]);
 });
 
-/**
- * Returns a history that a correct store could produce. Each operation takes effect at some time between its call and its answer.
- */
+/** Generates a linearizable history. Each operation takes effect at some point between its call and its return. */
 function generate(seed: number, count: number, clients: number, unknownShare: number): Op[] {
   const random = seededRandom(seed);
   const free = Array.from({ length: clients }, () => 0);
@@ -240,7 +238,7 @@ test("correct histories pass quickly, even with thousands of operations on one k
   }
 });
 
-test("correct histories with unanswered writes pass", () => {
+test("correct histories with indeterminate writes pass", () => {
   for (let seed = 1; seed <= 40; seed++) {
     const ops = generate(seed, 120, 6, 0.1);
     assert.equal(checkLinearizable(kvModel, ops).verdict, "linearizable", `seed ${seed}`);
@@ -248,7 +246,7 @@ test("correct histories with unanswered writes pass", () => {
   }
 });
 
-test("one wrong answer among hundreds is found", () => {
+test("one wrong response among hundreds is found", () => {
   for (let seed = 1; seed <= 30; seed++) {
     const ops = withoutRevisions(generate(seed, 400, 6, 0));
     const random = seededRandom(seed);
@@ -266,7 +264,7 @@ test("the search agrees with a test of every possible order", () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = seededRandom(seed);
     const ops = withoutRevisions(generate(seed, 6, 4, 0.2)).map((o): Op => {
-      // Every other history gets a wrong answer.
+      // Every other history gets a wrong response.
       if (seed % 2 || o.output?.kind !== "get" || random.next() < 0.4) return o;
       return { ...o, output: { kind: "get", value: random.next() < 0.5 ? `v${randomInt(random, 6)}` : null } };
     });
@@ -277,7 +275,7 @@ test("the search agrees with a test of every possible order", () => {
   assert.ok(violations > 20, `${violations} violations among them`);
 });
 
-/** Implements the definition directly: tries every order, and leaves out any of the unanswered operations. */
+/** Brute force: tries every order, with every subset of the indeterminate operations. */
 function everyOrder(ops: readonly Op[]): boolean {
   const go = (left: readonly Op[], state: ReturnType<typeof kvModel.init>): boolean => {
     if (left.every((o) => o.output === undefined)) return true;

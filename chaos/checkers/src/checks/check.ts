@@ -7,13 +7,13 @@ export type Verdict<I, O> =
   /** `part` has the operations that contradict each other, and all others on the same keys. */
   | { readonly verdict: "violation"; readonly message: string; readonly part: readonly Operation<I, O>[] };
 
-/** A search that takes more steps than this is given up. Correct histories need far fewer. */
+/** The search gives up after this many steps. Correct histories need far fewer. */
 const STEPS_MAX = 2_000_000;
 
 /**
- * Checks whether a history is linearizable: whether all operations can be put into an order that the model allows and that
- * respects real time. Operations without common parts (keys) are checked separately, as Porcupine does. This is allowed because
- * linearizability is compositional (Herlihy and Wing, 1990, theorem 1).
+ * Checks whether a history is linearizable: whether its operations have a total order that the model allows and that respects real time. As
+ * in Porcupine, the history is partitioned by key, which is sound because linearizability is compositional (Herlihy and Wing, 1990, theorem
+ * 1).
  */
 export function checkLinearizable<S, I, O>(
   model: Model<S, I, O>,
@@ -21,13 +21,13 @@ export function checkLinearizable<S, I, O>(
   steps_max = STEPS_MAX,
 ): Verdict<I, O> {
   let undecided: Verdict<I, O> | undefined;
-  for (const [part, group] of partition(model, operations)) {
+  for (const [key, group] of partition(model, operations)) {
     const result = search(model, group, steps_max);
-    if (result.verdict === "undecided") undecided = { verdict: "undecided", message: `${part}: gave up after ${steps_max} steps` };
+    if (result.verdict === "undecided") undecided = { verdict: "undecided", message: `${key}: gave up after ${steps_max} steps` };
     if (result.verdict !== "violation") continue;
     const line = (o: Operation<I, O>) => `  client ${o.client} [${o.call}, ${o.return}] ${model.describe(o.input, o.output)}`;
     const message = [
-      `${part}: no order of the ${group.length} operations explains the responses`,
+      `${key}: no order of the ${group.length} operations explains the responses`,
       "The longest valid order ends with",
       ...result.longest.map(line),
       "and cannot be extended with",
@@ -38,19 +38,19 @@ export function checkLinearizable<S, I, O>(
   return undecided ?? { verdict: "linearizable" };
 }
 
-/** Groups operations that are connected by common parts. The keys of the result are names of parts. */
+/** Groups operations that share keys, transitively (union-find). Each group is named after one of its keys. */
 export function partition<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[]): Map<string, Operation<I, O>[]> {
   const parent = new Map<string, string>();
-  const rootOf = (part: string): string => {
-    let root = part;
+  const rootOf = (key: string): string => {
+    let root = key;
     for (let up = parent.get(root); up !== undefined && up !== root; up = parent.get(root)) root = up;
-    parent.set(part, root);
+    parent.set(key, root);
     return root;
   };
   for (const { input } of operations) {
-    const parts = model.parts(input);
-    const root = rootOf(parts[0] ?? "");
-    for (const other of parts.slice(1)) parent.set(rootOf(other), root);
+    const keys = model.parts(input);
+    const root = rootOf(keys[0] ?? "");
+    for (const other of keys.slice(1)) parent.set(rootOf(other), root);
   }
   const groups = new Map<string, Operation<I, O>[]>();
   for (const operation of operations) {

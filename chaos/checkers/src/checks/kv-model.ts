@@ -1,9 +1,8 @@
 import type { Model } from "./operation.ts";
 
 /**
- * A sequential model of etcd's keys with gets, puts, deletes and transactions with comparisons (compare-and-swap), as api/v3
- * describes them. The model includes revisions: the revision in an answer must fit the order of operations, and a get must return
- * exactly the version that the order leads to.
+ * A sequential model of etcd's KV API (api/v3): gets, puts, deletes and transactions with comparisons. It includes revisions: the revision
+ * in a response must be consistent with the order of operations, and a get must return exactly the version that this order produces.
  */
 export type KvInput =
   | { readonly kind: "get"; readonly key: string }
@@ -26,7 +25,7 @@ export interface KvCompare {
   readonly operand: string | number;
 }
 
-/** A client's answer. Properties that the client didn't record are left out and not checked. */
+/** The response that a client got. Properties that it didn't record are omitted and not checked. */
 export type KvOutput =
   | ({ readonly kind: "get"; readonly revision?: number } & Seen)
   | { readonly kind: "put"; readonly revision?: number }
@@ -41,10 +40,7 @@ interface Seen {
   readonly version?: number;
 }
 
-/**
- * The model's present version of a key. `mod` and `create` are undefined as long as no client has seen them, because the writer
- * got no answer.
- */
+/** The current version of a key. If the writer got no response, `mod` and `create` are undefined until a client observes them. */
 interface Entry {
   readonly value: string;
   readonly mod: number | undefined;
@@ -97,7 +93,7 @@ function stepKnown(state: KvState, input: KvInput, output: KvOutput): KvState[] 
   return apply(state, [input], [output], output.revision);
 }
 
-/** Returns all states that an operation without an answer may lead to. The search covers the case that it never took effect. */
+/** Returns all states that an indeterminate operation may lead to. The search covers the case that it never took effect. */
 function stepUnknown(state: KvState, input: KvInput): KvState[] {
   if (input.kind !== "txn") return apply(state, [input], undefined, undefined);
   const holds = input.compare.map((c) => compare(state, c));

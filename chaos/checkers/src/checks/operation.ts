@@ -1,35 +1,32 @@
 /**
- * One operation as its client saw it: the times of the call and of the answer, and the answer itself. All times come from one
- * clock. The unit doesn't matter, because only their order counts.
+ * One operation as its client observed it: the call and return times, and the response. All times come from one clock. The unit doesn't
+ * matter, only their order.
  */
 export interface Operation<I, O> {
   /** Identifies the client in messages. */
   readonly client: number | string;
   readonly call: number;
-  /** When the answer came, or Infinity if none came because of a timeout or a broken connection. */
+  /** When the response arrived, or Infinity after a timeout or a broken connection. */
   readonly return: number;
   readonly input: I;
-  /** The answer, or undefined if the outcome is unknown. It may then take effect at any time after its call, or never. */
+  /** The response, or undefined if the operation is indeterminate: it may take effect at any time after its call, or never. */
   readonly output: O | undefined;
 }
 
-/** A sequential object that defines which answers are right. `step` returns new states and never changes an existing one. */
+/** A sequential specification. `step` returns new states and never mutates an existing one. */
 export interface Model<S, I, O> {
   /** The state before the first operation. */
   init(): S;
   /**
-   * Returns all states that may follow if `input` is answered with `output`, or none if this answer is impossible in `state`. If
-   * the output is undefined, it returns every possible state.
+   * Returns all possible next states if `input` returns `output`, or none if that is impossible in `state`. An undefined output allows
+   * every outcome.
    */
   step(state: S, input: I, output: O | undefined): readonly S[];
-  /** Whether an operation with this answer changes nothing, in whatever state it happens. */
+  /** Whether an operation with this response is read-only in every state. */
   isRead(input: I, output: O): boolean;
   /** Returns a key for the state. Two states have the same key only if they are equal. */
   key(state: S): string;
-  /**
-   * Returns the parts of the whole that an operation uses. Operations without common parts are checked separately
-   * (P-compositionality).
-   */
+  /** Returns the keys that an operation touches. Operations with disjoint keys are checked separately (P-compositionality). */
   parts(input: I): readonly string[];
   /** Describes the operation in one line, for messages. */
   describe(input: I, output: O | undefined): string;

@@ -6,7 +6,7 @@ export type SearchResult<I, O> =
   | { readonly verdict: "linearizable"; readonly order: readonly Operation<I, O>[] }
   /** `longest` is the end of the longest possible order, and `stuck` is the operation that would have to follow it but cannot. */
   | { readonly verdict: "violation"; readonly longest: readonly Operation<I, O>[]; readonly stuck: Operation<I, O> }
-  /** The search was given up, so it is unknown whether there is an order. */
+  /** The search hit its step limit, so it is unknown whether there is an order. */
   | { readonly verdict: "undecided" };
 
 /** How many operations of an order a message shows. */
@@ -23,18 +23,16 @@ interface Frame<S> {
 }
 
 /**
- * Searches for an order of all operations that the model allows and that respects real time: a comes before b if a was answered
- * before b was called.
+ * Searches for a linearization: an order of all operations that the model allows and in which a precedes b if a returned before b was
+ * called.
  *
- * This is the search of Wing and Gong ("Testing and verifying concurrent objects", 1993). It chooses any operation that may come
- * next, applies it, continues with the rest, and goes back if it gets stuck. It has three optimizations:
- * - It never tries the same configuration twice (Lowe, see `visited.ts`).
- * - A read that may come next and fits the state is applied at once without trying alternatives. If there is an order in which it
- *   comes later, there is also one in which it comes now.
- * - Operations without an answer are tried only if no answered operation fits. They may also be left out, since they may never
- *   have happened.
+ * This is the backtracking search of Wing and Gong ("Testing and verifying concurrent objects", 1993), with three optimizations:
+ * - Visited configurations are memoized (Lowe, see `visited.ts`).
+ * - A read that may come next and matches the state is applied greedily. If there is an order in which it comes later, there is also one in
+ *   which it comes now.
+ * - Indeterminate operations are tried only if no completed operation fits. They may also be omitted, since they may never have happened.
  *
- * @param steps_max how many operations to try before the search is given up
+ * @param steps_max how many operations to try before giving up
  */
 export function search<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], steps_max: number): SearchResult<I, O> {
   return new Search(model, operations).run(steps_max);
@@ -67,7 +65,7 @@ class Search<S, I, O> {
     let longest: Operation<I, O>[] = [];
     let depth = -1;
     let stuck = this.known[0]!;
-    // The position at which the search of the present configuration continues.
+    // Where the search of the current configuration resumes.
     let at: Cursor = { unknown: false, node: this.list.first };
     for (let steps = 0; this.left > 0; ) {
       if (this.takeEffectless(at)) {
@@ -112,13 +110,13 @@ class Search<S, I, O> {
     return false;
   }
 
-  /** Returns the next operation that may come now, starting at `at`. Answered operations come first. */
+  /** Returns the next candidate, starting at `at`. Completed operations come first. */
   private candidate(at: Cursor): { op: number; unknown: boolean; next: Cursor } | undefined {
     if (!at.unknown) {
       if (this.list.isCall(at.node)) return { op: at.node >> 1, unknown: false, next: { unknown: false, node: this.list.next[at.node]! } };
       return this.candidate({ unknown: true, index: 0 });
     }
-    // An operation that was called after the first open answer must come after the operation with that answer.
+    // An operation that was called after the earliest pending return must be ordered after that operation.
     const before = this.known[this.list.firstReturn()]!.return;
     for (let i = at.index; i < this.unknown.length && this.unknown[i]!.call <= before; i++) {
       if (!this.doneUnknown.has(i)) return { op: i, unknown: true, next: { unknown: true, index: i + 1 } };
@@ -180,7 +178,7 @@ class Search<S, I, O> {
   }
 }
 
-/** A position in the search: a call in the list of events, or the index of an operation without an answer. */
+/** A position in the search: a call in the event list, or the index of an indeterminate operation. */
 type Cursor = { readonly unknown: false; readonly node: number } | { readonly unknown: true; readonly index: number };
 
 /**
@@ -220,7 +218,7 @@ class EventList {
     return node !== this.head && (node & 1) === 0;
   }
 
-  /** Returns the operation with the earliest answer among those that haven't been applied yet. */
+  /** Returns the unapplied operation that returned first. */
   firstReturn(): number {
     let node = this.first;
     while ((node & 1) === 0) node = this.next[node]!;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
-import { OperationChooser } from "../store/operation-chooser.ts";
+import { OperationChooser } from "../etcd/operation-chooser.ts";
 import { checkLinearizable, type KvInput, type KvOutput, type KvStep, kvModel, type Operation, shorten } from "./index.ts";
 import { without } from "./shorten.ts";
 
 type Op = Operation<KvInput, KvOutput>;
 
-/** A store without any concurrency in it, which answers as etcd does. */
+/** A sequential key-value store with etcd's semantics. */
 class PlainStore {
   private readonly entries = new Map<string, { value: string; mod: number; create: number; version: number }>();
   private revision = 1;
@@ -42,7 +42,7 @@ class PlainStore {
   }
 }
 
-/** A history that a correct store could produce: each operation takes effect between its call and its answer. */
+/** Generates a linearizable history: each operation takes effect between its call and its return. */
 function correct(random: Random, count: number, lostShare: number): Op[] {
   const store = new PlainStore();
   const clients = ["a", "b", "c", "d"].map((name) => ({ name, chooser: new OperationChooser(name, "k/", random), free: 0 }));
@@ -97,10 +97,10 @@ test("a stale read among hundreds of operations is shown with few others", () =>
     const victim = reads[randomInt(random, reads.length)]!;
     const key = (victim.input as { key: string }).key;
     const old = operations.find(({ input, output }) => input.kind === "put" && input.key === key && output)!;
-    const answer = { kind: "get", value: (old.input as { value: string }).value, mod: old.output!.revision! } as const;
+    const reply = { kind: "get", value: (old.input as { value: string }).value, mod: old.output!.revision! } as const;
     const result = checkLinearizable(
       kvModel,
-      operations.map((operation) => (operation === victim ? { ...victim, output: answer } : operation)),
+      operations.map((operation) => (operation === victim ? { ...victim, output: reply } : operation)),
     );
     assert.ok(result.verdict === "violation", `seed ${seed}: ${result.verdict}`);
     const short = shorten(result.part);

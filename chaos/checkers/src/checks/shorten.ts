@@ -8,13 +8,12 @@ type KvOperation = Operation<KvInput, KvOutput>;
 const STEPS_MAX = 50_000;
 
 /**
- * Finds a small part of a history that is a violation by itself, for people who want to see what went wrong. `stuck` is an
- * operation in it that fits nowhere.
+ * Minimizes a non-linearizable history to a small counterexample. `stuck` is an operation in it that cannot be linearized.
  *
- * Leaving out operations must not create a violation that wasn't there. So the end is cut off first, which is always allowed. After
- * that, an operation is only left out if no other one has seen its effect (see `relies`).
+ * Dropping operations must not introduce a violation. So the history is first truncated, which is always safe. After that, an operation is
+ * dropped only if no other one has observed its effect (see `relies`).
  *
- * @param operations on the same keys, which are not linearizable
+ * @param operations a non-linearizable partition of a history
  */
 export function shorten(operations: readonly KvOperation[]): { operations: readonly KvOperation[]; stuck: KvOperation } {
   // People understand values better than revisions, so of two equally short histories the one without revisions wins.
@@ -25,7 +24,7 @@ export function shorten(operations: readonly KvOperation[]): { operations: reado
   return { operations: [...left].sort((a, b) => a.call - b.call), stuck: result.verdict === "violation" ? result.stuck : left.at(-1)! };
 }
 
-/** Leaves out operations in ever smaller groups, as long as a violation remains. @param writes whether writes may go, too */
+/** Drops operations in ever smaller chunks while a violation remains (delta debugging). @param writes whether writes may be dropped too */
 function drop(operations: readonly KvOperation[], writes: boolean): readonly KvOperation[] {
   let left = firstViolation(operations);
   for (let size = Math.ceil(left.length / 2), dropped = false; size >= 1; ) {
@@ -47,7 +46,7 @@ function drop(operations: readonly KvOperation[], writes: boolean): readonly KvO
 const isViolation = (operations: readonly KvOperation[]): boolean =>
   operations.some(({ output }) => output !== undefined) && search(kvModel, operations, STEPS_MAX).verdict === "violation";
 
-/** Returns the shortest beginning of the history that is a violation. Answers that came later count as unknown. */
+/** Returns the shortest prefix of the history that is a violation. Operations that returned later count as indeterminate. */
 function firstViolation(operations: readonly KvOperation[]): readonly KvOperation[] {
   const until = (end: number) =>
     operations.flatMap((operation): KvOperation[] => {
@@ -57,7 +56,8 @@ function firstViolation(operations: readonly KvOperation[]): readonly KvOperatio
     });
   const ends = operations.map((operation) => operation.return).filter(Number.isFinite);
   ends.sort((a, b) => a - b);
-  let [low, high] = [0, ends.length - 1];
+  let low = 0;
+  let high = ends.length - 1;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (isViolation(until(ends[middle]!))) high = middle;
@@ -83,31 +83,33 @@ function changeOutput(operation: KvOperation, without: readonly string[]): KvOpe
 
 /** Removes as many operations of the chunk as possible, so that no other one relies on them. */
 export function without(operations: readonly KvOperation[], chunk: readonly KvOperation[]): KvOperation[] {
-  const gone = new Set(chunk);
+  const removed = new Set(chunk);
   for (let changed = true; changed; ) {
     changed = false;
-    const rest = operations.filter((operation) => !gone.has(operation));
-    for (const operation of gone) {
-      if (rest.some((other) => relies(other, operation))) changed = gone.delete(operation) || changed;
+    const rest = operations.filter((operation) => !removed.has(operation));
+    for (const operation of removed) {
+      if (rest.some((other) => relies(other, operation))) changed = removed.delete(operation) || changed;
     }
   }
-  return operations.filter((operation) => !gone.has(operation));
+  return operations.filter((operation) => !removed.has(operation));
 }
 
-/** What an operation says about the state of a key before it: a value, a revision, that there is no such key, or anything else. */
-type Sight = { key: string; value?: string; mod?: number; kind: "present" | "absent" | "other" };
+/** What an operation observed about a key: a value, a revision, its absence, or something else. */
+type Observation = { key: string; value?: string; mod?: number; kind: "present" | "absent" | "other" };
 
-/** Whether the answer of `observer` may only be right because of what `writer` has changed. */
+/** Whether the response of `observer` may depend on what `writer` wrote. */
 function relies(observer: KvOperation, writer: KvOperation): boolean {
   const steps = writesOf(writer);
   if (steps.length === 0) return false;
-  return sightsOf(observer).some((sight) =>
+  return observationsOf(observer).some((observation) =>
     steps.some((step) => {
-      if (step.key !== sight.key) return false;
-      if (sight.kind === "other") return true;
-      if (sight.kind === "absent") return step.kind === "delete";
+      if (step.key !== observation.key) return false;
+      if (observation.kind === "other") return true;
+      if (observation.kind === "absent") return step.kind === "delete";
       if (step.kind !== "put") return false;
-      return sight.value === undefined ? (writer.output?.revision ?? sight.mod) === sight.mod : step.value === sight.value;
+      return observation.value === undefined
+        ? (writer.output?.revision ?? observation.mod) === observation.mod
+        : step.value === observation.value;
     }),
   );
 }
@@ -120,7 +122,7 @@ function writesOf({ input, output }: KvOperation): readonly KvStep[] {
   return (output.succeeded ? input.success : input.failure).filter(isWrite);
 }
 
-function sightsOf({ input, output }: KvOperation): Sight[] {
+function observationsOf({ input, output }: KvOperation): Observation[] {
   if (input.kind === "get") return output?.kind === "get" ? [seen(input.key, output)] : [];
   if (input.kind !== "txn") return [];
   if (output?.kind !== "txn") return input.compare.map(({ key }) => ({ key, kind: "other" }));
@@ -129,9 +131,9 @@ function sightsOf({ input, output }: KvOperation): Sight[] {
     const response = output.responses?.[i];
     return step.kind === "get" && response?.kind === "get" ? [seen(step.key, response)] : [];
   });
-  const compared = input.compare.flatMap(({ key, target, result = "equal", operand }): Sight[] => {
+  const compared = input.compare.flatMap(({ key, target, result = "equal", operand }): Observation[] => {
     // A failed comparison says nothing more if the transaction has read the key.
-    if (!output.succeeded) return read.some((sight) => sight.key === key) ? [] : [{ key, kind: "other" }];
+    if (!output.succeeded) return read.some((observation) => observation.key === key) ? [] : [{ key, kind: "other" }];
     if (result !== "equal") return [{ key, kind: "other" }];
     if (target === "value") return [{ key, value: String(operand), kind: "present" }];
     if (operand === 0) return [{ key, kind: "absent" }];
@@ -140,5 +142,5 @@ function sightsOf({ input, output }: KvOperation): Sight[] {
   return [...read, ...compared];
 }
 
-const seen = (key: string, { value, mod }: KvOutput & { kind: "get" }): Sight =>
+const seen = (key: string, { value, mod }: KvOutput & { kind: "get" }): Observation =>
   value === null ? { key, kind: "absent" } : { key, value, ...(mod === undefined ? {} : { mod }), kind: "present" };

@@ -9,7 +9,7 @@ import {
   kvModel,
   mergeHistory,
   type Operation,
-  settle,
+  resolveIndeterminate,
   type WatchedEvent,
   type WatchStream,
 } from "./index.ts";
@@ -98,13 +98,13 @@ test("acknowledged writes must exist exactly once, and in the order of real time
   assert.match(checkAcknowledged(late, two)!, /got revision 2, after client 1 had already got revision 3/);
 });
 
-test("the events show which unanswered writes took effect", () => {
+test("the events show which indeterminate writes took effect", () => {
   const ops = [write("a", "1", 0, 0), write("a", "2", 0, 0), write("b", "1", 0, 0)];
   const history = [put(2, "a", "2")];
-  assert.deepEqual(settle(ops, history), [{ ...ops[1], output: { kind: "put", revision: 2 } }]);
+  assert.deepEqual(resolveIndeterminate(ops, history), [{ ...ops[1], output: { kind: "put", revision: 2 } }]);
 });
 
-test("hundreds of unanswered writes are checked quickly after they have been settled", () => {
+test("hundreds of indeterminate writes are checked quickly once they are resolved", () => {
   const ops: Op[] = [];
   const history: WatchedEvent[] = [];
   for (let i = 0; i < 2000; i++) {
@@ -114,7 +114,7 @@ test("hundreds of unanswered writes are checked quickly after they have been set
     ops.push(lost ? write("a", `${i}`, i, 0) : write("a", `${i}`, i, i + 3, revision));
     if (happens) history.push(put(revision, "a", `${i}`));
   }
-  const settled = settle(ops, history);
+  const settled = resolveIndeterminate(ops, history);
   assert.equal(settled.length, history.length);
   assert.equal(checkLinearizable(kvModel, settled).verdict, "linearizable");
 });

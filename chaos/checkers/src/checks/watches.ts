@@ -19,7 +19,7 @@ export interface WatchResponse {
   readonly revision: number;
   /** The events. A progress notification has none, and means that everything up to `revision` has been sent. */
   readonly events: readonly WatchedEvent[];
-  /** True if further parts of the same response follow. The events of one revision may be distributed over several parts. */
+  /** True if more fragments of the same response follow. The events of one revision may span several fragments. */
   readonly fragment?: boolean;
 }
 

@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer as createTcpServer } from "node
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import type { HttpChange, HttpFault } from "@flotilla/rpc/control";
 import { type AppliedFault, HttpProxy } from "./proxy.ts";
@@ -131,7 +131,7 @@ test("connections that don't speak HTTP/1 pass unread", async () => {
 
 test("TLS is ended by the proxy and begun again, if the pod's certificate is good", async (t) => {
   const env = { now_ms: systemClock.now(), random: seededRandom(1) };
-  const [front, inner] = [createAuthority("front", env), createAuthority("inner", env)];
+  const [front, inner] = [createCa("front", env), createCa("inner", env)];
   const server = { subject: { commonName: "web" }, altNames: ["web.example"], usages: ["server"] as const };
   const app = createTlsServer(issue(inner, server, env), (_, response) => response.end("secret")).listen(0, "127.0.0.1");
   await once(app, "listening");

@@ -3,14 +3,14 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { bind, Channel, Code, RpcError, startServer } from "@flotilla/rpc";
 import { KVService, RangeRequest, RangeResponse, WatchRequest, WatchResponse, WatchService } from "@flotilla/rpc/etcd";
 import { StoreProxy } from "./store-proxy.ts";
 
 const env = { now_ms: systemClock.now(), random: seededRandom(1) };
-const authority = createAuthority("etcd-ca", env);
+const authority = createCa("etcd-ca", env);
 const identity = (commonName: string) => {
   const usages = ["server", "client"] as const;
   return { ca: authority.cert, ...issue(authority, { subject: { commonName }, altNames: ["127.0.0.1"], usages }, env) };

@@ -1,6 +1,6 @@
 import { ConfigMaps, isExpired } from "@flotilla/api";
 import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
-import { checkWatch, execute, Recording, StoreWatcher, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/checkers";
+import { checkWatch, EtcdWatcher, execute, Recording, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { EXPERIMENT_LABEL, NAMESPACE } from "../watch/loads.ts";
@@ -24,7 +24,7 @@ export class ApiWatches {
   private readonly prefix: string;
   private readonly truth: Recording;
   private readonly members: StoreMembers;
-  private store: StoreWatcher | undefined;
+  private store: EtcdWatcher | undefined;
   private readonly streams: WatchStream[][] = [];
   private readonly stopped = new AbortController();
   private running: Promise<void>[] = [];
@@ -44,7 +44,7 @@ export class ApiWatches {
     const client = this.members.connect(0);
     const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
-    this.store = new StoreWatcher(this.clock, this.truth, {
+    this.store = new EtcdWatcher(this.clock, this.truth, {
       name: "etcd",
       ...range,
       connect: this.members.connect,

@@ -1,13 +1,13 @@
 import { type Clock, errorMessage, type Logger, type Random, retry } from "@flotilla/base";
 import {
+  EtcdWatcher,
   execute,
-  judgeHistory,
   type KvInput,
   type KvOutput,
   type MemberClient,
   OperationChooser,
   Recording,
-  StoreWatcher,
+  validateHistory,
 } from "@flotilla/checkers";
 import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
 import type { Load } from "../experiment/types.ts";
@@ -30,7 +30,7 @@ export class StoreHistory {
   private readonly load: Load;
   private readonly prefix: string;
   private readonly recording: Recording;
-  private readonly watchers: StoreWatcher[] = [];
+  private readonly watchers: EtcdWatcher[] = [];
   private watching: Promise<void>[] = [];
 
   constructor(ports: { clock: Clock; random: Random; log: Logger; members: StoreMembers }, load: Load, experiment: string) {
@@ -48,7 +48,7 @@ export class StoreHistory {
     const first = await this.untilAnswered((member) => this.once({ kind: "get", key: this.prefix }, member));
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: first.revision! + 1, connect: this.members.connect };
     for (let i = 0; i < Math.min(WATCHERS_MAX, this.members.count); i++) {
-      this.watchers.push(new StoreWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i, log: this.log }));
+      this.watchers.push(new EtcdWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i, log: this.log }));
     }
     this.watching = this.watchers.map((watcher) => watcher.run());
   }
@@ -89,7 +89,7 @@ export class StoreHistory {
     try {
       const last = await this.lastWrite();
       await Promise.all(this.watchers.map((watcher) => watcher.reach(last, WATCH_LIMIT_MS)));
-      return this.withoutPrefix({ name, ...judgeHistory(this.recording.operations, this.recording.streams) });
+      return this.withoutPrefix({ name, ...validateHistory(this.recording.operations, this.recording.streams) });
     } catch (error) {
       const undecided = `the history is incomplete: ${(error as Error).message}`;
       return { name, operations: this.recording.operations.length, events: 0, violations: [], watches: [], undecided };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { judgeHistory } from "@flotilla/checkers";
+import { validateHistory } from "@flotilla/checkers";
 import { measure, type Observations } from "./metrics.ts";
 import { firstGood, longestGap, recovery, type Sample } from "./samples.ts";
 import { judge, overall, type RunResult } from "./verdict.ts";
@@ -122,7 +122,7 @@ test("a watch that skips an event fails the run, and its healthy twin passes", (
     output: { kind: "put" as const, revision },
   }));
   const verdictOf = (revisions: number[]) => {
-    const history = { name: "store", ...judgeHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]) };
+    const history = { name: "store", ...validateHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]) };
     return judge({ ...run, histories: [history] }, { ...expect, watches: "complete" }).verdict;
   };
   assert.deepEqual([verdictOf([2, 3, 4]), verdictOf([2, 4])], ["passed", "failed"]);

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
-import { type ClusterAuthorities, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
+import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
 /** Writes the kubeconfig with which users on the host reach the cluster, with the context `flotilla-<name>`. Returns its text. */
-export function adminKubeconfig(layout: Layout, spec: ClusterSpec, authorities: ClusterAuthorities, env: IssueEnv): string {
+export function adminKubeconfig(layout: Layout, spec: ClusterSpec, authorities: ClusterCas, env: IssueEnv): string {
   const file = layout.adminKubeconfig;
   const server = `https://127.0.0.1:${spec.apiPort}`;
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";

@@ -2,17 +2,17 @@ import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { dirname, join } from "node:path";
 import type { Clock, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterAuthorities, createAuthority, createClusterAuthorities, type IssueEnv, issue } from "@flotilla/pki";
+import { type ClusterCas, createCa, createClusterCas, type IssueEnv, issue } from "@flotilla/pki";
 import { syncDirectory } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
 /** Reads the cluster's CAs from `<state>/pki`. The first call creates them. */
-export function loadAuthorities(layout: Layout, env: IssueEnv): ClusterAuthorities {
+export function loadAuthorities(layout: Layout, env: IssueEnv): ClusterCas {
   const file = (name: string) => join(layout.pki, name);
-  const known = loadOrCreate(file("authorities.json"), env, () => createClusterAuthorities(env));
+  const known = loadOrCreate(file("authorities.json"), env, () => createClusterCas(env));
   if (known.frontProxyCa) return known;
   // Clusters created by early versions lack the front proxy CA, so it is added here.
-  return { ...known, frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () => createAuthority("front-proxy-ca", env)) };
+  return { ...known, frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () => createCa("front-proxy-ca", env)) };
 }
 
 function loadOrCreate<T>(file: string, env: IssueEnv, make: () => T): T {
@@ -46,7 +46,7 @@ export interface EtcdCredentials {
 }
 
 /** Issues a certificate with which flotillad can call etcd members on both their client and peer ports. */
-export function etcdCredentials(authorities: ClusterAuthorities, clock: Clock, random: Random): EtcdCredentials {
+export function etcdCredentials(authorities: ClusterCas, clock: Clock, random: Random): EtcdCredentials {
   const pair = issue(authorities.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { now_ms: clock.now(), random });
   return { ca: authorities.etcdCa.cert, cert: pair.cert, key: pair.key };
 }

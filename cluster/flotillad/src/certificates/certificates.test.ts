@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import type { Layout, MachineLayout } from "@flotilla/cluster-spec";
-import { createClusterAuthorities } from "@flotilla/pki";
+import { createClusterCas } from "@flotilla/pki";
 import { loadAuthorities } from "./ca.ts";
 import { writeNodeCredentials } from "./node-files.ts";
 
@@ -15,7 +15,7 @@ test("a cluster created before API aggregation gets the missing certificates and
   const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(root, { recursive: true }));
   const layout = { pki: join(root, "pki") } as Layout;
-  const { frontProxyCa: _, ...old } = createClusterAuthorities(env);
+  const { frontProxyCa: _, ...old } = createClusterCas(env);
   mkdirSync(layout.pki);
   writeFileSync(join(layout.pki, "authorities.json"), JSON.stringify(old));
   const authorities = loadAuthorities(layout, env);

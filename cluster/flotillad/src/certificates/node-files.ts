@@ -4,7 +4,7 @@ import { joinHostPort } from "@flotilla/base";
 import type { MachineLayout } from "@flotilla/cluster-spec";
 import { addressesOf, apiServiceAddress, type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from "@flotilla/cluster-spec";
 import {
-  type ClusterAuthorities,
+  type ClusterCas,
   type ControlPlaneNames,
   type IssueEnv,
   issue,
@@ -26,7 +26,7 @@ export interface NodeCredentialsInput {
   spec: ClusterSpec;
   machine: MachineSpec;
   layout: MachineLayout;
-  authorities: ClusterAuthorities;
+  authorities: ClusterCas;
   env: IssueEnv;
 }
 

@@ -9,7 +9,7 @@ import {
   controlPlanePods,
   staticPodManifest,
 } from "@flotilla/cluster-spec/manifests/index.ts";
-import type { ClusterAuthorities, IssueEnv } from "@flotilla/pki";
+import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { parseDocument } from "yaml";
 import { writeNodeCredentials } from "../certificates/index.ts";
@@ -21,7 +21,7 @@ export interface Preparation {
   layout: MachineLayout;
   /** Directories with the Node.js binary and the components' bundles. Components must be able to read them. */
   installDirs: readonly string[];
-  authorities: ClusterAuthorities;
+  authorities: ClusterCas;
   env: IssueEnv;
   /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
   cloudToken: string;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, foldersOf, type Install, type MachineSpec, machinesOf } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
-import type { ClusterAuthorities } from "@flotilla/pki";
+import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { CLUSTER_WEIGHT, NODE_WEIGHT, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
 import { loadAuthorities } from "../certificates/index.ts";
@@ -36,7 +36,7 @@ export class NodeProvisioner {
     this.deps = deps;
   }
 
-  authorities(): ClusterAuthorities {
+  authorities(): ClusterCas {
     return loadAuthorities(this.layout, this.env());
   }
 

@@ -12,7 +12,7 @@ import { EndpointSlices, Ingresses, type Service, Services } from "@flotilla/api
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { type ClusterSpec, DEFAULT_NETWORK } from "@flotilla/cluster-spec";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { FakeClock } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
@@ -33,7 +33,7 @@ const program = http.createServer(async (request, response) => {
 });
 new WebSocketServer({ server: program }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
 const env = { now_ms: Date.now(), random: seededRandom(1) };
-const pair = issue(createAuthority("ca", env), { subject: { commonName: "secure" }, usages: ["server"] }, env);
+const pair = issue(createCa("ca", env), { subject: { commonName: "secure" }, usages: ["server"] }, env);
 const secure = https.createServer(pair, (request, response) => response.end(`secure ${request.headers.host}`));
 const database = net.createServer((socket) =>
   socket.on("data", (data) => (String(data).startsWith("SELECT") ? socket.write("1") : socket.end())),

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createAuthority, type IssueEnv, issue, type KeyPair } from "@flotilla/pki";
+import { createCa, type IssueEnv, issue, type KeyPair } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import type { ServerTls } from "@flotilla/rpc";
 
@@ -13,7 +13,7 @@ export function autoscalerTls(folder: string, { address, port }: { address: stri
   const path = (name: string) => join(folder, name);
   if (!existsSync(path("client.key"))) {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const authority = createAuthority("flotilla-cloud", env);
+    const authority = createCa("flotilla-cloud", env);
     const write = (name: string, { cert, key }: KeyPair) => {
       replaceFile(path(`${name}.crt`), cert);
       replaceFile(path(`${name}.key`), key, 0o600);

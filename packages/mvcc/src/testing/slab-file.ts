@@ -15,27 +15,27 @@ export class MemorySlabFile implements SlabFile {
     return this.slabs.size;
   }
 
-  write(bytes: Uint8Array, done: (place: number | undefined) => void): void {
+  write(bytes: Uint8Array, done: (offset: number | undefined) => void): void {
     const copy = bytes.slice();
     this.waiting.push(() => done(this.writeNow(copy)));
   }
 
   writeNow(bytes: Uint8Array): number | undefined {
     if (this.fails()) return undefined;
-    const place = this.next++ * 2 ** 24;
-    this.slabs.set(place, bytes.slice());
-    return place;
+    const offset = this.next++ * 2 ** 24;
+    this.slabs.set(offset, bytes.slice());
+    return offset;
   }
 
-  read(place: number, length: number): Uint8Array {
-    const start = Math.floor(place / 2 ** 24) * 2 ** 24;
+  read(offset: number, length: number): Uint8Array {
+    const start = Math.floor(offset / 2 ** 24) * 2 ** 24;
     const slab = this.slabs.get(start);
-    if (!slab) throw new Error(`nothing is at ${place}`);
-    return slab.slice(place - start, place - start + length);
+    if (!slab) throw new Error(`nothing is at ${offset}`);
+    return slab.slice(offset - start, offset - start + length);
   }
 
-  free(place: number): void {
-    if (!this.slabs.delete(place)) throw new Error(`nothing is at ${place}`);
+  free(offset: number): void {
+    if (!this.slabs.delete(offset)) throw new Error(`nothing is at ${offset}`);
   }
 
   settle(): void {

@@ -2,8 +2,8 @@ import type { Entry, NodeId } from "../message.ts";
 import type { RawNode } from "../raw-node.ts";
 
 /** A property of Raft is violated (paper, figure 3, or dissertation §6.4). */
-export class Violation extends Error {
-  override name = "Violation";
+export class ViolationError extends Error {
+  override name = "ViolationError";
 }
 
 /** A member as the checker sees it. It has no node while it is down. */
@@ -18,7 +18,7 @@ interface View {
   committed: number;
 }
 
-/** Checks Raft's properties from outside of the cluster. After every step it looks at everything that the step has changed. */
+/** Checks Raft's safety properties from outside the cluster, incrementally after every step. */
 export class Checker {
   /** The leader of each term. */
   private readonly leaders = new Map<number, NodeId>();
@@ -27,7 +27,7 @@ export class Checker {
   /** The committed entry at each index, with the term in which it was committed. */
   private readonly history = new Map<number, { entry: Entry; term: number }>();
   private readonly views = new WeakMap<object, View>();
-  /** The highest index that any member has committed. Clients may have been told about everything up to here. */
+  /** The highest index that any member has committed. Everything up to here may have been acknowledged to clients. */
   acknowledged = 0;
 
   /**
@@ -56,7 +56,7 @@ export class Checker {
    */
   read(id: NodeId, index: number, acknowledgedBefore: number): void {
     if (index < acknowledgedBefore) {
-      throw new Violation(`stale read: member ${id} would read at ${index}, ${acknowledgedBefore} was acknowledged before`);
+      throw new ViolationError(`stale read: member ${id} would read at ${index}, ${acknowledgedBefore} was acknowledged before`);
     }
   }
 
@@ -69,12 +69,12 @@ export class Checker {
       const entry = log.slice(i, 0)[0]!;
       const prevTerm = log.termAt(i - 1);
       view.terms[i] = entry.term;
-      if (prevTerm !== undefined && prevTerm > entry.term) throw new Violation(`log matching: terms fall at ${i} in the log of ${id}`);
+      if (prevTerm !== undefined && prevTerm > entry.term) throw new ViolationError(`log matching: terms fall at ${i} in the log of ${id}`);
       const key = `${i}/${entry.term}`;
       const known = this.written.get(key);
       if (!known) this.written.set(key, { entry, prevTerm });
       else if (known.prevTerm !== prevTerm || !same(known.entry, entry)) {
-        throw new Violation(`log matching: ${id} has another entry ${key}, or another one before it`);
+        throw new ViolationError(`log matching: ${id} has another entry ${key}, or another one before it`);
       }
     }
     view.terms.length = log.lastIndex + 1;
@@ -86,7 +86,7 @@ export class Checker {
       const entry = log.slice(i, 0)[0]!;
       const known = this.history.get(i);
       if (!known) this.history.set(i, { entry, term });
-      else if (!same(known.entry, entry)) throw new Violation(`state machine safety: member ${id} commits another entry at ${i}`);
+      else if (!same(known.entry, entry)) throw new ViolationError(`state machine safety: member ${id} commits another entry at ${i}`);
     }
     view.committed = log.committed;
     this.acknowledged = Math.max(this.acknowledged, log.committed);
@@ -100,11 +100,11 @@ export class Checker {
   private observeLeader(id: NodeId, { term, log }: NonNullable<Observed["node"]>): void {
     const known = this.leaders.get(term);
     if (known === id) return;
-    if (known !== undefined) throw new Violation(`election safety: ${known} and ${id} both lead term ${term}`);
+    if (known !== undefined) throw new ViolationError(`election safety: ${known} and ${id} both lead term ${term}`);
     this.leaders.set(term, id);
     for (const [index, committed] of this.history) {
       if (committed.term < term && index > log.offset && log.termAt(index) !== committed.entry.term) {
-        throw new Violation(`leader completeness: ${id} leads term ${term} without the committed entry ${index}`);
+        throw new ViolationError(`leader completeness: ${id} leads term ${term} without the committed entry ${index}`);
       }
     }
   }

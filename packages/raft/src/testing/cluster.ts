@@ -3,7 +3,7 @@ import { QUIET, SimNetwork } from "@flotilla/testing/sim/network.ts";
 import type { ConfStep } from "../conf-change.ts";
 import type { Message, NodeId, SnapshotMeta } from "../message.ts";
 import type { Rules } from "../rules.ts";
-import { Checker, Violation } from "./checker.ts";
+import { Checker, ViolationError } from "./checker.ts";
 import { SimMember } from "./member.ts";
 
 export interface SimOptions {
@@ -13,7 +13,7 @@ export interface SimOptions {
   readonly rules?: Partial<Rules>;
   readonly ackBeforeSync?: boolean;
   readonly membershipChanges?: boolean;
-  /** If true, leaders are killed again and again, often before their first entry is committed (paper, figure 8). */
+  /** If true, leaders are killed repeatedly, often before their first entry is committed (paper, figure 8). */
   readonly storm?: boolean;
   /** If true, leaders serve reads while they hold a lease. */
   readonly leaseReads?: boolean;
@@ -26,7 +26,7 @@ export interface SimResult {
   readonly terms: number;
 }
 
-const ROUGH = { loss: 0.05, duplication: 0.05, delay_steps_max: 6 };
+const LOSSY = { loss: 0.05, duplication: 0.05, delay_steps_max: 6 };
 const HEAL_STEPS = 600;
 /** How many steps of the network take place during one tick of the nodes. */
 const STEPS_PER_TICK = 4;
@@ -57,7 +57,7 @@ class SimCluster {
     this.options = options;
     this.random = seededRandom(options.seed);
     this.network = new SimNetwork(this.random);
-    this.network.faults = ROUGH;
+    this.network.faults = LOSSY;
     const size = options.members ?? (this.random.next() < 0.7 ? 3 : 5);
     const voters = Array.from({ length: size }, (_, i) => i + 1);
     const first: SnapshotMeta = { index: 1, term: 1, conf: { voters, outgoing: [], learners: [], learnersNext: [] } };
@@ -72,7 +72,7 @@ class SimCluster {
       send: (m: Message) => this.network.send(m.from, m.to, m),
       read: (m: SimMember, id: number, index: number) => this.answered(m, id, index),
     };
-    // With membership changes there are two more machines, which don't belong to the cluster at first.
+    // With membership changes there are two spare nodes, which are not members at first.
     const ids = options.membershipChanges ? [...voters, size + 1, size + 2] : voters;
     this.members = ids.map((id) => {
       const origin = voters.includes(id)
@@ -198,20 +198,20 @@ class SimCluster {
     for (let step = 0; step < HEAL_STEPS; step++) {
       this.now = this.options.steps + step;
       if (step % 20 === 0 && step < HEAL_STEPS - 150) {
-        // A leader that is leaving by a joint change stays in office until that change is complete.
+        // A leader that a joint change removes keeps leading until that change is complete.
         const leads = ({ id, node }: SimMember) => node?.role === "leader" && [...node.conf.voters, ...node.conf.outgoing].includes(id);
         const leader = this.members.find(leads);
         leader?.node?.propose([{ kind: "normal", data: Buffer.from(`h${step}`) }]);
       }
       this.step(step);
     }
-    if (this.checker.acknowledged <= before) throw new Violation("liveness: the healed cluster commits nothing");
+    if (this.checker.acknowledged <= before) throw new ViolationError("liveness: the healed cluster commits nothing");
     const leader = this.members.find((m) => m.node?.role === "leader" && m.applied === this.checker.acknowledged);
-    if (!leader) throw new Violation("liveness: the healed cluster has no leader that applied everything");
+    if (!leader) throw new ViolationError("liveness: the healed cluster has no leader that applied everything");
     for (const m of this.members) {
       if (!leader.node!.conf.voters.includes(m.id)) continue;
       if (m.applied !== leader.applied || m.state.join() !== leader.state.join()) {
-        throw new Violation(`liveness: member ${m.id} has applied ${m.applied} of ${leader.applied}`);
+        throw new ViolationError(`liveness: member ${m.id} has applied ${m.applied} of ${leader.applied}`);
       }
     }
   }

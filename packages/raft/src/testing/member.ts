@@ -22,7 +22,7 @@ export interface Snapshot {
 export interface MemberOptions {
   readonly random: Random;
   readonly rules: Partial<Rules>;
-  /** A planted bug: promises are sent before the disk has stored what they promise. */
+  /** An injected bug: votes and acknowledgments are sent before the fsync. */
   readonly ackBeforeSync: boolean;
   readonly leaseReads: boolean;
   readonly append_bytes_max: number;
@@ -152,7 +152,7 @@ export class SimMember {
     if (m.type !== "snapshot") return this.hooks.send(m);
     const snapshot = this.snapshot();
     this.hooks.send({ ...m, snapshot: snapshot.meta, data: Buffer.from(JSON.stringify(snapshot)) });
-    // It is unknown whether the snapshot arrives, so a random outcome is reported. The follower's answer corrects it.
+    // It is unknown whether the snapshot arrives, so a random outcome is reported. The follower's response corrects it.
     node.reportSnapshot(m.to, this.options.random.next() < 0.5 ? snapshot.meta.index : undefined);
   }
 
@@ -164,7 +164,7 @@ export class SimMember {
       try {
         this.conf = node.applyConf(change);
       } catch {
-        // Every member refuses this change.
+        // Every member rejects this change.
       }
     } else if (entry.data.length > 0) this.state.push(Buffer.from(entry.data).toString());
   }

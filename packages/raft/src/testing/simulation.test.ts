@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Violation } from "./checker.ts";
+import { ViolationError } from "./checker.ts";
 import { type SimOptions, simulate } from "./cluster.ts";
 
 const SEEDS = Number(process.env["RAFT_SIM_SEEDS"] ?? 100);
@@ -23,7 +23,7 @@ test(`no property is violated in ${SEEDS} seeds of faults`, () => {
   assert.ok(runSeeds(SEEDS, {}) > SEEDS * 50, "the clusters got work done");
 });
 
-test("no property is violated while leaders fail again and again", () => {
+test("no property is violated while leaders crash repeatedly", () => {
   assert.ok(runSeeds(Math.ceil(SEEDS / 2), { storm: true }) > 0);
 });
 
@@ -36,8 +36,8 @@ test("no property is violated while leaders read by lease", () => {
   assert.ok(runSeeds(Math.ceil(SEEDS / 4), { leaseReads: true, membershipChanges: true }) > 0);
 });
 
-// These tests prove that the checker works: each planted bug breaks one rule and must be found within a few hundred seeds.
-const PLANTED: { bug: string; options: Partial<SimOptions>; found: RegExp }[] = [
+// Mutation tests of the checker: each injected bug breaks one rule and must be found within a few hundred seeds.
+const MUTATIONS: { bug: string; options: Partial<SimOptions>; found: RegExp }[] = [
   {
     bug: "a member votes twice in a term",
     options: { rules: { mayVote: () => true } },
@@ -62,7 +62,7 @@ const PLANTED: { bug: string; options: Partial<SimOptions>; found: RegExp }[] = 
   },
 ];
 
-for (const { bug, options, found } of PLANTED) {
+for (const { bug, options, found } of MUTATIONS) {
   test(`the checker notices that ${bug}`, () => {
     let caught: Error | undefined;
     for (let seed = 1; seed <= 2000 && !caught; seed++) {
@@ -73,7 +73,7 @@ for (const { bug, options, found } of PLANTED) {
       }
     }
     assert.ok(caught, "2000 seeds found nothing");
-    assert.ok(caught instanceof Violation || caught.name === "InvariantError", String(caught.stack));
+    assert.ok(caught instanceof ViolationError || caught.name === "InvariantError", String(caught.stack));
     assert.match(caught.message, found);
   });
 }

@@ -74,7 +74,7 @@ export class TranscriptCluster {
         for (const [member, p] of this.node(id).progress ?? []) if (member !== id) this.out.push(describeProgress(member, p));
         break;
       case "repeat":
-        // Duplicates the messages that are on their way.
+        // Duplicates the in-flight messages.
         this.queue.push(...this.queue.filter((m) => matches(m, options)));
         break;
       case "restart":
@@ -113,8 +113,8 @@ export class TranscriptCluster {
     if (!this.disks.has(id)) this.disks.set(id, { hardState: undefined, entries: [] });
     const { hardState, entries } = this.disks.get(id)!;
     const joined = this.first.conf.voters.includes(id) || this.first.conf.learners.includes(id);
-    const nobody = { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
-    const snapshot = this.disks.get(id)!.snapshot ?? (joined ? this.first : nobody);
+    const empty = { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
+    const snapshot = this.disks.get(id)!.snapshot ?? (joined ? this.first : empty);
     this.nodes.set(id, new RawNode({ id, random: seededRandom(id), snapshot, hardState, entries, ...this.options }));
   }
 
@@ -160,7 +160,7 @@ export class TranscriptCluster {
     for (const m of due) this.nodes.get(m.to)?.step(m);
   }
 
-  /** Delivers messages and handles Readys until nothing more happens. `without=3` leaves out member 3. */
+  /** Delivers messages and handles Readys until the cluster is quiescent. `without=3` excludes member 3. */
   private settle(options: ReadonlyMap<string, string>): void {
     const without = (options.get("without") ?? "").split(",").map(Number);
     for (let round = 0; round < 100; round++) {

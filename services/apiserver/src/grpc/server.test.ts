@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash, X509Certificate } from "node:crypto";
 import { after, before, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { createAuthority, createClusterAuthorities, issue, type KeyPair } from "@flotilla/pki";
+import { createCa, createClusterCas, issue, type KeyPair } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { Channel, Code, grpcToApiStatus, type RunningServer } from "@flotilla/rpc";
 import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest, WriteRequest } from "@flotilla/rpc/api";
@@ -14,8 +14,8 @@ import { withBoundedRequests } from "./request-limits.ts";
 import { startGrpc } from "./server.ts";
 
 const env = { now_ms: Date.now(), random: systemRandom };
-const { ca } = createClusterAuthorities(env);
-const stranger = createAuthority("stranger", env);
+const { ca } = createClusterCas(env);
+const stranger = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
 const ports = { clock: systemClock, random: systemRandom, log: silentLogger };
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createClusterAuthorities, issue, issueAdmin, issueControlPlane, issueFrontProxy, type KeyPair } from "@flotilla/pki";
+import { createClusterCas, issue, issueAdmin, issueControlPlane, issueFrontProxy, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts, until } from "@flotilla/testing";
 import { kubectl, kubectlVersions, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
@@ -45,7 +45,7 @@ export class Harness {
   /** The gRPC port of the first replica. */
   private grpcPort = 0;
   /** The cluster's certificate authorities. Tests can use them to issue more certificates. */
-  authorities!: ReturnType<typeof createClusterAuthorities>;
+  authorities!: ReturnType<typeof createClusterCas>;
   private readonly options: HarnessOptions;
 
   constructor(options: HarnessOptions = {}) {
@@ -208,7 +208,7 @@ export class Harness {
   private writeCredentials(): void {
     const write = (name: string, text: string) => writeFileSync(join(this.folder, name), text);
     const env = { now_ms: Date.now(), random: systemRandom };
-    const authorities = createClusterAuthorities(env);
+    const authorities = createClusterCas(env);
     this.authorities = authorities;
     const { apiserver } = issueControlPlane(authorities, { node: "cp", address: "127.0.0.1", extra: ["localhost"] }, env);
     const frontProxyClient = issueFrontProxy(authorities, env);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { connect } from "node:http2";
 import { after, before, describe, test } from "node:test";
-import { createAuthority, issue, issueFrontProxy, type KeyPair } from "@flotilla/pki";
+import { createCa, issue, issueFrontProxy, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { Caller } from "./caller.ts";
@@ -62,7 +62,7 @@ describe("a front proxy in front of the API server", () => {
     assert.equal(await whoami(named("somebody-else", frontProxyCa), JANE), 401);
     const user = await whoami(named("front-proxy-client", ca), JANE);
     assert.equal(user.username, "front-proxy-client", "a user of that name is a user");
-    const forged = createAuthority("front-proxy-ca", env());
+    const forged = createCa("front-proxy-ca", env());
     assert.equal(await whoami(named("front-proxy-client", forged), JANE), 401);
     assert.equal((await whoami(Caller.named(harness, "joe"), JANE)).username, "joe", "a user's own headers say nothing");
   });
@@ -96,7 +96,7 @@ describe("a front proxy in front of the API server", () => {
       });
     await admin.delete(CONFIG);
     assert.deepEqual(await settled(() => true), json.data);
-    const other = createAuthority("another-replica", env()).cert;
+    const other = createCa("another-replica", env()).cert;
     const changed = { "client-ca-file": other, "requestheader-allowed-names": '["other"]', "requestheader-group-headers": "spoilt" };
     await admin.merge(CONFIG, { data: changed });
     const both = await settled((data) => data["requestheader-allowed-names"] === '["other","front-proxy-client"]');

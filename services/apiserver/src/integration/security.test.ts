@@ -3,7 +3,7 @@ import { createHmac, createSign } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { made, prepareVictim, refused, SECRETS } from "./attacks.ts";
 import { Caller } from "./caller.ts";
@@ -40,7 +40,7 @@ describe("attacks on the API server with wrong credentials", () => {
   });
 
   test("certificates: of another authority, expired, not yet valid, or for servers", async () => {
-    const stranger = createAuthority("kubernetes", env());
+    const stranger = createCa("kubernetes", env());
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
     await refused(401, new Caller(harness, issue(stranger, masters, env())).ask(SECRETS));
     const { ca } = harness.authorities;
@@ -66,7 +66,7 @@ describe("attacks on the API server with wrong credentials", () => {
       const dsa = header.alg.startsWith("ES") ? { key: pem, dsaEncoding: "ieee-p1363" as const } : pem;
       return `${text}.${createSign("SHA256").update(text).sign(dsa).toString("base64url")}`;
     };
-    const other = issue(createAuthority("x", env()), { subject: { commonName: "x" }, usages: ["client"] }, env());
+    const other = issue(createCa("x", env()), { subject: { commonName: "x" }, usages: ["client"] }, env());
     const masters = { ...claims, sub: "system:serviceaccount:kube-system:admin" };
     const none = base64url({ ...header, alg: "none" });
     const hmac = `${base64url({ ...header, alg: "HS256" })}.${body}`;

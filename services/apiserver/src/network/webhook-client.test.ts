@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:https";
 import { after, before, describe, test } from "node:test";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { WebhookClient } from "./webhook-client.ts";
 
 describe("the webhook client", () => {
   const env = { now_ms: Date.now(), random: systemRandom };
-  const authority = createAuthority("webhooks", env);
+  const authority = createCa("webhooks", env);
   const pair = issue(authority, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
   const caBundle = Buffer.from(authority.cert).toString("base64");
   const client = new WebhookClient(new MemoryStore(), systemClock, systemRandom);
@@ -38,7 +38,7 @@ describe("the webhook client", () => {
     assert.deepEqual(await post("/"), { ok: true });
     await assert.rejects(post("/text"), /the answer is no JSON/);
     await assert.rejects(post("/no"), /an error on the server .* has prevented the request from succeeding/);
-    const other = Buffer.from(createAuthority("other", env).cert).toString("base64");
+    const other = Buffer.from(createCa("other", env).cert).toString("base64");
     await assert.rejects(post("/", 10_000, other), /certificate signed by unknown authority/);
   });
 

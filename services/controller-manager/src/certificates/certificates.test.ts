@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { type CertificateSigningRequest, CertificateSigningRequests, type Node, Nodes, type SubjectAccessReview } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, createCsr } from "@flotilla/pki";
+import { createCa, createCsr } from "@flotilla/pki";
 import { startControllers } from "../testing/controllers.ts";
 import { startCsrApprovingController } from "./approving-controller.ts";
 import { CLIENT_SIGNER, SERVING_SIGNER } from "./signer-rules.ts";
@@ -31,7 +31,7 @@ interface Case {
 const BINDINGS = [`${JOINING.groups[0]} nodeclient`, "system:nodes selfnodeclient"];
 
 function start(one: Case, bindings: readonly string[]) {
-  const authority = createAuthority("ca", { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(3) });
+  const authority = createCa("ca", { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(3) });
   const clusterSigning = { certPem: authority.cert, keyPem: authority.key, duration_ms: 86_400_000 };
   const c = startControllers([startCsrApprovingController, startCsrSigningController], { clusterSigning });
   const reviews: SubjectAccessReview["spec"][] = [];

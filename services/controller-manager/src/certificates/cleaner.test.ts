@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
 import { rfc3339, seededRandom } from "@flotilla/base";
-import { createAuthority } from "@flotilla/pki";
+import { createCa } from "@flotilla/pki";
 import { startControllers } from "../testing/controllers.ts";
 import { startCsrCleaner } from "./cleaner.ts";
 
@@ -12,7 +12,7 @@ test("answered requests are deleted after an hour, others after a day, and those
   const c = startControllers([]);
   const now_ms = c.clock.now();
   const time = rfc3339(now_ms);
-  const certificateOf = (age_ms: number) => btoa(createAuthority("ca", { now_ms: now_ms - age_ms, random: seededRandom(3) }).cert);
+  const certificateOf = (age_ms: number) => btoa(createCa("ca", { now_ms: now_ms - age_ms, random: seededRandom(3) }).cert);
   const request = (name: string, types: string[], certificate?: string): CertificateSigningRequest => ({
     metadata: { name, creationTimestamp: time },
     spec: { request: "", signerName: "example.com/signer" },

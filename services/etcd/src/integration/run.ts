@@ -1,5 +1,5 @@
 import { randomInt, seededRandom } from "@flotilla/base";
-import { execute, judgeHistory, StoreWatcher } from "@flotilla/checkers";
+import { EtcdWatcher, execute, validateHistory } from "@flotilla/checkers";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import { StoreClient, waitForLeader } from "../testing/client.ts";
 import { StoreCluster } from "../testing/processes.ts";
@@ -55,7 +55,7 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
       .slice(0, 3)
       .map(
         (_, first) =>
-          new StoreWatcher(realClock, recorder, { name: `w${first}`, key: PREFIX, end: `${PREFIX}\xff`, start: 1, connect, first }),
+          new EtcdWatcher(realClock, recorder, { name: `w${first}`, key: PREFIX, end: `${PREFIX}\xff`, start: 1, connect, first }),
       );
     const watching = watchers.map((w) => w.run());
     const load = Array.from({ length: clients }, (_, i) =>
@@ -109,6 +109,6 @@ async function sameState(clients: readonly StoreClient[]): Promise<string[]> {
 }
 
 function judge({ operations, streams }: Recorder, before: readonly string[]): Pick<HistoryOutcome, "violations" | "undecided" | "events"> {
-  const { watches, violations, undecided, events } = judgeHistory(operations, streams);
+  const { watches, violations, undecided, events } = validateHistory(operations, streams);
   return { violations: [...before, ...watches, ...violations], undecided, events };
 }

@@ -1,6 +1,6 @@
 import type { WatchedEvent } from "@flotilla/checkers";
 import { isTombstone, type Store, type Version } from "@flotilla/mvcc";
-import { Violation } from "@flotilla/raft/testing/checker.ts";
+import { ViolationError } from "@flotilla/raft/testing/checker.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
 /**
@@ -48,7 +48,7 @@ export class Oracle {
     const { mod } = versions[0]!;
     const known = this.revisions[mod];
     if (!known) {
-      if (mod !== this.revisions.length) throw new Violation(`${member} writes revision ${mod} after ${this.revision}`);
+      if (mod !== this.revisions.length) throw new ViolationError(`${member} writes revision ${mod} after ${this.revision}`);
       this.revisions.push([...versions]);
       this.writtenAt_ms.push(this.simulator.now_ms);
       for (const v of versions) this.events.push(eventOf(v));
@@ -58,7 +58,7 @@ export class Oracle {
     for (const v of versions) {
       const first = known.find((k) => k.key === v.key);
       if (!first || !sameVersion(first, v))
-        throw new Violation(`${member} has another revision ${mod} of ${v.key}: ${show(v)}, not ${first && show(first)}`);
+        throw new ViolationError(`${member} has another revision ${mod} of ${v.key}: ${show(v)}, not ${first && show(first)}`);
     }
   }
 }

@@ -1,7 +1,7 @@
-import { checkAcknowledged, checkLinearizable, checkWatch, kvModel, settle } from "@flotilla/checkers";
+import { checkAcknowledged, checkLinearizable, checkWatch, kvModel, resolveIndeterminate } from "@flotilla/checkers";
 import { hashKv } from "@flotilla/mvcc";
 import type { Rules } from "@flotilla/raft";
-import { Checker, Violation } from "@flotilla/raft/testing/checker.ts";
+import { Checker, ViolationError } from "@flotilla/raft/testing/checker.ts";
 import { SimMember } from "../virtual/member.ts";
 import { QUIET, SimNetwork } from "../virtual/network.ts";
 import { Simulator } from "../virtual/simulator.ts";
@@ -53,7 +53,7 @@ export async function simulateStore(options: StoreSimOptions): Promise<StoreSimR
     return await run.run();
   } catch (error) {
     const { message, stack } = error as Error;
-    throw new Violation(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, { cause: stack });
+    throw new ViolationError(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, { cause: stack });
   }
 }
 
@@ -123,7 +123,7 @@ class StoreSimulation {
     for (const h of this.holders) h.stop();
     const before = this.answered;
     await this.pass(1500);
-    if (this.answered === before) throw new Violation("liveness: the healed cluster answers nobody");
+    if (this.answered === before) throw new ViolationError("liveness: the healed cluster answers nobody");
     for (const c of [...this.clients, this.lister]) c.stop();
     await this.pass(CALM_MS);
     this.judge();
@@ -162,7 +162,7 @@ class StoreSimulation {
 
   private pass(duration_ms: number): Promise<void> {
     return this.simulator.run(duration_ms, () => {
-      if (this.wrong) throw new Violation(this.wrong);
+      if (this.wrong) throw new ViolationError(this.wrong);
       this.checker.observe(this.members);
       for (const m of this.members) {
         const store = m.running?.replica.machine.store;
@@ -179,39 +179,40 @@ class StoreSimulation {
     const leader = this.members.find(
       (m) => m.node?.role === "leader" && m.running!.replica.machine.store.revision === this.oracle.revision,
     );
-    if (!leader) throw new Violation("liveness: nobody leads");
+    if (!leader) throw new ViolationError("liveness: nobody leads");
     // Only the leader's list of members counts, because a removed member that was cut off may still think that it belongs to the
     // cluster.
     const names = [...leader.running!.replica.machine.members.values()].map((m) => m.peerURLs[0]);
     const first = leader.running!.replica.machine;
     // The checks for a lost disk only protect members that have published their URLs and their data directory.
     for (const m of first.members.values()) {
-      if (m.clientURLs.length === 0 || !m.dataId) throw new Violation(`liveness: ${m.peerURLs[0]} has never published its URLs`);
+      if (m.clientURLs.length === 0 || !m.dataId) throw new ViolationError(`liveness: ${m.peerURLs[0]} has never published its URLs`);
     }
     for (const m of this.members) {
       if (!names.includes(m.url)) continue;
       const machine = m.running?.replica.machine;
-      if (!machine) throw new Violation(`liveness: ${m.name} does not run`);
+      if (!machine) throw new ViolationError(`liveness: ${m.name} does not run`);
       if (machine.store.revision !== this.oracle.revision) {
-        throw new Violation(`liveness: ${m.name} is at revision ${machine.store.revision} of ${this.oracle.revision}`);
+        throw new ViolationError(`liveness: ${m.name} is at revision ${machine.store.revision} of ${this.oracle.revision}`);
       }
       if (machine.store.compacted === first.store.compacted && hashKv(machine.store, 0) !== hashKv(first.store, 0)) {
-        throw new Violation(`${m.name} and ${leader.name} differ in what they hold`);
+        throw new ViolationError(`${m.name} and ${leader.name} differ in what they hold`);
       }
     }
     const { history } = this.oracle;
-    for (const w of this.watchers) if (w.next <= this.oracle.revision) throw new Violation(`${w.name} has seen nothing from ${w.next} on`);
+    for (const w of this.watchers)
+      if (w.next <= this.oracle.revision) throw new ViolationError(`${w.name} has seen nothing from ${w.next} on`);
     for (const watch of this.recording.watches) this.must(checkWatch(watch, history));
     const { operations } = this.recording;
     this.must(checkAcknowledged(operations, history));
     this.must(checkPages(this.lister.pages, history));
     const leases = this.holders.flatMap((h) => h.leases);
     this.must(checkLeases(leases, history, (revision) => this.oracle.writtenAt_ms[revision]!));
-    const verdict = checkLinearizable(kvModel, settle(operations, history), 200_000);
-    if (verdict.verdict === "violation") throw new Violation(`not linearizable: ${verdict.message}`);
+    const verdict = checkLinearizable(kvModel, resolveIndeterminate(operations, history), 200_000);
+    if (verdict.verdict === "violation") throw new ViolationError(`not linearizable: ${verdict.message}`);
   }
 
   private must(wrong: string | undefined): void {
-    if (wrong) throw new Violation(wrong);
+    if (wrong) throw new ViolationError(wrong);
   }
 }

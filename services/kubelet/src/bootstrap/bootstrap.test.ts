@@ -7,7 +7,7 @@ import { CertificateSigningRequests } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { loadKubeconfig } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
-import { createAuthority, parseCsr, signCsr } from "@flotilla/pki";
+import { createCa, parseCsr, signCsr } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { bootstrap } from "./bootstrap.ts";
@@ -15,7 +15,7 @@ import { bootstrap } from "./bootstrap.ts";
 test("bootstrap requests a certificate, waits for it, and writes a kubeconfig that uses it", async () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-bootstrap-"));
   const random = seededRandom(1);
-  const authority = createAuthority("kubernetes", { now_ms: Date.now(), random });
+  const authority = createCa("kubernetes", { now_ms: Date.now(), random });
   const api = new FakeApiClient(systemClock);
   const config = {
     server: "https://cp1:6443",

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { CertificateSigningRequests } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
-import { createAuthority, createCsr, signCsr } from "@flotilla/pki";
+import { createCa, createCsr, signCsr } from "@flotilla/pki";
 import { FakeClock } from "@flotilla/testing";
 import { certificateFile } from "./bootstrap.ts";
 import { renewCertificate } from "./renew.ts";
@@ -19,7 +19,7 @@ test("the certificate is renewed in the last third of its life, after failures a
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
   const random = seededRandom(1);
-  const authority = createAuthority("kubernetes", { now_ms: clock.now(), random });
+  const authority = createCa("kubernetes", { now_ms: clock.now(), random });
   const sign = (csr: string) => signCsr(authority, csr, { usages: ["client"], validity_ms: 100 * DAY_MS }, { now_ms: clock.now(), random });
   const api = new FakeApiClient(clock);
   const ports = { clock, random, log: silentLogger };
@@ -66,7 +66,7 @@ test("a renewal that became due while the host slept begins within a minute", as
   const clock = new FakeClock();
   const env = { now_ms: clock.now(), random: seededRandom(1) };
   const { csr, key } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
-  const cert = signCsr(createAuthority("kubernetes", env), csr, { usages: ["client"], validity_ms: 10 * HOUR_MS }, env);
+  const cert = signCsr(createCa("kubernetes", env), csr, { usages: ["client"], validity_ms: 10 * HOUR_MS }, env);
   writeFileSync(certificateFile(directory), `${cert}${key}`);
   const api = new FakeApiClient(clock);
   const stop = new AbortController();

@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, hasErrorCode, type Random } from "@flotilla/base";
-import { createAuthority, issue, type KeyPair } from "@flotilla/pki";
+import { createCa, issue, type KeyPair } from "@flotilla/pki";
 
 /** Returns the certificate of the node's server from the folder. If there is none, it is signed by a new authority and saved. */
 export async function servingCertificate(
@@ -16,7 +16,7 @@ export async function servingCertificate(
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT")) throw error; // a key that is only unreadable must not be overwritten
     const env = { now_ms: ports.clock.now(), random: ports.random };
-    const authority = createAuthority(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
+    const authority = createCa(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
     const pair = issue(authority, { subject: { commonName: nodeName }, altNames: [nodeName, ...nodeIPs], usages: ["server"] }, env);
     await mkdir(directory, { recursive: true });
     await writeFile(certFile, pair.cert, { mode: 0o644 });

@@ -9,7 +9,7 @@ import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { Nodes, PersistentVolumeClaims, PersistentVolumes, Pods, type SubjectAccessReview, type TokenReview } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { readStat } from "@flotilla/process/proc.ts";
 import * as cri from "@flotilla/rpc/cri";
 import { eventually } from "@flotilla/testing";
@@ -17,9 +17,9 @@ import { WebSocket, WebSocketServer } from "ws";
 import { makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 
 const env = { now_ms: Date.now(), random: seededRandom(3) };
-const authority = createAuthority("kubernetes", env);
+const authority = createCa("kubernetes", env);
 const serving = issue(authority, { subject: { commonName: NODE }, altNames: ["localhost"], usages: ["server"] }, env);
-const stranger = createAuthority("somebody else", env);
+const stranger = createCa("somebody else", env);
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 /** All requests for authorization that the API server got, as "verb subresource". */

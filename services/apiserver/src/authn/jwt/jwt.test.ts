@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import { type TestContext, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { createAuthority, issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { parseFlags, systemRandom } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 import { SignJWT } from "jose";
@@ -16,7 +16,7 @@ const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfig
 /** Starts an OpenID issuer with one key, which `rotate` replaces. */
 async function startIssuer(t: TestContext) {
   const env = { now_ms: Date.now(), random: systemRandom };
-  const authority = createAuthority("issuers", env);
+  const authority = createCa("issuers", env);
   const { cert, key } = issue(authority, { subject: { commonName: "i" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
   let current: { privateKey: KeyObject; publicKey: KeyObject };
   let count = 0;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { createClusterAuthorities, issue } from "@flotilla/pki";
+import { createClusterCas, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { bind, type Conversation, startServer } from "@flotilla/rpc";
 import {
@@ -15,7 +15,7 @@ import {
 import { EtcdClient } from "./client.ts";
 
 const env = { now_ms: Date.now(), random: systemRandom };
-const { ca } = createClusterAuthorities(env);
+const { ca } = createClusterCas(env);
 const pair = (usages: ["server"] | ["client"]) => issue(ca, { subject: { commonName: "m" }, altNames: ["127.0.0.1"], usages }, env);
 
 const seven = bind(KVService, { range: () => RangeResponse.create({ count: 7 }) });

@@ -8,11 +8,10 @@ const SERIES_MAX = 64;
 const SERIES_SIZE = 2 ** 32;
 
 /**
- * Remembers which batches of proposals a leader has accepted from its followers, so that a batch that the network duplicates is
- * appended only once. A batch is valid for one term and so for one leader. That is why this state can be forgotten when the
- * leadership ends.
+ * Deduplicates the proposal batches that followers forward, so that a batch that the network duplicates is appended only once. A batch is
+ * valid for one term and thus one leader, so this state is dropped when the leader steps down.
  */
-export class PassedOn {
+export class ForwardedProposals {
   private readonly series = new Map<string, { highest: number; seen: Set<number> }>();
 
   /** Returns true for a new batch, and false for a duplicate. */
@@ -36,7 +35,7 @@ export class PassedOn {
 }
 
 /** Creates a follower's ids for the batches that it forwards. All are different, even after a restart in the same term. */
-export class PassedOnIds {
+export class ForwardedIds {
   private last: number | undefined;
   private readonly boot: number | undefined;
   private readonly random: Random;

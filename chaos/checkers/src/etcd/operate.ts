@@ -16,17 +16,19 @@ const textOf = (buffer: Uint8Array) => Buffer.from(buffer).toString("latin1");
  * @param stale lets gets return old values (serializable reads)
  */
 export async function execute(client: Pick<MemberClient, "call">, input: KvInput, stale = false): Promise<KvOutput> {
-  const ask = async (method: string, request: Uint8Array) => client.call(`/etcdserverpb.KV/${method}`, request);
+  const callKv = async (method: string, request: Uint8Array) => client.call(`/etcdserverpb.KV/${method}`, request);
   switch (input.kind) {
     case "get":
-      return seen(RangeResponse.decode(await ask("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish())));
+      return seen(RangeResponse.decode(await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish())));
     case "put": {
-      const answer = rpc.PutResponse.decode(await ask("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()));
-      return { kind: "put", revision: answer.header!.revision };
+      const reply = rpc.PutResponse.decode(await callKv("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()));
+      return { kind: "put", revision: reply.header!.revision };
     }
     case "delete": {
-      const answer = rpc.DeleteRangeResponse.decode(await ask("DeleteRange", rpc.DeleteRangeRequest.encode(deleteOf(input.key)).finish()));
-      return { kind: "delete", deleted: answer.deleted, revision: answer.header!.revision };
+      const reply = rpc.DeleteRangeResponse.decode(
+        await callKv("DeleteRange", rpc.DeleteRangeRequest.encode(deleteOf(input.key)).finish()),
+      );
+      return { kind: "delete", deleted: reply.deleted, revision: reply.header!.revision };
     }
     case "txn": {
       const request = TxnRequest.create({
@@ -34,13 +36,13 @@ export async function execute(client: Pick<MemberClient, "call">, input: KvInput
         success: input.success.map(opOf),
         failure: input.failure.map(opOf),
       });
-      const answer = TxnResponse.decode(await ask("Txn", TxnRequest.encode(request).finish()));
-      const responses = answer.responses.map(({ response }): KvOutput => {
+      const reply = TxnResponse.decode(await callKv("Txn", TxnRequest.encode(request).finish()));
+      const responses = reply.responses.map(({ response }): KvOutput => {
         if (response?.$case === "responseRange") return withoutRevision(seen(response.value));
         if (response?.$case === "responseDeleteRange") return { kind: "delete", deleted: response.value.deleted };
         return { kind: "put" };
       });
-      return { kind: "txn", succeeded: answer.succeeded, responses, revision: answer.header!.revision };
+      return { kind: "txn", succeeded: reply.succeeded, responses, revision: reply.header!.revision };
     }
   }
 }

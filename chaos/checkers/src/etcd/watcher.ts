@@ -5,14 +5,11 @@ import type { MemberClient } from "./member-client.ts";
 import { watch } from "./operate.ts";
 
 const RETRY_MS = 50;
-const LOOK_MS = 25;
-/**
- * A stream that stays silent this long may belong to a member that was stopped or cut off, so it is opened again at another
- * member.
- */
+const POLL_INTERVAL_MS = 25;
+/** A stream that is idle this long may belong to a paused or partitioned member, so it is reopened on another member. */
 const SILENT_MS_MAX = 3000;
 
-export interface StoreWatcherOptions {
+export interface EtcdWatcherOptions {
   readonly name: string;
   /** The range of keys to watch. */
   readonly key: string;
@@ -26,18 +23,18 @@ export interface StoreWatcherOptions {
   readonly log?: Logger;
 }
 
-/** Watches keys of a store without a gap. When a stream ends, it continues with a new one. Each stream is recorded separately. */
-export class StoreWatcher {
+/** Watches a key range in etcd without gaps, resuming on a new stream whenever one closes. Each stream is recorded separately. */
+export class EtcdWatcher {
   /** The newest revision that the watcher has received. */
   shown = 0;
-  private readonly options: StoreWatcherOptions;
+  private readonly options: EtcdWatcherOptions;
   private readonly clock: Clock;
   private readonly recording: Recording;
   private readonly streams: WatchStream[] = [];
   private readonly stopped = new AbortController();
   private next: number;
 
-  constructor(clock: Clock, recording: Recording, options: StoreWatcherOptions) {
+  constructor(clock: Clock, recording: Recording, options: EtcdWatcherOptions) {
     this.clock = clock;
     this.recording = recording;
     this.options = options;
@@ -57,12 +54,12 @@ export class StoreWatcher {
   }
 
   /**
-   * Waits until the watcher has received everything up to `revision`, and stops it. If the time runs out, the later check reports
-   * what is missing.
+   * Waits until the watcher has received everything up to `revision`, and stops it. After a timeout, the later check reports what is
+   * missing.
    */
   async reach(revision: number, limit_ms: number): Promise<void> {
     const end_ms = this.clock.monotonic() + limit_ms;
-    while (this.shown < revision && this.clock.monotonic() < end_ms) await sleep(this.clock, LOOK_MS);
+    while (this.shown < revision && this.clock.monotonic() < end_ms) await sleep(this.clock, POLL_INTERVAL_MS);
     this.stop();
     Object.assign(this.streams.at(-1) ?? {}, { until: revision } satisfies Partial<WatchStream>);
   }
@@ -79,11 +76,11 @@ export class StoreWatcher {
     const stream: WatchStream = { name: `${name}/${this.streams.length}`, ...range, responses };
     this.streams.push(stream);
     this.recording.streams.push(stream);
-    let heard_ms = clock.monotonic();
-    let over = false;
+    let lastResponse_ms = clock.monotonic();
+    let closed = false;
     const watching = await watch(client, range, (response) => {
-      if (over) return;
-      heard_ms = clock.monotonic();
+      if (closed) return;
+      lastResponse_ms = clock.monotonic();
       responses.push(response);
       const last = response.events.at(-1)?.mod;
       if (last === undefined) return;
@@ -91,11 +88,11 @@ export class StoreWatcher {
       this.next = last + 1;
     });
     void watching.ended.then(() => {
-      over = true;
+      closed = true;
     });
-    while (!over && !this.stopped.signal.aborted && clock.monotonic() - heard_ms < SILENT_MS_MAX) {
-      await sleep(clock, LOOK_MS, this.stopped.signal);
+    while (!closed && !this.stopped.signal.aborted && clock.monotonic() - lastResponse_ms < SILENT_MS_MAX) {
+      await sleep(clock, POLL_INTERVAL_MS, this.stopped.signal);
     }
-    over = true;
+    closed = true;
   }
 }

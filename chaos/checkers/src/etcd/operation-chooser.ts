@@ -6,8 +6,8 @@ const KEYS = 6;
 const KEY_LIFE_MS = 2500;
 
 /**
- * Chooses what a client does next: gets, puts, deletes and transactions on a few keys that all clients share. Each write has a
- * value of its own, which identifies it.
+ * Generates a client's next operation: gets, puts, deletes and transactions on a few keys that all clients share. Each write has a unique
+ * value, which identifies it.
  */
 export class OperationChooser {
   private readonly name: string;
@@ -50,7 +50,7 @@ export class OperationChooser {
     return { kind: "txn", compare: [compare], success: [put], failure: [{ kind: "get", key }] };
   }
 
-  /** Takes note of an answer, so that later transactions can compare with it. */
+  /** Records a response, so that later transactions can compare against it. */
   remember(input: KvInput, output: KvOutput): void {
     const see = (key: string, o: KvOutput) => {
       if (o.kind === "get") this.seen.set(key, { value: o.value, mod: o.mod ?? 0 });

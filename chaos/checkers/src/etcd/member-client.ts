@@ -1,7 +1,7 @@
 import type { TlsOptions } from "@flotilla/rpc";
 import { callOnce, Http2Connection } from "@flotilla/rpc/transport";
 
-/** Calls one member of a store by a connection of its own. It never tries again or elsewhere, so every call has exactly one outcome. */
+/** A client for one etcd member, on a dedicated connection. It never retries or fails over, so every call has exactly one outcome. */
 export class MemberClient {
   readonly url: string;
   private open: Http2Connection | undefined;

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
+import { ForwardedProposals } from "./forwarded-proposals.ts";
 import type { Message, Propose } from "./message.ts";
-import { PassedOn } from "./passed-on.ts";
 import { RawNode } from "./raw-node.ts";
 
 test("each id is accepted once, in any order, separately for each sender and series", () => {
-  const passed = new PassedOn();
+  const passed = new ForwardedProposals();
   const series = 7 * 2 ** 32;
   const rows: [from: number, id: number, first: boolean][] = [
     [1, 1, true],
@@ -25,7 +25,7 @@ test("each id is accepted once, in any order, separately for each sender and ser
 });
 
 test("the number of remembered ids is limited", () => {
-  const passed = new PassedOn();
+  const passed = new ForwardedProposals();
   for (let id = 1; id <= 20_000; id++) assert.equal(passed.take(1, id), true);
   const windows = [...(passed as unknown as { series: Map<string, { seen: Set<number> }> }).series.values()];
   assert.ok(windows[0]!.seen.size <= 4097, String(windows[0]!.seen.size));
@@ -37,7 +37,7 @@ function pair(): RawNode[] {
   return [1, 2].map((id) => new RawNode({ id, random: seededRandom(id), snapshot }));
 }
 
-function settle(nodes: RawNode[]): void {
+function stabilize(nodes: RawNode[]): void {
   for (let busy = true; busy; ) {
     busy = false;
     for (const node of nodes) {
@@ -57,11 +57,11 @@ function settle(nodes: RawNode[]): void {
 test("a forwarded proposal that the network duplicates is appended once", () => {
   const nodes = pair();
   nodes[0]!.campaign();
-  settle(nodes);
+  stabilize(nodes);
   const before = nodes[0]!.log.lastIndex;
   for (let n = 0; n < 3; n++) {
     assert.equal(nodes[1]!.propose([{ kind: "normal", data: Buffer.from([n]) }]), "forwarded");
-    settle(nodes);
+    stabilize(nodes);
   }
   assert.equal(nodes[0]!.log.lastIndex, before + 3);
   assert.equal(nodes[1]!.log.committed, before + 3);
@@ -70,7 +70,7 @@ test("a forwarded proposal that the network duplicates is appended once", () => 
 test("two batches that are forwarded in the same turn are both appended", () => {
   const nodes = pair();
   nodes[0]!.campaign();
-  settle(nodes);
+  stabilize(nodes);
   const before = nodes[0]!.log.lastIndex;
   for (let n = 0; n < 2; n++) nodes[1]!.propose([{ kind: "normal", data: Buffer.from([n]) }]);
   const sent = nodes[1]!.ready().messages.filter((m): m is Propose => m.type === "propose");
