@@ -77,23 +77,23 @@ export class Overlay {
       await this.open(own);
     }
     const after = peersOf(nodes.lister.list(), this.config.nodeName);
-    const { removed: removedPeers, added: addedPeers } = diffPeers(this.peers, after);
-    if (removedPeers.length + addedPeers.length === 0) return;
+    const { removed, added } = diffPeers(this.peers, after);
+    if (removed.length + added.length === 0) return;
     const { device } = this.config;
-    await this.link!.change(removedPeers, addedPeers);
-    const removed = removedPeers.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
+    await this.link!.change(removed, added);
+    const withdrawn = removed.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
     await this.remove(
-      ...removed.flatMap(({ pods, gateway }) => [`route delete ${pods} dev ${device}`, `neighbor delete ${gateway} dev ${device}`]),
+      ...withdrawn.flatMap(({ pods, gateway }) => [`route delete ${pods} dev ${device}`, `neighbor delete ${gateway} dev ${device}`]),
     );
     await this.deps.ip(
-      ...addedPeers.flatMap(({ pods, gateway, mac }) => [
+      ...added.flatMap(({ pods, gateway, mac }) => [
         `neighbor replace ${gateway} lladdr ${mac} dev ${device} nud permanent`,
         `route replace ${pods} via ${gateway} dev ${device} onlink`,
       ]),
     );
     this.peers = after;
     const names = (peers: readonly Peer[]) => peers.map(({ host, gateway }) => host ?? gateway);
-    this.deps.log.info("hosts have changed", { fresh: names(addedPeers), gone: names(removedPeers) });
+    this.deps.log.info("peers changed", { added: names(added), removed: names(removed) });
   }
 
   /** Runs delete commands, ignoring errors because the target may already be gone. */
@@ -119,6 +119,6 @@ export class Overlay {
       `address replace ${own.gateway}/32 dev ${device}`,
     );
     this.own = own;
-    this.deps.log.info("serving", { card: device, pods: own.pods, host: own.host, by: link.kind, mtu });
+    this.deps.log.info("serving", { device, pods: own.pods, host: own.host, implementation: link.kind, mtu });
   }
 }

@@ -26,10 +26,10 @@ export const cniConfig = (pods: string, hostPorts: boolean): object => ({
 });
 
 /** Writes the configuration unless it is up to date. */
-export function writeCniConfig(folder: string, config: object): void {
-  const path = join(folder, FILE);
+export function writeCniConfig(dir: string, config: object): void {
+  const path = join(dir, FILE);
   const text = `${JSON.stringify(config, undefined, 2)}\n`;
   if (unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")) === text) return;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(dir, { recursive: true });
   replaceFile(path, text);
 }

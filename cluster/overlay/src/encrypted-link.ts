@@ -54,10 +54,10 @@ export async function createEncryptedLink(
   };
   const timer = clock.setInterval(sendKeepalives, KEEPALIVE_INTERVAL_MS);
   return {
-    kind: "a process, encrypted",
+    kind: "userspace, encrypted",
     overhead_bytes: OVERHEAD_BYTES + CIPHER_BYTES,
-    async change(removedPeers, addedPeers) {
-      hosts.change(removedPeers, addedPeers);
+    async change(removed, added) {
+      hosts.change(removed, added);
       sendKeepalives();
     },
     close() {

@@ -11,10 +11,10 @@ export async function createKernelLink({ name, own, port }: LinkConfig): Promise
   return {
     kind: "the kernel's VXLAN",
     overhead_bytes: OVERHEAD_BYTES,
-    async change(removedPeers, addedPeers) {
+    async change(removed, added) {
       // A retry removes the same hosts again, and they may already be gone. Any other cause also fails the next command.
-      await bridge(removedPeers.filter(hasAddress).map((peer) => deleteFdbEntry(name, peer))).catch(() => {});
-      await bridge(addedPeers.filter(hasAddress).map((peer) => addFdbEntry(name, peer)));
+      await bridge(removed.filter(hasAddress).map((peer) => deleteFdbEntry(name, peer))).catch(() => {});
+      await bridge(added.filter(hasAddress).map((peer) => addFdbEntry(name, peer)));
     },
     close() {
       // The interface is kept, so that pod traffic continues while this process restarts.

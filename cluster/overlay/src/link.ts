@@ -7,7 +7,7 @@ export interface Link {
   /** Encapsulation overhead per packet. */
   readonly overhead_bytes: number;
   /** Updates the set of peers. Packets for unknown hosts are dropped. */
-  change(removedPeers: readonly Peer[], addedPeers: readonly Peer[]): Promise<void>;
+  change(removed: readonly Peer[], added: readonly Peer[]): Promise<void>;
   close(): void;
 }
 

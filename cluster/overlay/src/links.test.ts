@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 
-const END = join(import.meta.dirname, "testing/end.ts");
+const TEST_HOST = join(import.meta.dirname, "testing/test-host.ts");
 const inside = ({ pid }: ChildProcess): string[] => [`--net=/proc/${pid}/ns/net`];
 
 /** Whether the kernel supports VXLAN. */
@@ -65,7 +65,7 @@ class TestHosts {
   }
 
   async startOverlay(host: number, addresses: readonly string[], carrier: string): Promise<void> {
-    const end = [process.execPath, END, `${host}`, addresses.join(","), carrier, this.workDir];
+    const end = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), carrier, this.workDir];
     await this.start("nsenter", ...inside(this.hosts[host - 1]!), ...end);
   }
 
@@ -107,6 +107,6 @@ test("two hosts that only reach a third one use it as a forwarder", { skip: !isR
     hosts.on(host, `ip address add 10.62.${host}.2/32 dev eth0 && ip route add 10.62.0.1 dev eth0`);
   }
   for (const host of [1, 2, 3]) await hosts.startOverlay(host, ["10.62.0.1", "10.244.2.0", "10.244.3.0"], "encrypted");
-  assert.match(hosts.on(2, "busybox ping -c 1 -W 2 10.62.3.2 2>&1 || true"), /100% packet loss|unreachable/, "there is no direct way");
+  assert.match(hosts.on(2, "busybox ping -c 1 -W 2 10.62.3.2 2>&1 || true"), /100% packet loss|unreachable/, "there is no direct route");
   hosts.assertReaches(2, "10.244.3.0");
 });

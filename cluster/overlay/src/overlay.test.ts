@@ -43,19 +43,18 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   let broken = false;
   const ip = async (...lines: string[]) => {
     commands.push(...lines);
-    if (broken || lines.includes("link delete card")) throw new Error("no");
+    if (broken || lines.includes("link delete vx0")) throw new Error("no");
   };
   const link = {
     kind: "test",
     overhead_bytes: 50,
-    change: async (removedPeers: readonly unknown[], addedPeers: readonly unknown[]) =>
-      void commands.push(`-${removedPeers.length} +${addedPeers.length}`),
+    change: async (removed: readonly unknown[], added: readonly unknown[]) => void commands.push(`-${removed.length} +${added.length}`),
     close() {},
   };
   const writeCniConfig = (pods: string) => void commands.push(`cni ${pods}`);
   const nodes = informers.informer(Nodes);
   const deps = { clock, log: silentLogger, nodes, ip, createLink: async () => link, mtuOf: () => 1500, writeCniConfig };
-  new Overlay(deps, { device: "card", nodeName: "a" });
+  new Overlay(deps, { device: "vx0", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
   await api.create(Nodes, node("a", undefined, "192.168.0.1"));
@@ -67,13 +66,13 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   await clock.advanceAsync(1_000);
   assert.deepEqual(taken(), [
     "cni 10.244.1.0/24",
-    "link delete card",
-    "link set card address 0a:58:0a:f4:01:00 mtu 1450",
-    "link set card up",
-    "address replace 10.244.1.0/32 dev card",
+    "link delete vx0",
+    "link set vx0 address 0a:58:0a:f4:01:00 mtu 1450",
+    "link set vx0 up",
+    "address replace 10.244.1.0/32 dev vx0",
     "-0 +1",
-    "neighbor replace 10.244.2.0 lladdr 0a:58:0a:f4:02:00 dev card nud permanent",
-    "route replace 10.244.2.0/24 via 10.244.2.0 dev card onlink",
+    "neighbor replace 10.244.2.0 lladdr 0a:58:0a:f4:02:00 dev vx0 nud permanent",
+    "route replace 10.244.2.0/24 via 10.244.2.0 dev vx0 onlink",
   ]);
 
   broken = true;
@@ -82,11 +81,11 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   broken = false;
   taken();
   await clock.advanceAsync(5_000);
-  assert.equal(taken().at(-1), "route replace 10.244.3.0/24 via 10.244.3.0 dev card onlink");
+  assert.equal(taken().at(-1), "route replace 10.244.3.0/24 via 10.244.3.0 dev vx0 onlink");
 
   await api.delete(Nodes, "b");
   await clock.advanceAsync(1_000);
-  assert.deepEqual(taken(), ["-1 +0", "route delete 10.244.2.0/24 dev card", "neighbor delete 10.244.2.0 dev card"]);
+  assert.deepEqual(taken(), ["-1 +0", "route delete 10.244.2.0/24 dev vx0", "neighbor delete 10.244.2.0 dev vx0"]);
   stop.abort();
 });
 
@@ -103,10 +102,10 @@ test("a link whose configuration has failed is closed before the retry opens its
   };
   let attempts = 0;
   const ip = async (...lines: string[]) => {
-    if (lines.includes("link set card up") && ++attempts === 1) throw new Error("no");
+    if (lines.includes("link set vx0 up") && ++attempts === 1) throw new Error("no");
   };
   const deps = { clock, log: silentLogger, nodes: informers.informer(Nodes), ip, createLink, mtuOf: () => 1500, writeCniConfig() {} };
-  const overlay = new Overlay(deps, { device: "card", nodeName: "a" });
+  const overlay = new Overlay(deps, { device: "vx0", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
   await clock.advanceAsync(20_000);

@@ -17,38 +17,38 @@ const at = (address: string, port = PORT) => ({ address, port });
 /** Builds one host's peer table after it has received datagrams from others. */
 function knownBy(
   own: Peer,
-  heard: [Peer, ReturnType<typeof at>][],
-): { whereabouts: PeerTable; placeOf(peer: Peer, now_ms?: number): unknown } {
+  observed: [Peer, ReturnType<typeof at>][],
+): { table: PeerTable; endpointOf(peer: Peer, now_ms?: number): unknown } {
   const table = new PeerTable(own, PORT);
   table.change(
     [],
     [berlin, paris, home, cabin].filter((other) => other !== own),
   );
-  for (const [{ mac }, endpoint] of heard) table.observe(macToHex(mac), endpoint, 0);
-  return { whereabouts: table, placeOf: ({ mac }, now_ms = 1_000) => table.endpointOf(macToHex(mac), now_ms) };
+  for (const [{ mac }, endpoint] of observed) table.observe(macToHex(mac), endpoint, 0);
+  return { table, endpointOf: ({ mac }, now_ms = 1_000) => table.endpointOf(macToHex(mac), now_ms) };
 }
 
 test("replies to a host behind NAT go to the source of its datagrams", () => {
-  const { placeOf } = knownBy(berlin, [[home, at("2.0.0.1", 4711)]]);
-  assert.deepEqual(placeOf(paris), at("1.0.0.2"));
-  assert.deepEqual(placeOf(home), at("2.0.0.1", 4711));
-  assert.equal(placeOf(cabin), undefined, "it hasn't said anything yet");
+  const { endpointOf } = knownBy(berlin, [[home, at("2.0.0.1", 4711)]]);
+  assert.deepEqual(endpointOf(paris), at("1.0.0.2"));
+  assert.deepEqual(endpointOf(home), at("2.0.0.1", 4711));
+  assert.equal(endpointOf(cabin), undefined, "it hasn't sent anything yet");
 });
 
 test("two hosts behind different NATs use a forwarder that both reach, and fail over when it goes silent", () => {
-  const { whereabouts: table, placeOf } = knownBy(home, [
+  const { table, endpointOf } = knownBy(home, [
     [berlin, at("1.0.0.1")],
     [paris, at("1.0.0.2")],
     [cabin, at("1.0.0.1")],
   ]);
-  assert.deepEqual(placeOf(cabin), at("1.0.0.1"));
+  assert.deepEqual(endpointOf(cabin), at("1.0.0.1"));
   table.observe(macToHex(paris.mac), at("1.0.0.2"), 30_000);
-  assert.deepEqual(placeOf(cabin, 40_000), at("1.0.0.2"));
+  assert.deepEqual(endpointOf(cabin, 40_000), at("1.0.0.2"));
 });
 
 test("a host behind NAT reaches an unresponsive host through a responsive one", () => {
-  const { whereabouts: table, placeOf } = knownBy(home, [[berlin, at("1.0.0.1")]]);
-  assert.deepEqual(placeOf(paris), at("1.0.0.1"));
+  const { table, endpointOf } = knownBy(home, [[berlin, at("1.0.0.1")]]);
+  assert.deepEqual(endpointOf(paris), at("1.0.0.1"));
   const keepalives = table.keepalives(1_000).filter(({ target }) => target === macToHex(paris.mac));
   assert.deepEqual(
     keepalives.map(({ endpoint }) => endpoint),
@@ -58,11 +58,11 @@ test("a host behind NAT reaches an unresponsive host through a responsive one", 
 });
 
 test("endpoint changes and unknown senders are detected", () => {
-  const { whereabouts: table } = knownBy(berlin, []);
-  const heard = (sender: string, address: string) => table.observe(sender, at(address), 0);
-  assert.equal(heard("000000000000", "6.6.6.6"), "unknown");
+  const { table } = knownBy(berlin, []);
+  const observed = (sender: string, address: string) => table.observe(sender, at(address), 0);
+  assert.equal(observed("000000000000", "6.6.6.6"), "unknown");
   assert.deepEqual(
-    ["2.0.0.1", "2.0.0.1", "2.0.0.2"].map((address) => heard(macToHex(home.mac), address)),
+    ["2.0.0.1", "2.0.0.1", "2.0.0.2"].map((address) => observed(macToHex(home.mac), address)),
     ["moved", "known", "moved"],
   );
 });

@@ -42,9 +42,9 @@ export class PeerTable {
     this.port = port;
   }
 
-  change(removedPeers: readonly Peer[], addedPeers: readonly Peer[]): void {
-    for (const { mac } of removedPeers) this.hosts.delete(macToHex(mac));
-    for (const { mac, host: address } of addedPeers) {
+  change(removed: readonly Peer[], added: readonly Peer[]): void {
+    for (const { mac } of removed) this.hosts.delete(macToHex(mac));
+    for (const { mac, host: address } of added) {
       const endpoint = address === undefined ? undefined : { address, port: this.port };
       this.hosts.set(macToHex(mac), { address, endpoint, lastSeen_ms: Number.NEGATIVE_INFINITY });
     }
@@ -57,7 +57,8 @@ export class PeerTable {
     // Between two hosts behind NAT, the source is the forwarder, which may change.
     if (this.isBehindNat && host.address === undefined) return "known";
     const isKnown = host.endpoint?.address === address && host.endpoint.port === port;
-    Object.assign(host, { place: { address, port }, heard_ms: now_ms });
+    host.endpoint = { address, port };
+    host.lastSeen_ms = now_ms;
     return isKnown ? "known" : "moved";
   }
 
@@ -74,12 +75,12 @@ export class PeerTable {
       const own = this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
       const endpoint = this.endpointOf(target, now_ms);
       const endpoints = [own, endpoint?.address === own?.address ? undefined : endpoint];
-      return endpoints.flatMap((endpoint) => (endpoint ? [{ target, place: endpoint }] : []));
+      return endpoints.flatMap((endpoint) => (endpoint ? [{ target, endpoint }] : []));
     });
   }
 
-  private isReachable({ address, lastSeen_ms: heard_ms }: PeerEntry, now_ms: number): boolean {
-    return address !== undefined && now_ms - heard_ms < PEER_TIMEOUT_MS;
+  private isReachable({ address, lastSeen_ms }: PeerEntry, now_ms: number): boolean {
+    return address !== undefined && now_ms - lastSeen_ms < PEER_TIMEOUT_MS;
   }
 
   /** Picks the oldest reachable peer, which is usually a control plane node. */

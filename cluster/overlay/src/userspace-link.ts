@@ -61,11 +61,11 @@ export async function createUserspaceLink({ name, port }: LinkConfig, workDir: s
     };
   });
   return {
-    kind: "a process, because this kernel has no VXLAN",
+    kind: "userspace VXLAN",
     overhead_bytes: OVERHEAD_BYTES,
-    async change(removedPeers, addedPeers) {
-      for (const { mac } of removedPeers) hosts.delete(macToHex(mac));
-      for (const { mac, host } of addedPeers.filter(hasAddress)) hosts.set(macToHex(mac), host);
+    async change(removed, added) {
+      for (const { mac } of removed) hosts.delete(macToHex(mac));
+      for (const { mac, host } of added.filter(hasAddress)) hosts.set(macToHex(mac), host);
       known.clear();
       for (const host of hosts.values()) known.add(host);
     },

@@ -54,7 +54,7 @@ async function fails(run: Promise<unknown>, error: keyof typeof ERRORS): Promise
   await assert.rejects(run, (e: ServiceError) => e.code === code && e.details === message);
 }
 
-test("the store handles the writes and reads that Kubernetes makes", async () => {
+test("etcd handles the writes and reads that Kubernetes makes", async () => {
   const key = b("/registry/pods/default/a");
   const create = await txn({
     compare: [{ key, target: 2, result: 0, targetUnion: { $case: "modRevision", value: 0 } }],
@@ -143,7 +143,7 @@ test("a watch from the past gets every event once, with the previous value, and 
   stream.end();
 });
 
-test("a watch on a compacted revision is cancelled with that reason", async () => {
+test("a watch on a compacted revision is canceled with that reason", async () => {
   await put("c", "1");
   const { revision } = (await put("c", "2")).header!;
   await ask<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision, physical: true });

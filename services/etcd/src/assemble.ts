@@ -20,19 +20,19 @@ import { openSlabFile } from "./storage/slab-file.ts";
 import type { TlsFiles } from "./tls.ts";
 import { clientTls, serverTls } from "./tls.ts";
 
-export interface EtcdPorts extends BasePorts {
+export interface EtcdDeps extends BasePorts {
   readonly disk?: Disk;
-  /** Called when the member cannot go on, because its disk failed or it was removed from the cluster. */
+  /** Called on a fatal condition: the disk failed or the member was removed from the cluster. */
   readonly exit: (reason: string, error?: Error) => void;
 }
 
 const defer = (fn: () => void) => void setImmediate(fn);
 
 /**
- * Starts one member of the store with its listening sockets. `member.ts` has the parts that need no sockets.
- * @throws Error if the data directory or a listening address cannot be used
+ * Starts an etcd member with its listeners. `member.ts` has everything that needs no sockets.
+ * @throws Error if the data directory or a listen address cannot be used
  */
-export async function createEtcd(ports: EtcdPorts, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
+export async function createEtcd(ports: EtcdDeps, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
   const { random, log } = ports;
   const injection = (config.faultInjection ? withFaults : noFaults)({ ...ports, disk: ports.disk ?? nodeDisk() });
   const { clock, disk } = injection;

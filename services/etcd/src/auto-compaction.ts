@@ -8,7 +8,7 @@ const REVISION_CHECK_MS = 5 * 60_000;
 const PERIODS = 10;
 
 /**
- * Compacts the store regularly, on the leader only. There are two modes:
+ * Compacts the MVCC store periodically, on the leader only. There are two modes:
  * - periodic: samples the revision ten times per retention period, and compacts to the sample that is one period old
  * - revision: keeps the newest `revisions` revisions, and compacts every five minutes
  */

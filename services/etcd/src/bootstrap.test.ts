@@ -12,7 +12,7 @@ import { PEER_PATH } from "./peer/peer.ts";
 import { memoryDisk } from "./testing/memory-disk.ts";
 import { atOnce, SimConnection } from "./virtual/connection.ts";
 
-// The simulation found this case: the member that was asked first had been removed, and knew nothing of the new one.
+// Found by the simulation: the first member that was queried had been removed, and didn't know the new one.
 test("a new member joins if only some of the others know of it already", async () => {
   const [a, b, c] = ["a", "b", "c"].map(
     (name, at): Member => ({ id: at + 1, name, peerURLs: [`http://${name}:2380`], clientURLs: [], isLearner: false }),
@@ -33,7 +33,7 @@ test("a new member joins if only some of the others know of it already", async (
   assert.deepEqual([start.self, start.peers.length], [3, 3]);
 });
 
-test("the first process of a new member ends its log segments at the same size as later ones", async () => {
+test("a new member cuts WAL segments at the same size before and after its first restart", async () => {
   const disk = memoryDisk();
   const flags = ["--name=a", "--data-dir=/a", "--initial-advertise-peer-urls=http://a:2380", "--initial-cluster=a=http://a:2380"];
   const ports = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, segment_bytes_max: 1000 };

@@ -15,7 +15,7 @@ import { createWal, type Wal } from "./storage/wal.ts";
 import { openWal } from "./storage/wal-reader.ts";
 
 /** What a member starts with: its identity, its state and its log. */
-export interface Start {
+export interface InitialState {
   readonly self: NodeId;
   readonly clusterId: string;
   readonly machine: StateMachine;
@@ -29,7 +29,7 @@ export interface Start {
   readonly dataId: string | undefined;
 }
 
-export interface StartPorts {
+export interface StartDeps {
   readonly disk: Disk;
   readonly log: Logger;
   readonly random: Random;
@@ -39,7 +39,7 @@ export interface StartPorts {
   readonly values?: SlabFile;
   /** Connects to other members. A simulation replaces it. */
   readonly dial?: Dial;
-  /** Measures the timeout for members that don't answer. Without it there is no timeout. */
+  /** Drives the timeout for unresponsive members. Without it there is no timeout. */
   readonly clock?: Clock;
   readonly segment_bytes_max?: number;
 }
@@ -49,13 +49,13 @@ export interface StartPorts {
  * it.
  */
 const BOOTSTRAP = { index: 1, term: 1 };
-const NOBODY: SnapshotMeta = { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
+const EMPTY_SNAPSHOT: SnapshotMeta = { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
 
 /**
  * Restarts from the data directory. If that is empty, forms a new cluster or joins an existing one.
  * @throws Error if the configuration doesn't fit the cluster, or the member has lost its data
  */
-export async function prepareStart(config: EtcdConfig, ports: StartPorts, ttl_s_min: number): Promise<Start> {
+export async function prepareStart(config: EtcdConfig, ports: StartDeps, ttl_s_min: number): Promise<InitialState> {
   const { disk, log } = ports;
   const member = pathOf(config.dataDir, "member");
   disk.mkdir(member);
@@ -69,14 +69,14 @@ export async function prepareStart(config: EtcdConfig, ports: StartPorts, ttl_s_
   const newest = files.newest(ttl_s_min, ports.values);
   const machine = new StateMachine(ttl_s_min, ports.values);
   if (newest) machine.become(newest.machine);
-  const snapshot = newest?.header?.meta ?? NOBODY;
+  const snapshot = newest?.header?.meta ?? EMPTY_SNAPSHOT;
   const opened = await openWal(walOptions, snapshot.index);
   if (opened) {
     const { meta, hardState } = opened.contents;
-    const entries = behind(snapshot, opened.contents.entries);
+    const entries = entriesAfter(snapshot, opened.contents.entries);
     log.info("restarting from the data directory", { snapshot: snapshot.index, entries: entries.length, term: hardState?.term });
-    // A member that hasn't received its first snapshot yet doesn't know the other members, so it has to ask for them.
-    const peers = machine.members.size > 0 ? [...machine.members.values()] : (await mustAsk(config, ports)).members;
+    // A member that hasn't received its first snapshot doesn't know the other members yet, so it has to fetch them.
+    const peers = machine.members.size > 0 ? [...machine.members.values()] : (await requireRemoteMembers(config, ports)).members;
     return {
       self: Number(meta.memberId),
       clusterId: meta.clusterId,
@@ -92,7 +92,7 @@ export async function prepareStart(config: EtcdConfig, ports: StartPorts, ttl_s_
   }
   if (snapshot.index > BOOTSTRAP.index) {
     throw new Error(
-      `${walOptions.folder} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${STARTING_OVER}`,
+      `${walOptions.folder} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
     );
   }
   if (config.initialClusterState === "existing") return join(config, ports, ttl_s_min, files, walOptions);
@@ -104,19 +104,27 @@ export async function prepareStart(config: EtcdConfig, ports: StartPorts, ttl_s_
       `--initial-cluster has ${config.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${config.advertisePeerUrls.join()}`,
     );
   }
-  refuseSecondLife(await remoteMembers(config, ports), self.id, config);
+  checkNotBootstrapped(await remoteMembers(config, ports), self.id, config);
   const { onDiskFailure: onFailure, segment_bytes_max } = ports;
-  const founding = { disk, log, onFailure, folder: member, walDir: config.walDir, segment_bytes_max, dataId: freshDataId(ports.random) };
-  return foundCluster(new StateMachine(ttl_s_min, ports.values), members, self, config.initialClusterToken, founding);
+  const bootstrapDeps = {
+    disk,
+    log,
+    onFailure,
+    folder: member,
+    walDir: config.walDir,
+    segment_bytes_max,
+    dataId: freshDataId(ports.random),
+  };
+  return bootstrapCluster(new StateMachine(ttl_s_min, ports.values), members, self, config.initialClusterToken, bootstrapDeps);
 }
 
-export interface FoundingPorts {
+export interface BootstrapDeps {
   readonly disk: Disk;
   readonly log: Logger;
   readonly onFailure: (error: Error) => void;
-  /** The `member` folder of the data directory. */
+  /** The `member` subdirectory of the data directory. */
   readonly folder: string;
-  /** The folder of the log. If it is empty, the log is in `folder`. */
+  /** The WAL directory. If empty, the WAL is in `dir`. */
   readonly walDir: string;
   readonly segment_bytes_max?: number | undefined;
   /** Identifies this copy of the data. It is left out if the directory is only prepared for a later start. */
@@ -126,13 +134,13 @@ export interface FoundingPorts {
 const freshDataId = (random: Random) => Buffer.from(random.bytes(8)).toString("hex");
 
 /** Creates the data directory of a new cluster. Its initial state is `machine`, which is empty or restored from a snapshot. */
-export async function foundCluster(
+export async function bootstrapCluster(
   machine: StateMachine,
   members: readonly Member[],
   self: Member,
   token: string,
-  { disk, log, onFailure, folder, walDir, segment_bytes_max, dataId }: FoundingPorts,
-): Promise<Start> {
+  { disk, log, onFailure, folder, walDir, segment_bytes_max, dataId }: BootstrapDeps,
+): Promise<InitialState> {
   disk.mkdir(folder);
   const files = new SnapshotFiles(disk, pathOf(folder, "snap"), log);
   const ids = members.map((m) => m.id);
@@ -154,20 +162,20 @@ export async function foundCluster(
 
 /**
  * Starts a member that was added to a running cluster. It gets its state from the leader.
- * @throws Error if no member answers or the cluster doesn't know this one
+ * @throws Error if no member responds or the cluster doesn't know this one
  */
 async function join(
   config: EtcdConfig,
-  ports: StartPorts,
+  ports: StartDeps,
   ttl_s_min: number,
   files: SnapshotFiles,
   walOptions: { disk: Disk; folder: string; onFailure: (error: Error) => void; segment_bytes_max: number | undefined },
-): Promise<Start> {
-  const remote = await mustAsk(config, ports);
+): Promise<InitialState> {
+  const remote = await requireRemoteMembers(config, ports);
   const self = remote.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
   if (!self)
     throw new Error(`the cluster has no member with the peer URLs ${config.advertisePeerUrls.join()}; add it first (etcdctl member add)`);
-  refuseSecondLife(remote, self.id, config);
+  checkNotBootstrapped(remote, self.id, config);
   const dataId = freshDataId(ports.random);
   const wal = await createWal({ ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } }, 1, undefined);
   ports.log.info("joining", { clusterId: remote.clusterId, member: self.id });
@@ -177,7 +185,7 @@ async function join(
     clusterId: remote.clusterId,
     dataId,
     machine,
-    snapshot: NOBODY,
+    snapshot: EMPTY_SNAPSHOT,
     hardState: undefined,
     entries: [],
     wal,
@@ -186,21 +194,22 @@ async function join(
   };
 }
 
-const STARTING_OVER =
+const REPLACE_MEMBER_HINT =
   "Remove the member from the cluster and add it again (etcdctl member remove, etcdctl member add), wipe its data directory, " +
   "and start it with --initial-cluster-state=existing.";
 
 /**
- * Refuses to start a member that has lost its disk under its old identity. It would have forgotten votes and entries that it
- * promised to keep (Raft paper §5.1, figure 2, persistent state). A member publishes its client URLs when it starts, so a member
- * with client URLs has run before.
+ * Prevents a member that has lost its data from rejoining under its old id. It would have forgotten votes and acknowledged entries (Raft
+ * paper §5.1, figure 2, persistent state). A member publishes its client URLs when it starts, so a member with client URLs has run before.
  * @throws Error with etcd's message and instructions
  */
-function refuseSecondLife(remote: Remote | undefined, self: NodeId, config: EtcdConfig): void {
+function checkNotBootstrapped(remote: Remote | undefined, self: NodeId, config: EtcdConfig): void {
   const known = remote?.members.find((m) => m.id === self) ?? remote?.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
   if (!known || known.clientURLs.length === 0) return;
   const id = known.id.toString(16);
-  throw new Error(`member ${id} has already been bootstrapped, but its data directory ${config.dataDir} holds nothing. ${STARTING_OVER}`);
+  throw new Error(
+    `member ${id} has already been bootstrapped, but its data directory ${config.dataDir} holds nothing. ${REPLACE_MEMBER_HINT}`,
+  );
 }
 
 interface Remote {
@@ -208,43 +217,46 @@ interface Remote {
   readonly members: Member[];
 }
 
-/** How long to wait for a member's answer, as in etcd. */
-const ASK_MS_MAX = 1000;
+/** The timeout of a member list request, as in etcd. */
+const MEMBER_LIST_TIMEOUT_MS = 1000;
 
 /**
- * Returns the entries that follow the snapshot. Terms never decrease along a log, so an entry with a lower term than the snapshot
- * comes from a deposed leader. It is still there if the process ended after saving the snapshot but before truncating the log.
+ * Returns the entries that follow the snapshot. Terms never decrease along a log, so an entry with a lower term than the snapshot comes
+ * from a deposed leader. It remains if the process crashed after saving the snapshot but before truncating the log.
  */
-function behind(snapshot: SnapshotMeta, entries: readonly Entry[]): readonly Entry[] {
+function entriesAfter(snapshot: SnapshotMeta, entries: readonly Entry[]): readonly Entry[] {
   const stale = entries.findIndex((e) => e.term < snapshot.term);
   return stale < 0 ? entries : entries.slice(0, stale);
 }
 
-async function mustAsk(config: EtcdConfig, ports: StartPorts): Promise<{ clusterId: string; members: Member[] }> {
+async function requireRemoteMembers(config: EtcdConfig, ports: StartDeps): Promise<{ clusterId: string; members: Member[] }> {
   const remote = await remoteMembers(config, ports);
   if (!remote) throw new Error("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
   return remote;
 }
 
 /**
- * Asks the other members of --initial-cluster for the list of members. Returns undefined if none answers. A member that is behind or
- * was removed may not know this one yet, so the answer of one that does is preferred.
+ * Fetches the member list from the other members of --initial-cluster. Returns undefined if none responds. A lagging or removed member may
+ * not know this one, so a response that includes it is preferred.
  */
-async function remoteMembers(config: EtcdConfig, ports: StartPorts): Promise<Remote | undefined> {
-  let answer: Remote | undefined;
+async function remoteMembers(config: EtcdConfig, ports: StartDeps): Promise<Remote | undefined> {
+  let response: Remote | undefined;
   const others = [...parseInitialCluster(config.initialCluster)].filter(([name]) => name !== config.name).flatMap(([, urls]) => urls);
   for (const url of others) {
     const connection = (ports.dial ?? overSocket)(url, ports.peerTls(), { ended() {} });
-    const timer = ports.clock?.setTimeout(() => connection.close(new Error(`no answer within ${ASK_MS_MAX} ms`)), ASK_MS_MAX);
+    const timer = ports.clock?.setTimeout(
+      () => connection.close(new Error(`no response within ${MEMBER_LIST_TIMEOUT_MS} ms`)),
+      MEMBER_LIST_TIMEOUT_MS,
+    );
     try {
-      answer = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));
-      if (answer.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls))) return answer;
+      response = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));
+      if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls))) return response;
     } catch (error) {
-      ports.log.warn("member could not be asked", { url, error: (error as Error).message });
+      ports.log.warn("failed to get cluster members", { url, error: (error as Error).message });
     } finally {
       timer?.cancel();
       connection.close();
     }
   }
-  return answer;
+  return response;
 }

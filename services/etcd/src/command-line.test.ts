@@ -24,7 +24,7 @@ test("flags may have one or two dashes, and take precedence over environment var
   ]);
 });
 
-test("wrong flags are refused with etcd's messages", async () => {
+test("invalid flags are rejected with etcd's messages", async () => {
   const cases: [string, number, RegExp][] = [
     ["--foo", 2, /^flag provided but not defined: -foo\n/],
     ["-foo=1", 2, /^flag provided but not defined: -foo\n/],
@@ -41,7 +41,7 @@ test("wrong flags are refused with etcd's messages", async () => {
   }
 });
 
-test("flags that contradict each other are refused with etcd's messages", async () => {
+test("conflicting flags are rejected with etcd's messages", async () => {
   const cases: [string, RegExp][] = [
     ["--election-timeout 10", /--election-timeout\[10ms\] should be at least as 5 times as --heartbeat-interval\[100ms\]/],
     ["--initial-cluster-state old", /--initial-cluster-state/],

@@ -66,15 +66,15 @@ export const ERRORS = {
   clusterIdMismatch: [Code.FAILED_PRECONDITION, "etcdserver: request cluster ID mismatch"],
 } as const satisfies Record<string, readonly [Code, string]>;
 
-/** Tells whether the error means that the cluster will never accept this member again. */
-export const isExpulsion = ({ message }: Error) => message === ERRORS.memberRemoved[1] || message === ERRORS.memberReplaced[1];
+/** Whether the error means that this member is permanently excluded from the cluster. */
+export const isMemberRemovedError = ({ message }: Error) => message === ERRORS.memberRemoved[1] || message === ERRORS.memberReplaced[1];
 
 export function rpcError(name: keyof typeof ERRORS): RpcError {
   const [code, message] = ERRORS[name];
   return new RpcError(code, message);
 }
 
-const OF_STORE: Record<StoreErrorCode, keyof typeof ERRORS> = {
+const STORE_ERRORS: Record<StoreErrorCode, keyof typeof ERRORS> = {
   compacted: "compacted",
   "future-revision": "futureRevision",
   "lease-not-found": "leaseNotFound",
@@ -84,4 +84,4 @@ const OF_STORE: Record<StoreErrorCode, keyof typeof ERRORS> = {
 };
 
 /** Turns an error of the store into the one that clients get. Other errors are returned unchanged. */
-export const toRpcError = (error: unknown): unknown => (error instanceof StoreError ? rpcError(OF_STORE[error.code]) : error);
+export const toRpcError = (error: unknown): unknown => (error instanceof StoreError ? rpcError(STORE_ERRORS[error.code]) : error);

@@ -10,7 +10,7 @@ import { type Bcrypt, Passwords } from "./auth/passwords.ts";
 import { createTokens } from "./auth/provider.ts";
 import { SimpleTokens } from "./auth/simple-tokens.ts";
 import { autoCompact } from "./auto-compaction.ts";
-import type { Start } from "./bootstrap.ts";
+import type { InitialState } from "./bootstrap.ts";
 import { HeaderWriter } from "./codec/kv-responses.ts";
 import { LeaseExpiry } from "./node/lease-times.ts";
 import { loggedPublications } from "./node/logged-publications.ts";
@@ -81,7 +81,7 @@ interface Parts {
  * Makes a member from what it has read from its disk. Its parts live as long as the member, so none of them may keep `start` itself, which
  * has all entries of the log as they were at the start.
  */
-export function createMember(ports: MemberPorts, config: EtcdConfig, start: Start): Member {
+export function createMember(ports: MemberPorts, config: EtcdConfig, start: InitialState): Member {
   const { clock } = ports;
   const { self, dataId, peers: known } = start;
   const peers = withStrangers(ports.peers, self);
@@ -112,7 +112,7 @@ export function createMember(ports: MemberPorts, config: EtcdConfig, start: Star
 }
 
 /** Makes the Raft node, and the replica that it decides for. */
-function createReplica(ports: MemberPorts, config: EtcdConfig, start: Start, peers: PeerTransport): Replica {
+function createReplica(ports: MemberPorts, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
   const { clock, random, log, defer } = ports;
   const tick_ms = tickOf(config.heartbeat_ms, config.leaseReads);
   const node = new RawNode({
@@ -132,7 +132,7 @@ function createReplica(ports: MemberPorts, config: EtcdConfig, start: Start, pee
   return new Replica({ clock, random, log, node, wal, peers, machine, defer, ticker }, boot, config.election_ms);
 }
 
-function createSnapshots(ports: MemberPorts, config: EtcdConfig, start: Start, replica: Replica, peers: PeerTransport): Snapshots {
+function createSnapshots(ports: MemberPorts, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
   const { wal, files, clusterId, snapshot } = start;
   return new Snapshots({
     ...{ replica, files, peers, clusterId },
@@ -170,7 +170,7 @@ function replicaEvents(ports: MemberPorts, config: EtcdConfig, parts: Parts, mem
 }
 
 /** Serves the API of etcd to clients. */
-function serveClients(ports: MemberPorts, config: EtcdConfig, { self, clusterId, machine }: Start, { replica, peers }: Parts) {
+function serveClients(ports: MemberPorts, config: EtcdConfig, { self, clusterId, machine }: InitialState, { replica, peers }: Parts) {
   const { clock, random } = ports;
   const memberId = String(self);
   const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
@@ -192,7 +192,7 @@ function serveClients(ports: MemberPorts, config: EtcdConfig, { self, clusterId,
 }
 
 /** Serves the methods that other members call. */
-function serveMembers(ports: MemberPorts, { self, clusterId, entries }: Start, { replica, snapshots, peers }: Parts) {
+function serveMembers(ports: MemberPorts, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Parts) {
   const router = new Router(PEER_MESSAGE_BYTES_MAX);
   const step = (messages: readonly Message[]) => {
     // Another member may have used this address before, so messages for its id are ignored.

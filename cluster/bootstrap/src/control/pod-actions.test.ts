@@ -40,7 +40,7 @@ test("signals a pod's containers on its host, and kills those that outlast the g
   ]);
   await assert.rejects(
     actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/gone", ActRequest_Action.KILL),
-    /no container of pod\/default\/gone runs just now/,
+    /no container of pod\/default\/gone is running/,
   );
 });
 

@@ -48,7 +48,7 @@ export async function actOnPod(
   const ids = (pod?.status?.containerStatuses ?? []).flatMap(
     ({ state, containerID }) => (state?.running && containerID?.split("://")[1]) || [],
   );
-  if (!pod || ids.length === 0) throw new UsageError(`no container of ${key} runs just now`);
+  if (!pod || ids.length === 0) throw new UsageError(`no container of ${key} is running`);
   const [signal, done] = SIGNALS[action];
   const send = (signal: string) => hosts.run(pod.spec.nodeName!, signalContainers(signal, ids));
   const pids = (await send(signal)).trim().split("\n").filter(Boolean);

@@ -11,14 +11,14 @@ const FAULT: Fault = { kind: { $case: "process", value: { target: "worker1", sta
 
 /** A fake target that counts how often the fault is applied. `heals` is the outcome of each heal attempt. */
 function target(heals: boolean[] = []) {
-  const seen = { strikes: 0, healed: false };
+  const seen = { applied: 0, healed: false };
   const injected: InjectedFault = {
     async apply() {
-      seen.strikes += 1;
+      seen.applied += 1;
     },
-    effect: async () => ({ struck: seen.strikes, text: `${seen.strikes} strikes` }),
+    effect: async () => ({ struck: seen.applied, text: `${seen.applied} applied` }),
     async heal() {
-      if (heals.shift() === false) throw new Error("the target does not answer");
+      if (heals.shift() === false) throw new Error("the target is unreachable");
       seen.healed = true;
     },
   };
@@ -33,7 +33,7 @@ function setup(injected: InjectedFault, orphans: readonly SavedFault[] = []) {
     random: seededRandom(1),
     log: silentLogger,
     prepare: async () => injected,
-    settle: async (fault: Fault) => fault,
+    pinTarget: async (fault: Fault) => fault,
     save: (faults: readonly SavedFault[]) => {
       disk.faults = faults;
     },
@@ -47,7 +47,7 @@ test("a second fault on an exclusive resource is rejected and doesn't affect the
   const { disk, leases } = setup({ ...injected, exclusive: ["the disk of etcd@cp1"] });
   const { id } = await leases.inject(FAULT, "the first", 1000);
   await assert.rejects(leases.inject(FAULT, "the second", 1000), /the disk of etcd@cp1 already has the fault \w+ of the first/);
-  assert.deepEqual([seen, disk.faults.length], [{ strikes: 1, healed: false }, 1]);
+  assert.deepEqual([seen, disk.faults.length], [{ applied: 1, healed: false }, 1]);
   await leases.heal([id]);
   await leases.inject(FAULT, "the second", 1000);
 });
@@ -61,7 +61,7 @@ test("a fault is reapplied while its lease is renewed, and healed when the lease
   await leases.renew([id], 1000);
   await clock.advanceAsync(900);
   assert.equal(seen.healed, false);
-  assert.ok(seen.strikes > 5);
+  assert.ok(seen.applied > 5);
   await clock.advanceAsync(400);
   assert.equal(seen.healed, true);
   assert.deepEqual(disk.faults, []);
@@ -79,7 +79,7 @@ test("a fault that can't be healed stays in the list until it is", async () => {
   const { seen, injected } = target([false, false]);
   const { clock, disk, leases } = setup(injected);
   await leases.inject(FAULT, "a test", 60_000);
-  assert.match((await leases.healAll()).problems.join(), /does not answer/);
+  assert.match((await leases.healAll()).problems.join(), /is unreachable/);
   assert.equal((await leases.list()).length, 1);
   await clock.advanceAsync(1000);
   assert.equal(seen.healed, true);
@@ -91,7 +91,7 @@ test("a new flotillad heals the faults orphaned by the previous one", async () =
   const { disk, leases } = setup(injected, [{ id: "abcde", fault: FAULT }]);
   await leases.healOrphans();
   assert.equal(seen.healed, true);
-  assert.equal(seen.strikes, 0);
+  assert.equal(seen.applied, 0);
   assert.deepEqual(disk.faults, []);
 });
 
@@ -106,7 +106,7 @@ test("an orphaned fault stays on disk and in the list until it is healed", async
   );
   await leases.healOrphans();
   assert.match((await leases.list())[0]!.effect, /earlier flotillad/);
-  assert.match(leases.problems().join(), /^the fault abcde .*: the target does not answer$/);
+  assert.match(leases.problems().join(), /^the fault abcde .*: the target is unreachable$/);
   assert.equal(disk.faults.length, 2);
   await clock.advanceAsync(5000);
   assert.equal(seen.healed, true);
@@ -119,12 +119,12 @@ test("an orphaned fault stays on disk and in the list until it is healed", async
 
 test("the lease doesn't expire while a request from the owner is in flight", async () => {
   const { seen, injected } = target();
-  const answer = Promise.withResolvers<Effect>();
-  const { clock, leases } = setup({ ...injected, effect: () => answer.promise });
+  const effect = Promise.withResolvers<Effect>();
+  const { clock, leases } = setup({ ...injected, effect: () => effect.promise });
   const injecting = leases.inject(FAULT, "a test", 1000);
   await clock.advanceAsync(10_000);
   assert.equal(seen.healed, false);
-  answer.resolve({ struck: 1, text: "one strike" });
+  effect.resolve({ struck: 1, text: "applied once" });
   await injecting;
   await clock.advanceAsync(900);
   assert.equal(seen.healed, false);

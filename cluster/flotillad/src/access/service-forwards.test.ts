@@ -29,7 +29,7 @@ after(() => {
 });
 
 const service = (name: string, spec: Service["spec"]) => api.seed(Services, { metadata: { namespace: "d", name }, spec });
-const answers = async (name: string) => {
+const targetsOf = async (name: string) => {
   const urls = await forwards.urls("d", name);
   return Promise.all(urls.map(async (url) => (await (await fetch(url.replace("https", "http"))).text()).trim()));
 };
@@ -51,10 +51,10 @@ test("every TCP port of a Service gets a port on the host", async () => {
       { addresses: ["10.244.1.5"], conditions: { ready: true } },
     ],
   });
-  assert.deepEqual(await answers("plain"), ["10.96.0.7:80"]);
-  assert.deepEqual(await answers("open"), ["172.30.0.21:32767"]);
+  assert.deepEqual(await targetsOf("plain"), ["10.96.0.7:80"]);
+  assert.deepEqual(await targetsOf("open"), ["172.30.0.21:32767"]);
   assert.match((await forwards.urls("d", "open"))[0]!, /^https:/);
-  assert.deepEqual(await answers("headless"), ["10.244.1.5:8080"]);
+  assert.deepEqual(await targetsOf("headless"), ["10.244.1.5:8080"]);
 });
 
 test("a port keeps its number when flotillad restarts, and follows a Service that is recreated", async () => {
@@ -66,7 +66,7 @@ test("a port keeps its number when flotillad restarts, and follows a Service tha
   await api.delete(Services, "plain", { namespace: "d" });
   service("plain", { clusterIP: "10.96.0.9", ports: [{ port: 80 }] });
   clock.advance(1000);
-  assert.deepEqual(await answers("plain"), ["10.96.0.9:80"]);
+  assert.deepEqual(await targetsOf("plain"), ["10.96.0.9:80"]);
 });
 
 test("a Service without a backend in the cluster is rejected", async () => {

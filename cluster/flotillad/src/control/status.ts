@@ -47,8 +47,8 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
 
 /** Describes the nodes as instances for the simulated cloud provider. */
 export const cloudMachines = (cluster: Cluster): CloudMachine[] =>
-  cluster.all().map(({ name, state, context: facts }) => {
-    const { role, address, labels = {} } = facts.machine;
+  cluster.all().map(({ name, state, context }) => {
+    const { role, address, labels = {} } = context.machine;
     return { name, role, addresses: addressesOf(cluster.spec.network, address), state, labels };
   });
 

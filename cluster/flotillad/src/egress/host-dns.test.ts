@@ -26,7 +26,7 @@ test("a server that timed out twice is skipped for a while, so queries fail fast
   let works = false;
   const exchange = createForwarder(clock, async (server) => {
     queried.push(server);
-    if (!works) throw new Error("no answer");
+    if (!works) throw new Error("no response");
     return Buffer.from(server);
   });
   const rcode = (response: Buffer) => (decode(response) as any).rcode;

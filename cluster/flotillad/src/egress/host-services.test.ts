@@ -20,7 +20,7 @@ test("the DNS and registry sockets accept connections until closed, and can be r
   const registries = { proxies: {} } as RegistryAccess; // the test connects to no registry
   const services = new HostServices(layout, { clock: systemClock, random: systemRandom, log: silentLogger, registries });
   const spec = { runtime: "process", network: DEFAULT_NETWORK } as ClusterSpec; // nothing else is read
-  const answers = () =>
+  const accepting = () =>
     Promise.all(
       [layout.dnsSocket, layout.registrySocket].map(
         (path) =>
@@ -34,8 +34,8 @@ test("the DNS and registry sockets accept connections until closed, and can be r
   for (let i = 0; i < 2; i++) {
     await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
     await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
-    assert.deepEqual(await answers(), [true, true]);
+    assert.deepEqual(await accepting(), [true, true]);
     services.close();
-    assert.deepEqual(await answers(), [false, false]);
+    assert.deepEqual(await accepting(), [false, false]);
   }
 });

@@ -14,7 +14,7 @@ export interface AgentPlan {
 
 export interface AgentFaultDeps {
   clock: Clock;
-  agent: Pick<FaultAgent, "begin">;
+  agent: Pick<FaultAgent, "inject">;
 }
 
 /** Interval at which the targets are resolved again. */

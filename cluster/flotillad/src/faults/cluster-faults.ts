@@ -50,8 +50,8 @@ export function clusterFaults(
     return openMemberChannel(layout, machine, port, etcdCredentials(authorities, clock, random), clock);
   };
   // Faults on the same node share its channels, which stay open until flotillad exits.
-  const member = memoize(openMember("peer"));
-  const store = memoize(openMember("client"));
+  const etcdPeer = memoize(openMember("peer"));
+  const etcdClient = memoize(openMember("client"));
   const runtime = memoize((name: string) => machineRuntime(name, new Channel(`unix://${layout.machine(name).criSocket}`, { clock })));
   const agent = new FaultAgent({
     clock,
@@ -63,8 +63,7 @@ export function clusterFaults(
     random,
     log,
     pinTarget: (fault) => pinTarget(fault, (text) => findTarget(cluster(), clock, text)),
-    prepare: (id, fault) =>
-      prepareFault(cluster(), { clock, random, layout, driver, agent, etcdPeer: member, etcdClient: store, runtime }, id, fault),
+    prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, etcdPeer, etcdClient, runtime }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
   const leases = new FaultLeases(leaseDeps, orphans);
@@ -87,8 +86,8 @@ export function clusterFaults(
     leases,
     agent,
     controller,
-    etcdPeer: member,
-    etcdClient: store,
+    etcdPeer,
+    etcdClient,
     runtime,
     async healAll() {
       const healing = leases.healAll();

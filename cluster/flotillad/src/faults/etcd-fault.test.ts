@@ -18,7 +18,7 @@ test("two faults on one member each report only their own effect, and are each r
   let faults = HEALTHY;
   const struck = { "sync-delayed": 0 };
   const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
-    const given = Object.entries(request.faults ?? {}).filter(([, part]) => part !== undefined);
+    const given = Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined);
     faults = { ...faults, ...Object.fromEntries(given) };
     return { faults, struck: { ...struck } };
   };
@@ -46,7 +46,7 @@ test("a member that exits on a full disk counts as an effect, and is healed when
   let isUp = true;
   const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
     if (!isUp) throw new Error("no connection");
-    faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, part]) => part !== undefined)) };
+    faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined)) };
     return { faults, struck: {} };
   };
   const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
@@ -54,7 +54,7 @@ test("a member that exits on a full disk counts as an effect, and is healed when
   faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);
   await full.apply();
-  assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
+  assert.deepEqual(await full.effect(), { struck: 1, text: "member-exited 1 times" });
   isUp = false;
   const healed = full.heal();
   await clock.advanceAsync(500);
@@ -74,6 +74,6 @@ test("a member that exits on a disk fault counts as an effect and heals immediat
   isUp = false;
   clock.advance(1000);
   await full.apply();
-  assert.deepEqual(await full.effect(), { struck: 1, text: "member-ended 1 times" });
+  assert.deepEqual(await full.effect(), { struck: 1, text: "member-exited 1 times" });
   await full.heal();
 });

@@ -101,13 +101,15 @@ export class EtcdMemberFault implements InjectedFault {
   /** A full or failing disk makes the member exit before its counters can be read, so the exit counts as the effect. */
   private countExit(): void {
     const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
-    if (isFatal && !this.isDown) this.struck.set("member-ended", (this.struck.get("member-ended") ?? 0) + 1);
+    if (isFatal && !this.isDown) this.struck.set("member-exited", (this.struck.get("member-exited") ?? 0) + 1);
   }
 
   private async isApplied(): Promise<boolean> {
     const { faults, struck } = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS });
     this.count(struck);
-    return SUBSYSTEMS.some((part) => this.faults[part] && JSON.stringify(faults?.[part]) !== JSON.stringify(HEALTHY[part]));
+    return SUBSYSTEMS.some(
+      (subsystem) => this.faults[subsystem] && JSON.stringify(faults?.[subsystem]) !== JSON.stringify(HEALTHY[subsystem]),
+    );
   }
 
   private count(now: Readonly<Record<string, number>>): void {

@@ -6,9 +6,9 @@ import { podContainers } from "./pod-containers.ts";
 
 test("the error for an unresponsive runtime names the node", async () => {
   const failing = (code: Code) => ({
-    call: () => Promise.reject(new RpcError(code, "no answer within 5000 ms")),
+    call: () => Promise.reject(new RpcError(code, "no response within 5000 ms")),
   });
-  const ask = (code: Code) => podContainers(machineRuntime("worker1", failing(code)), "uid", []);
-  await assert.rejects(ask(Code.DEADLINE_EXCEEDED), /^UsageError: the container runtime of worker1 is not responding$/);
-  await assert.rejects(ask(Code.INTERNAL), /no answer within 5000 ms$/);
+  const list = (code: Code) => podContainers(machineRuntime("worker1", failing(code)), "uid", []);
+  await assert.rejects(list(Code.DEADLINE_EXCEEDED), /^UsageError: the container runtime of worker1 is not responding$/);
+  await assert.rejects(list(Code.INTERNAL), /no response within 5000 ms$/);
 });

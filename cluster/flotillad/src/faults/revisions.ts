@@ -15,11 +15,11 @@ const TIMEOUT_MS = 1000;
 const FROM_CACHE = "/api/v1/namespaces?resourceVersion=0&fieldSelector=metadata.name%3Ddefault";
 
 /** Reads the current revision from a node's etcd member and from its API server. */
-export function revisionsOf({ name, address }: MachineSpec, { layout, etcdClient: store }: Pick<FaultDeps, "layout" | "store">): Revisions {
+export function revisionsOf({ name, address }: MachineSpec, { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">): Revisions {
   return {
     async stored() {
       const request = RangeRequest.create({ key: Buffer.from("/"), countOnly: true });
-      const { header } = await (await store(name)).call(KVService.range, request, { timeout_ms: TIMEOUT_MS });
+      const { header } = await (await etcdClient(name)).call(KVService.range, request, { timeout_ms: TIMEOUT_MS });
       return header!.revision;
     },
     async served() {

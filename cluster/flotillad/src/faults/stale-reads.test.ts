@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StaleReads } from "./stale-reads.ts";
 
-const holding = { strike: async () => {}, effect: async () => ({ struck: 1, text: "" }), heal: async () => {} };
+const holding = { apply: async () => {}, effect: async () => ({ struck: 1, text: "" }), heal: async () => {} };
 
 test("only a response older than etcd's revision counts as an effect, and the effect is retained", async () => {
   let [stored, served] = [10, 10];

@@ -46,30 +46,30 @@ export interface MachineContext {
 /**
  * Returns the processes that flotillad supervises on a node: the container runtimes and the kubelet. The kubelet starts everything else.
  */
-export function machineProcesses(facts: MachineContext): ProcessSpec[] {
-  const paths = facts.layout.machine(facts.machine.name);
+export function machineProcesses(context: MachineContext): ProcessSpec[] {
+  const paths = context.layout.machine(context.machine.name);
   return [
-    ...(facts.spec.runtime === "containerd" ? [containerd(facts, paths)] : []),
-    process(facts, paths, "container-runtime", undefined, () => runtimeArgs(facts, paths)),
-    process(facts, paths, "kubelet", "member", () => kubeletArgs(facts, paths)),
+    ...(context.spec.runtime === "containerd" ? [containerd(context, paths)] : []),
+    process(context, paths, "container-runtime", undefined, () => runtimeArgs(context, paths)),
+    process(context, paths, "kubelet", "member", () => kubeletArgs(context, paths)),
   ];
 }
 
 const process = (
-  facts: MachineContext,
+  context: MachineContext,
   paths: MachineLayout,
   component: string,
   view: View | undefined,
   args: () => string[],
-): ProcessSpec => program(facts, paths, component, view, () => [...nodeCommand(facts.install, component), ...args()]);
+): ProcessSpec => program(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
 
-const containerd = (facts: MachineContext, paths: MachineLayout): ProcessSpec =>
-  program(facts, paths, "containerd", undefined, () => {
-    return [findBinary("containerd", facts.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
+const containerd = (context: MachineContext, paths: MachineLayout): ProcessSpec =>
+  program(context, paths, "containerd", undefined, () => {
+    return [findBinary("containerd", context.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
   });
 
 function program(
-  facts: MachineContext,
+  context: MachineContext,
   paths: MachineLayout,
   component: string,
   view: View | undefined,
@@ -77,11 +77,11 @@ function program(
 ): ProcessSpec {
   return {
     component,
-    argv: () => [...facts.hosts.enter(facts.machine, view), ...command()],
-    env: componentEnv(facts.install),
+    argv: () => [...context.hosts.enter(context.machine, view), ...command()],
+    env: componentEnv(context.install),
     logFile: join(paths.logs, `${component}.log`),
     recordFile: join(paths.run, `${component}.json`),
-    started: (pid) => joinDaemons(facts.layout.cgroup, pid),
+    started: (pid) => joinDaemons(context.layout.cgroup, pid),
   };
 }
 
@@ -91,24 +91,24 @@ function program(
  */
 const IMAGE_GC_FLAGS = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
 
-function runtimeArgs(facts: MachineContext, paths: MachineLayout): string[] {
+function runtimeArgs(context: MachineContext, paths: MachineLayout): string[] {
   const args = [
     `--listen=unix://${paths.criSocket}`,
     `--root-dir=${paths.cri}`,
     `--cni-conf-dir=${paths.cniConf}`,
-    `--cni-bin-dir=${facts.cniBinDir}`,
-    `--image-dir=${facts.layout.images}`,
-    `--cgroup-parent=${facts.layout.cgroup}`,
-    `--image-store=${facts.layout.imageStore}`,
-    `--registries-config=${facts.layout.registriesFile}`,
-    `--docker-config=${facts.registries.dockerConfig}`,
-    `--registry-dial-socket=${facts.layout.registrySocket}`,
+    `--cni-bin-dir=${context.cniBinDir}`,
+    `--image-dir=${context.layout.images}`,
+    `--cgroup-parent=${context.layout.cgroup}`,
+    `--image-store=${context.layout.imageStore}`,
+    `--registries-config=${context.layout.registriesFile}`,
+    `--docker-config=${context.registries.dockerConfig}`,
+    `--registry-dial-socket=${context.layout.registrySocket}`,
     ...IMAGE_GC_FLAGS,
   ];
-  const processes = facts.hosts.processes(facts.machine);
+  const processes = context.hosts.processes(context.machine);
   if (processes) args.push(`--pid-namespace=${processes}`);
-  if (facts.spec.runtime !== "docker") return args;
-  return [...args, `--docker-endpoint=${facts.spec.dockerEndpoint}`, "--handlers=docker,process", `--labels=${machineLabels(facts)}`];
+  if (context.spec.runtime !== "docker") return args;
+  return [...args, `--docker-endpoint=${context.spec.dockerEndpoint}`, "--handlers=docker,process", `--labels=${machineLabels(context)}`];
 }
 
 /**
@@ -143,8 +143,8 @@ function runtimeEndpoints({ spec, machine, layout }: MachineContext, paths: Mach
 const needsSubPathMounts = ({ spec }: MachineContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
-function kubeletArgs(facts: MachineContext, paths: MachineLayout): string[] {
-  const { machine, spec } = facts;
+function kubeletArgs(context: MachineContext, paths: MachineLayout): string[] {
+  const { machine, spec } = context;
   const isControlPlane = machine.role === "control-plane";
   const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
   const pki = (name: string) => join(paths.kubelet, "pki", name);
@@ -160,23 +160,23 @@ function kubeletArgs(facts: MachineContext, paths: MachineLayout): string[] {
     `--node-ip=${addressesOf(spec.network, machine.address).join(",")}`,
     ...(isIPv6Only(spec.network) ? ["--address=::"] : []),
     `--root-dir=${paths.kubelet}`,
-    ...runtimeEndpoints(facts, paths),
+    ...runtimeEndpoints(context, paths),
     `--pod-manifest-path=${paths.manifests}`,
     `--pod-logs-dir=${paths.podLogs}`,
     `--cni-conf-dir=${paths.cniConf}`,
     `--cluster-dns=${dnsAddress(spec)}`,
     `--cluster-domain=${DNS_DOMAIN}`,
-    `--resolv-conf=${facts.layout.resolvConf}`,
+    `--resolv-conf=${context.layout.resolvConf}`,
     `--client-ca-file=${join(paths.pki, "ca.crt")}`,
     `--tls-cert-file=${pki("kubelet.crt")}`,
     `--tls-private-key-file=${pki("kubelet.key")}`,
     `--node-labels=${labels.join(",")}`,
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
     `--host-path-mounts=${mounts.join(",")}`,
-    `--mount-subpaths=${needsSubPathMounts(facts)}`,
+    `--mount-subpaths=${needsSubPathMounts(context)}`,
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
-    `--parallel-starts-dir=${facts.layout.starts}`,
+    `--parallel-starts-dir=${context.layout.starts}`,
     ...EVICTION_FLAGS,
     ...imageGcFlags(spec.runtime),
     ...(isControlPlane ? [CONTROL_PLANE_RESTARTS, "--static-pod-runtime-handler=process"] : []),

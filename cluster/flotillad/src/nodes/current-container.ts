@@ -21,5 +21,5 @@ export async function dockerProblem(docker: Docker, mounts: string, dir: string)
   const own = await docker.container(id);
   const isSame = own?.Mounts.some(({ Source, Destination }) => Source === Destination && `${dir}/`.startsWith(`${Destination}/`));
   if (own?.HostConfig.PidMode === "host" && isSame) return undefined;
-  return "flotillad is in a container that Docker's socket alone isn't enough for; start it with deploy/pods-in-docker.yml (docs/guides/docker.md)";
+  return "flotillad's container doesn't share the host's PID namespace and state directory; start it with deploy/pods-in-docker.yml (docs/guides/docker.md)";
 }

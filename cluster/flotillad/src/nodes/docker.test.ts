@@ -16,7 +16,7 @@ test("hundreds of containers are removed with bounded concurrency, and failed re
       most = Math.max(most, ++now);
       await new Promise(setImmediate);
       now--;
-      if (slow.delete(id)) throw new Error("no answer");
+      if (slow.delete(id)) throw new Error("no response");
       there.delete(id);
     },
   };

@@ -9,7 +9,7 @@ const CASES: [string, Partial<Pod["metadata"]>, string, ReturnType<typeof drainV
   ["a mirror pod", { annotations: { "kubernetes.io/config.mirror": "x" }, ...ownedBy("Node") }, "Running", "leave"],
   ["a DaemonSet's pod", ownedBy("DaemonSet"), "Running", "leave"],
   ["a ReplicaSet's pod", ownedBy("ReplicaSet"), "Running", "evict"],
-  ["a finished pod of nobody", {}, "Succeeded", "evict"],
+  ["a finished pod without an owner", {}, "Succeeded", "evict"],
   ["a running pod that nothing would make again", {}, "Running", "refuse"],
 ];
 for (const [what, metadata, phase, verdict] of CASES) {

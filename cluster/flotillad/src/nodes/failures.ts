@@ -3,7 +3,7 @@ import type { ComponentStatus } from "./machine.ts";
 
 /** A component can't run, so the cluster will never become ready and waiting should stop. */
 export class ComponentFailedError extends Error {
-  override name = "ComponentFailure";
+  override name = "ComponentFailedError";
 }
 
 /** A component that has exited this often counts as failed. Fewer exits happen by chance on a loaded host. */
@@ -44,7 +44,7 @@ export class CrashLoopDetector {
   check = async (): Promise<void> => {
     if (this.clock.monotonic() - this.checked_ms < PERIOD_MS) return;
     this.checked_ms = this.clock.monotonic();
-    const looping = (await this.countExits()).filter(({ countExits: ends }) => ends >= EXITS_MAX);
+    const looping = (await this.countExits()).filter(({ exits }) => exits >= EXITS_MAX);
     const failing = looping
       .map(({ status }) => ({ ...status, why: this.lastErrorOf(status) }))
       .find(({ why = "" }) => !LEASE_LOST.test(why));
@@ -59,10 +59,10 @@ export class CrashLoopDetector {
     return (await this.components()).map((status) => {
       // The container runtime has just started and may not have responded yet. Its first response can have any restart count.
       const isUnknown = !this.before.has(status.name) && status.state === "exited" && status.restarts === 0;
-      if (isUnknown) return { status, ends: 0 };
+      if (isUnknown) return { status, exits: 0 };
       const before = Math.min(this.before.get(status.name) ?? status.restarts, status.restarts);
       this.before.set(status.name, before);
-      return { status, ends: status.restarts - before + (status.state === "exited" ? 1 : 0) };
+      return { status, exits: status.restarts - before + (status.state === "exited" ? 1 : 0) };
     });
   }
 }

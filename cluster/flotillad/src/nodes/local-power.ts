@@ -25,12 +25,12 @@ export class LocalPower implements Power {
   private touched = false;
 
   constructor(
-    facts: MachineContext,
+    context: MachineContext,
     deps: { clock: Clock; log: Logger; docker: Docker },
     supervised: readonly Supervised[],
     containers: SystemContainers,
   ) {
-    this.context = facts;
+    this.context = context;
     this.deps = deps;
     this.supervised = supervised;
     this.containers = containers;

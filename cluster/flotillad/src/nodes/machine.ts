@@ -29,14 +29,14 @@ export class Machine {
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
 
-  constructor(facts: MachineContext, deps: MachineDeps) {
-    this.context = facts;
-    const { name } = facts.machine;
-    const paths = facts.layout.machine(name);
+  constructor(context: MachineContext, deps: MachineDeps) {
+    this.context = context;
+    const { name } = context.machine;
+    const paths = context.layout.machine(name);
     const log = deps.log.with({ machine: name });
-    this.supervised = machineProcesses(facts).map((spec) => new Supervised(spec, { ...deps, log }));
+    this.supervised = machineProcesses(context).map((spec) => new Supervised(spec, { ...deps, log }));
     this.containers = new SystemContainers(paths.criSocket, paths.podLogs, deps.clock);
-    this.power = new LocalPower(facts, { ...deps, log }, this.supervised, this.containers);
+    this.power = new LocalPower(context, { ...deps, log }, this.supervised, this.containers);
   }
 
   get name(): string {

@@ -29,7 +29,7 @@ test("a partially created node network is recreated, and the others are kept", {
     assert.match(await addresses(CP1!), /eth0@\S+ +UP +172\.30\.0\.11\/24/);
     assert.equal(driver.network(WORKER1!), untouched);
     const connect = `net.connect(9, "${WORKER1!.address}").on("error", ({ code }) => console.log(code))`;
-    assert.equal(await run([...driver.enter(CP1), process.execPath, "-e", connect]), "ECONNREFUSED\n", "the other machine answers");
+    assert.equal(await run([...driver.enter(CP1), process.execPath, "-e", connect]), "ECONNREFUSED\n", "the other node is reachable");
   } finally {
     await driver.destroy();
     rmSync(dir, { recursive: true, force: true });

@@ -19,7 +19,7 @@ async function isCut(t: TestContext, port: number, past_ms: number, other?: "rea
   const backends = new Backends([{ host, port }, ...(other ? [{ host, port: 1 }] : [])]);
   if (other) backends.report(1, other);
   let cut = false;
-  const balancer = { use: "requests", cut: () => void (cut = true) } as unknown as Balancer;
+  const balancer = { activity: "requests", closeConnections: () => void (cut = true) } as unknown as Balancer;
   const probe = new Probe(0, backends, balancer, clock, silentLogger);
   t.after(() => probe.stop());
   probe.start();

@@ -11,7 +11,7 @@ const PERIOD_MS = { requests: 300, watches: 2000, none: 5000 };
 /** Timeout for /readyz. A GC pause or a load spike must not count as a failure. */
 const PROBE_TIMEOUT_MS = 2500;
 
-type ProbeResult = "ready" | "unready" | "broken" | "gone" | "silent";
+type ProbeResult = "ready" | "unready" | "broken" | "unreachable" | "timeout";
 /** These errors mean that nothing is listening at the address. */
 const UNREACHABLE_CODES = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
 
@@ -49,7 +49,8 @@ export class Probe {
     void this.probe().then((health) => {
       if (this.stopped) return;
       const { host, port } = this.backends.get(this.index);
-      if (health === "gone" || (health === "silent" && this.backends.hasOtherReady(this.index))) this.balancer.closeConnections(this.index);
+      if (health === "unreachable" || (health === "timeout" && this.backends.hasOtherReady(this.index)))
+        this.balancer.closeConnections(this.index);
       if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
         this.log.info("API server health changed", { host, port, health });
       }
@@ -67,14 +68,14 @@ export class Probe {
         response.on("error", () => done("broken"));
       });
       const timer = this.clock.setTimeout(() => {
-        done("silent");
+        done("timeout");
         req.destroy();
       }, PROBE_TIMEOUT_MS);
       const done = (health: ProbeResult) => {
         timer.cancel();
         resolve(health);
       };
-      req.on("error", ({ code = "" }: NodeJS.ErrnoException) => done(UNREACHABLE_CODES.includes(code) ? "gone" : "broken"));
+      req.on("error", ({ code = "" }: NodeJS.ErrnoException) => done(UNREACHABLE_CODES.includes(code) ? "unreachable" : "broken"));
       req.end();
     });
   }

@@ -107,7 +107,7 @@ export class Resolver {
 
   /** @throws ProxyError */
   hostRoutes(): Promise<HostRoute[]> {
-    const result = this.cache.get("fronts", async (signal) => {
+    const result = this.cache.get("routes", async (signal) => {
       const list = async <T>(type: ResourceType<T>): Promise<T[]> => {
         try {
           return (await this.client().list(type, { resourceVersion: "0", signal })).items;

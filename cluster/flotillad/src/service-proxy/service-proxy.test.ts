@@ -19,7 +19,7 @@ import { WebSocket, WebSocketServer } from "ws";
 import { ServiceProxy } from "./service-proxy.ts";
 
 /** A fake application in the cluster that echoes the request. */
-const program = http.createServer(async (request, response) => {
+const app = http.createServer(async (request, response) => {
   if (request.url === "/slow") {
     response.writeHead(200, { "content-type": "text/event-stream" });
     response.flushHeaders();
@@ -31,7 +31,7 @@ const program = http.createServer(async (request, response) => {
   response.setHeader("set-cookie", ["a=1", "b=2"]);
   response.end(JSON.stringify({ method: request.method, url: request.url, host, connection, own, size }));
 });
-new WebSocketServer({ server: program }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
+new WebSocketServer({ server: app }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
 const env = { now_ms: Date.now(), random: seededRandom(1) };
 const pair = issue(createCa("ca", env), { subject: { commonName: "secure" }, usages: ["server"] }, env);
 const secure = https.createServer(pair, (request, response) => response.end(`secure ${request.headers.host}`));
@@ -66,7 +66,7 @@ const spec = { name: "test", network: DEFAULT_NETWORK } as ClusterSpec;
 const proxy = new ServiceProxy({ forwardSocket, spec: () => spec, client: () => api, clock, log: silentLogger });
 let port: number;
 before(async () => {
-  const [web, safe, db] = await Promise.all([program, secure, database].map(portOf));
+  const [web, safe, db] = await Promise.all([app, secure, database].map(portOf));
   for (const address of ["10.96.0.7:80", "10.96.0.7:9100", "10.244.1.5:8080", "172.30.0.200:80"]) inside[address] = web!;
   for (const address of ["172.30.0.200:443", "10.96.0.8:443"]) inside[address] = safe!;
   inside["10.96.0.9:5432"] = db!;
@@ -75,7 +75,7 @@ before(async () => {
 });
 after(() => {
   proxy.close();
-  for (const server of [program, secure]) server.close().closeAllConnections();
+  for (const server of [app, secure]) server.close().closeAllConnections();
   for (const server of [database, relay]) server.close();
   rmSync(dir, { recursive: true });
 });
@@ -232,9 +232,9 @@ test("error pages give the reason and suggested commands", async () => {
     ["nobody.localhost", 404, /No Ingress or Gateway serves "nobody\.localhost"[\s\S]*kubectl create ingress/],
     ["localhost", 200, /service default\/web +http:\/\/web\.default\.svc\.localhost\//],
   ];
-  for (const [host, code, told] of table) {
+  for (const [host, code, expected] of table) {
     const reply = await send(host);
-    assert.match(reply.text, told);
+    assert.match(reply.text, expected);
     assert.equal(reply.code, code, host);
     assert.match(String(reply.headers["content-type"]), /^text\/plain/);
   }
@@ -247,7 +247,7 @@ test("cached routes keep working while the API is down", async () => {
   await seen("web.default.svc.localhost");
   clock.advance(2000);
   const repair = api.react("get", "services", () => {
-    throw new Error("no API server answers");
+    throw new Error("the API is down");
   });
   assert.equal((await seen("web.default.svc.localhost")).method, "GET");
   assert.equal((await send("other.default.svc.localhost")).code, 503);

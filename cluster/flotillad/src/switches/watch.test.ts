@@ -18,7 +18,7 @@ function setUp() {
   const machine = { power: { stop: async () => void done.push("shut down") } };
   const flotillad = {
     daemon: { running: () => ({ state, setDown, machine: (name: string) => (name === "cp2" ? machine : undefined) }) },
-    page: {
+    dashboard: {
       act: async (action: ActRequest_Action, name: string) => {
         done.push(`${action === ActRequest_Action.KILL ? "kill" : "resume"} ${name}`);
         setDown(name, action === ActRequest_Action.KILL);
@@ -43,11 +43,11 @@ function setUp() {
     switches.close();
     rmSync(dir, { recursive: true });
   };
-  return { done, folder: dir, look: poll, start, close };
+  return { done, dir, poll, start, close };
 }
 
 test("a node is killed and started with its container", async () => {
-  const { done, look: poll, start, close } = setUp();
+  const { done, poll, start, close } = setUp();
   try {
     const first = start("cp2");
     await poll();
@@ -65,7 +65,7 @@ test("a node is killed and started with its container", async () => {
 });
 
 test("docker stop shuts the node down, and the container is notified when that is done", async () => {
-  const { done, folder: dir, look: poll, start, close } = setUp();
+  const { done, dir, poll, start, close } = setUp();
   try {
     const fd = start("cp2");
     await poll();
@@ -84,7 +84,7 @@ test("docker stop shuts the node down, and the container is notified when that i
 });
 
 test("a container for an unknown node is ignored", async () => {
-  const { done, look: poll, start, close } = setUp();
+  const { done, poll, start, close } = setUp();
   try {
     const fd = start("worker9");
     await poll();

@@ -29,7 +29,7 @@ test("a member that doesn't know yet that authentication is on waits for the tok
   assert.deepEqual(users, ["root"]);
 });
 
-test("without authentication, a token from before a restore is ignored in the end", () => {
+test("without authentication, a token from before a restore is eventually ignored", () => {
   const { clock, users } = behind("abc.900");
   clock.advance(3000);
   assert.deepEqual(users, [""]);

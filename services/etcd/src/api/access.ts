@@ -5,7 +5,7 @@ import { Authorizer } from "../auth/authorize.ts";
 import { JwtTokens } from "../auth/jwt.ts";
 import type { Passwords } from "../auth/passwords.ts";
 import { type SimpleTokens, tokenIndex } from "../auth/simple-tokens.ts";
-import { type AuthInfo, NOBODY } from "../auth/types.ts";
+import { ANONYMOUS, type AuthInfo } from "../auth/types.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import type { StateMachine } from "../node/state-machine.ts";
 
@@ -18,7 +18,7 @@ export interface AccessOptions {
   readonly certAuth: boolean;
 }
 
-/** The parts of a call that `Access` needs. */
+/** The subset of a call that `Access` needs. */
 export interface Caller {
   readonly headers: Headers;
   readonly session: Session | undefined;
@@ -31,7 +31,7 @@ const POLL_MS = 10;
 /** How long to wait for a token that another member issued and whose log entry has not been applied here yet. */
 const CATCH_UP_MS = 2000;
 
-/** Finds out which user a call comes from and what that user may do. Costs almost nothing while authentication is off. */
+/** Authenticates and authorizes calls. Costs almost nothing while authentication is disabled. */
 export class Access {
   readonly options: AccessOptions;
   private readonly certificateNames = new WeakMap<Session, string>();
@@ -48,9 +48,9 @@ export class Access {
       // Another member may have issued the token just after authentication was enabled, which this member doesn't know yet. If
       // it ignored the token, the write would reach the log without a user, and fail there.
       if (token !== undefined && this.isAhead(token)) return this.later(call, token, action, 0);
-      return action(NOBODY);
+      return action(ANONYMOUS);
     }
-    if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : NOBODY);
+    if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : ANONYMOUS);
     if (tokens instanceof JwtTokens) return this.runWithJwt(call, tokens, token, action);
     const who = tokens.verify(token, machine.auth.revision);
     if (who) return action(who);
@@ -63,7 +63,7 @@ export class Access {
     return new Promise((resolve) => this.run(call, resolve));
   }
 
-  /** Returns a check against the rights as they are now, or undefined while authentication is off. */
+  /** Returns an authorizer for the current permissions, or undefined while authentication is disabled. */
   rights(who: AuthInfo): Authorizer | undefined {
     const { machine } = this.options;
     return machine.auth.enabled ? new Authorizer(machine.auth, machine.lessor, who) : undefined;
@@ -88,7 +88,7 @@ export class Access {
     return !(tokens instanceof JwtTokens) && tokenIndex(token) > machine.applied;
   }
 
-  /** Tries again after a moment, since another member issued the token and its log entry has not been applied here yet. */
+  /** Retries shortly, because another member issued the token and its log entry has not been applied here yet. */
   private later(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
     const { machine, clock } = this.options;
     clock.setTimeout(() => {
@@ -97,7 +97,7 @@ export class Access {
         if (!this.isAhead(token)) return this.run(call, action);
         if (waited_ms < CATCH_UP_MS) return this.later(call, token, action, waited_ms + POLL_MS);
         // Without authentication, tokens don't matter: this one may come from before a restore.
-        if (!machine.auth.enabled) return action(NOBODY);
+        if (!machine.auth.enabled) return action(ANONYMOUS);
         throw rpcError("invalidAuthToken");
       } catch (error) {
         call.fail(toRpcError(error));
@@ -107,7 +107,7 @@ export class Access {
 
   /** Returns the user whose name is the common name of the verified client certificate. */
   private byCertificate(session: Session | undefined): AuthInfo {
-    if (!session) return NOBODY;
+    if (!session) return ANONYMOUS;
     let user = this.certificateNames.get(session);
     if (user === undefined) {
       const socket = session.socket as TLSSocket;
@@ -115,6 +115,6 @@ export class Access {
       user = (Array.isArray(CN) ? CN[0] : CN) ?? "";
       this.certificateNames.set(session, user);
     }
-    return user === "" ? NOBODY : { user, revision: this.options.machine.auth.revision };
+    return user === "" ? ANONYMOUS : { user, revision: this.options.machine.auth.revision };
   }
 }

@@ -9,7 +9,7 @@ import { tokenPrefix } from "../auth/simple-tokens.ts";
 import type { AuthStore } from "../auth/store.ts";
 import { type AuthInfo, PERMISSIONS, type Permission, ROOT } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
-import { type ApiContext, answering, linearizable, proposed, reply } from "./context.ts";
+import { type ApiContext, authenticated, linearizable, proposed, reply } from "./context.ts";
 
 type Response = MessageFns<any>;
 
@@ -18,7 +18,7 @@ export function serveAuth(router: Router, c: ApiContext): void {
   const { machine } = c.replica;
   const { passwords } = c.access.options;
   const method = (name: string, run: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Auth/${name}`, answering(c, run));
+    router.unary(`/etcdserverpb.Auth/${name}`, authenticated(c, run));
 
   /** Defines a method that changes something: `commandOf` turns its request into the command for the log. */
   const change = (name: string, response: Response, commandOf: (request: Buffer) => AuthCommand | Promise<AuthCommand>) =>
@@ -27,15 +27,15 @@ export function serveAuth(router: Router, c: ApiContext): void {
       reply(c, call, response, {});
     });
   /** Defines a method that only reads. */
-  const ask = (name: string, response: Response, answer: (request: Buffer, auth: AuthStore, who: AuthInfo) => object) =>
+  const query = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore, who: AuthInfo) => object) =>
     method(name, async (request, call, who) => {
       await linearizable(c);
-      reply(c, call, response, answer(request, machine.auth, who));
+      reply(c, call, response, respond(request, machine.auth, who));
     });
-  const asAdmin = (name: string, response: Response, answer: (request: Buffer, auth: AuthStore) => object) =>
-    ask(name, response, (request, auth, who) => {
+  const asAdmin = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore) => object) =>
+    query(name, response, (request, auth, who) => {
       auth.requireAdmin(who);
-      return answer(request, auth);
+      return respond(request, auth);
     });
 
   change("AuthEnable", pb.AuthEnableResponse, () => ({ op: "enable" }));
@@ -67,9 +67,9 @@ export function serveAuth(router: Router, c: ApiContext): void {
     const { name, role } = decode(pb.AuthUserRevokeRoleRequest, request);
     return { op: "user-revoke", name, role };
   });
-  ask("UserGet", pb.AuthUserGetResponse, (request, auth, who) => {
+  query("UserGet", pb.AuthUserGetResponse, (request, auth, who) => {
     const { name } = decode(pb.AuthUserGetRequest, request);
-    // Users may look at themselves without being an administrator.
+    // Users may get themselves without being an admin.
     if (who.user !== name || name === "") auth.requireAdmin(who);
     return { roles: auth.user(name).roles };
   });
@@ -85,9 +85,9 @@ export function serveAuth(router: Router, c: ApiContext): void {
     const { role, key, rangeEnd } = decode(pb.AuthRoleRevokePermissionRequest, request);
     return { op: "role-revoke", role, ...rangeOf(key, rangeEnd) };
   });
-  ask("RoleGet", pb.AuthRoleGetResponse, (request, auth, who) => {
+  query("RoleGet", pb.AuthRoleGetResponse, (request, auth, who) => {
     const { role } = decode(pb.AuthRoleGetRequest, request);
-    // Users may look at the roles that they have.
+    // Users may get the roles that they have.
     if (!auth.findUser(who.user)?.roles.includes(role)) auth.requireAdmin(who);
     return { perm: auth.role(role).permissions.map(toWire) };
   });

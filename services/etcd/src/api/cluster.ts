@@ -9,7 +9,7 @@ import { type Member, memberId } from "../members.ts";
 import type { Replica } from "../node/replica.ts";
 import type { ConfEntry } from "../node/state-machine.ts";
 import { PEER_PATH } from "../peer/peer.ts";
-import { type ApiContext, answering, headerOf, linearizable, reply } from "./context.ts";
+import { type ApiContext, authenticated, headerOf, linearizable, reply } from "./context.ts";
 
 const LEARNERS_MAX = 1;
 /** A learner may become a voter once it has this share of the leader's log (90 %, as in etcd). */
@@ -22,24 +22,24 @@ export function serveCluster(router: Router, c: ApiContext): void {
   const { machine } = c.replica;
   const members = () => [...machine.members.values()].sort((a, b) => a.id - b.id).map(toWire);
   const method = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Cluster/${name}`, answering(c, run));
+    router.unary(`/etcdserverpb.Cluster/${name}`, authenticated(c, run));
   /** Defines a method that changes the membership, which only an administrator may do. */
   const change = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     router.unary(
       `/etcdserverpb.Cluster/${name}`,
-      answering(c, async (request, call, who) => {
+      authenticated(c, async (request, call, who) => {
         machine.auth.requireAdmin(who);
         await run(request, call);
       }),
     );
 
-  /** Answers with the members as they are now. The header's revision is 0, as in etcd, because membership has no revision. */
-  const answer = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
+  /** Responds with the current members. The header's revision is 0, as in etcd, because membership has no revision. */
+  const respond = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
     reply(c, call, message, { header: headerOf(c, 0), members: members(), ...more });
 
   method("MemberList", async (request, call) => {
     if (decode(rpc.MemberListRequest, request).linearizable) await linearizable(c);
-    answer(call, rpc.MemberListResponse);
+    respond(call, rpc.MemberListResponse);
   });
 
   change("MemberAdd", async (request, call) => {
@@ -52,7 +52,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     const id = memberId(peerURLs, c.clusterId, String(c.clock.now()));
     const member: Member = { id, name: "", peerURLs, clientURLs: [], isLearner };
     await propose(c, { steps: [{ op: isLearner ? "add-learner" : "add-voter", id }], member });
-    answer(call, rpc.MemberAddResponse, { member: toWire(member) });
+    respond(call, rpc.MemberAddResponse, { member: toWire(member) });
   });
 
   change("MemberRemove", async (request, call) => {
@@ -60,7 +60,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     await linearizable(c);
     mustExist(c.replica, id);
     await propose(c, { steps: [{ op: "remove", id }] });
-    answer(call, rpc.MemberRemoveResponse);
+    respond(call, rpc.MemberRemoveResponse);
   });
 
   change("MemberPromote", async (request, call) => {
@@ -68,7 +68,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     await linearizable(c);
     if (!mustExist(c.replica, id).isLearner) throw rpcError("memberNotLearner");
     await propose(c, { steps: [{ op: "add-voter", id }] });
-    answer(call, rpc.MemberPromoteResponse);
+    respond(call, rpc.MemberPromoteResponse);
   });
 
   change("MemberUpdate", async (request, call) => {
@@ -83,11 +83,11 @@ export function serveCluster(router: Router, c: ApiContext): void {
         r instanceof Error ? reject(r) : resolve(),
       );
     });
-    answer(call, rpc.MemberUpdateResponse);
+    respond(call, rpc.MemberUpdateResponse);
   });
 }
 
-/** Sends the change to the leader. Only the leader may propose it, since it knows whether another change is under way. */
+/** Forwards the change to the leader. Only the leader may propose it, since it knows whether another change is pending. */
 async function propose(c: ApiContext, entry: Change): Promise<void> {
   if (c.replica.isLeader) return proposeChange(c.replica, entry);
   const leader = c.peers.connection(c.replica.leaderId);
@@ -95,17 +95,17 @@ async function propose(c: ApiContext, entry: Change): Promise<void> {
   try {
     await callOnce(leader, `${PEER_PATH}/ChangeMembers`, encode(ChangeMembersRequest, { entry: Buffer.from(JSON.stringify(entry)) }));
   } catch (error) {
-    // This member may learn that the leader is removed, and close the connection to it, before the leader's answer arrives.
+    // This member may learn of the leader's removal, and close the connection to it, before the leader's response arrives.
     const [step] = entry.steps;
     if (step?.op !== "remove" || c.replica.machine.members.has(step.id)) throw error;
   }
-  // The answer lists the members, so it has to wait until this member has applied the change.
+  // The response lists the members, so it has to wait until this member has applied the change.
   await linearizable(c);
 }
 
 /**
- * Checks and proposes a change of members on the leader. Other members forward their clients' changes to it.
- * @throws RpcError if this member isn't the leader, or the change would endanger the majority
+ * Validates and proposes a membership change on the leader. Other members forward their clients' changes to it.
+ * @throws RpcError if this member isn't the leader, or the change could cause a loss of quorum
  */
 export function proposeChange(replica: Replica, entry: Change): Promise<void> {
   if (!replica.isLeader) throw rpcError("notLeader");
@@ -132,29 +132,29 @@ const isActive = (replica: Replica, id: number) =>
 const isStarted = (replica: Replica, id: number) => replica.machine.members.get(id)?.name !== "";
 
 /**
- * etcd's strict reconfiguration check. A new voter counts for the majority before it runs, so the running members must be a
- * majority without it, and all of them must be active.
+ * etcd's strict reconfiguration check. A new voter raises the quorum before it starts, so the started members must form that quorum without
+ * it, and all of them must be active.
  * @throws RpcError
  */
 function mayAdd(replica: Replica, voter: boolean): void {
   const { voters } = replica.node.conf;
   const started = voters.filter((id) => isStarted(replica, id)).length;
   // A cluster of one member may always get a second one.
-  if (voter && !(started === 1 && voters.length === 1) && started < majority(voters.length + 1)) throw rpcError("memberNotEnoughStarted");
+  if (voter && !(started === 1 && voters.length === 1) && started < quorum(voters.length + 1)) throw rpcError("memberNotEnoughStarted");
   if (!voters.every((id) => isActive(replica, id))) throw rpcError("unhealthy");
 }
 
 /**
- * The remaining members must have a running majority. A member that is down may always be removed.
+ * The remaining members must have a running quorum. A member that is down may always be removed.
  * @throws RpcError
  */
 function mayRemove(replica: Replica, leaving: number): void {
   const left = replica.node.conf.voters.filter((id) => id !== leaving);
-  if (left.filter((id) => isStarted(replica, id)).length < majority(left.length)) throw rpcError("memberNotEnoughStarted");
-  if (isActive(replica, leaving) && left.filter((id) => isActive(replica, id)).length < majority(left.length)) throw rpcError("unhealthy");
+  if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length)) throw rpcError("memberNotEnoughStarted");
+  if (isActive(replica, leaving) && left.filter((id) => isActive(replica, id)).length < quorum(left.length)) throw rpcError("unhealthy");
 }
 
-const majority = (count: number) => (count === 0 ? 0 : Math.floor(count / 2) + 1);
+const quorum = (count: number) => (count === 0 ? 0 : Math.floor(count / 2) + 1);
 
 function mustExist(replica: Replica, id: number): Member {
   const member = replica.machine.members.get(id);

@@ -11,7 +11,7 @@ import type { Result } from "../node/state-machine.ts";
 import type { PeerTransport } from "../peer/transport.ts";
 import type { Access } from "./access.ts";
 
-/** The parts of the member that the services of the client API share. */
+/** The state that the services of the client API share. */
 export interface ApiContext {
   readonly replica: Replica;
   readonly peers: PeerTransport;
@@ -31,7 +31,7 @@ export const headerOf = (c: ApiContext, revision = c.replica.machine.store.revis
   raftTerm: c.replica.node.term,
 });
 
-/** Answers with a message of this type and adds its header. */
+/** Sends a response of this type, with its header. */
 export function reply(c: ApiContext, call: UnaryCall, message: MessageFns<object>, value: object): void {
   call.reply(encode(message, { header: headerOf(c), ...value }));
 }
@@ -39,7 +39,7 @@ export function reply(c: ApiContext, call: UnaryCall, message: MessageFns<object
 export const linearizable = (c: ApiContext): Promise<void> =>
   new Promise((resolve, reject) => c.replica.linearizable((error) => (error ? reject(error) : resolve())));
 
-/** Replicates a command on behalf of a user. The user's rights are checked when the command is applied. */
+/** Replicates a command on behalf of a user. Permissions are checked when the command is applied. */
 export function propose(
   c: ApiContext,
   who: AuthInfo,
@@ -60,7 +60,7 @@ export const proposed = (c: ApiContext, who: AuthInfo, kind: CommandKind, payloa
   new Promise((resolve, reject) => propose(c, who, kind, payload, undefined, (r) => (r instanceof Error ? reject(r) : resolve(r))));
 
 /** Turns an async function into a handler that knows its caller. An error that the function throws fails the call. */
-export const answering =
+export const authenticated =
   (c: ApiContext, handler: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
   (request: Buffer, call: UnaryCall): void => {
     c.access

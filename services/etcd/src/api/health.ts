@@ -5,8 +5,8 @@ import type { Router, StreamCall } from "@flotilla/rpc/transport";
 const { SERVING, SERVICE_UNKNOWN } = ServingStatus;
 
 /**
- * Serves grpc.health.v1.Health (grpc/proposal A17). A process that can answer is serving, so the answer is always SERVING. Only
- * the server as a whole, named "", is known.
+ * Serves grpc.health.v1.Health (grpc/proposal A17). The status is always SERVING while the process responds. Only the overall server, named
+ * "", is known.
  */
 export function serveHealth(router: Router): void {
   router.unary("/grpc.health.v1.Health/Check", (request, call) => {

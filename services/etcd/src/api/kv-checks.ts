@@ -2,7 +2,7 @@ import type { DeleteOp, Op, PutOp, TxnOp } from "@flotilla/mvcc";
 import { inRange } from "@flotilla/mvcc";
 import { rpcError } from "../errors.ts";
 
-/** These functions refuse invalid requests before they are proposed or read. All of them throw RpcError. */
+/** Request validation, before a request is proposed or read. All of these functions throw RpcError. */
 
 export function checkRange({ key, sortIsValid }: { key: string; sortIsValid?: boolean }): void {
   if (key.length === 0) throw rpcError("emptyKey");
@@ -42,7 +42,7 @@ interface Writes {
 }
 
 /**
- * Refuses a transaction that puts a key twice, or puts a key that it deletes, since the result would depend on the order.
+ * Rejects a transaction that puts a key twice, or puts a key that it deletes, since the result would depend on the order.
  * @throws RpcError
  */
 function collectWrites(ops: readonly Op[]): Writes {
@@ -53,20 +53,20 @@ function collectWrites(ops: readonly Op[]): Writes {
     // Only one of the two branches will run, so they may write the same keys.
     const [a, b] = [collectWrites(op.txn.success), collectWrites(op.txn.failure)];
     const puts = new Set([...a.puts, ...b.puts]);
-    for (const key of puts) refuseOverlap(all, key);
+    for (const key of puts) checkNoOverlap(all, key);
     for (const d of [...a.deletes, ...b.deletes]) for (const key of all.puts) if (inRange(d, key)) throw rpcError("duplicateKey");
     for (const key of puts) all.puts.add(key);
     all.deletes.push(...a.deletes, ...b.deletes);
   }
   for (const op of ops) {
     if (op.kind !== "put") continue;
-    refuseOverlap(all, op.put.key);
+    checkNoOverlap(all, op.put.key);
     all.puts.add(op.put.key);
   }
   return all;
 }
 
-function refuseOverlap(all: Writes, key: string): void {
+function checkNoOverlap(all: Writes, key: string): void {
   if (all.puts.has(key) || all.deletes.some((d) => inRange(d, key))) throw rpcError("duplicateKey");
 }
 

@@ -8,30 +8,30 @@ import { rpcError, toRpcError } from "../errors.ts";
 import { type Result, writesValues } from "../node/state-machine.ts";
 import { type ApiContext, propose } from "./context.ts";
 import { checkPut, checkRange, checkTxn, isReadOnly, isSerializable, txnSizeMax } from "./kv-checks.ts";
-import { hasRoom } from "./quota.ts";
+import { checkQuota } from "./quota.ts";
 
-/** Serves etcdserverpb.KV: reads come from the store, and writes go through the log. */
+/** Serves etcdserverpb.KV: reads come from the MVCC store, and writes go through the Raft log. */
 export function serveKv(router: Router, c: ApiContext): void {
   const { machine } = c.replica;
-  const write = (call: UnaryCall, kind: CommandKind, request: Buffer, decoded: unknown, answer: (r: Result) => void) => {
+  const write = (call: UnaryCall, kind: CommandKind, request: Buffer, decoded: unknown, respond: (r: Result) => void) => {
     if (request.length > c.limits.request_bytes_max) throw rpcError("requestTooLarge");
     // The log keeps the payload in memory, so the payload must not share the connection's buffer.
     c.access.run(call, (who) =>
       propose(c, who, kind, request, decoded, (result) => {
         if (result instanceof Error) call.fail(result);
-        else answer(result);
+        else respond(result);
       }),
     );
   };
 
   /**
-   * Looks up the caller's rights after this member has caught up with the leader. If it looked them up before, a change of rights
-   * that arrives in between would fail the read with "revision of auth store is old".
+   * Authorizes the caller after this member has caught up with the leader. Otherwise a permission change that is applied in between would
+   * fail the read with "revision of auth store is old".
    */
-  const read = (call: UnaryCall, serializable: boolean, answer: (who: AuthInfo) => void) => {
+  const read = (call: UnaryCall, serializable: boolean, respond: (who: AuthInfo) => void) => {
     const run = () => {
       try {
-        c.access.run(call, answer);
+        c.access.run(call, respond);
       } catch (error) {
         call.fail(toRpcError(error));
       }
@@ -43,13 +43,13 @@ export function serveKv(router: Router, c: ApiContext): void {
   router.unary("/etcdserverpb.KV/Range", (request, call) => {
     const q = rangeOf(request);
     checkRange(q);
-    read(call, q.serializable, (who) => answerRange(c, call, who, q));
+    read(call, q.serializable, (who) => sendRange(c, call, who, q));
   });
 
   router.unary("/etcdserverpb.KV/Put", (request, call) => {
     const op = putOf(request);
     checkPut(op);
-    if (!hasRoom(c, call, request.length)) return;
+    if (!checkQuota(c, call, request.length)) return;
     write(call, "put", request, op, (result) => {
       const prev = op.prevKv && result.kind === "put" ? result.prev : undefined;
       call.replyFramed(
@@ -80,12 +80,12 @@ export function serveKv(router: Router, c: ApiContext): void {
     if (isReadOnly(op)) {
       return read(call, isSerializable(op), (who) => {
         c.access.rights(who)?.txn(op);
-        answerTxn(c, call, txn(machine, op));
+        sendTxn(c, call, txn(machine, op));
       });
     }
-    if (writesValues(op) && !hasRoom(c, call, request.length)) return;
+    if (writesValues(op) && !checkQuota(c, call, request.length)) return;
     write(call, "txn", request, op, (result) => {
-      if (result.kind === "txn") answerTxn(c, call, result.txn);
+      if (result.kind === "txn") sendTxn(c, call, result.txn);
     });
   });
 
@@ -99,7 +99,7 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 }
 
-function answerRange(c: ApiContext, call: UnaryCall, who: AuthInfo, q: RangeRequest): void {
+function sendRange(c: ApiContext, call: UnaryCall, who: AuthInfo, q: RangeRequest): void {
   const { store, auth, counts } = c.replica.machine;
   counts.ranges++;
   try {
@@ -114,7 +114,7 @@ function answerRange(c: ApiContext, call: UnaryCall, who: AuthInfo, q: RangeRequ
   }
 }
 
-function answerTxn(c: ApiContext, call: UnaryCall, result: Parameters<typeof writeTxn>[1]): void {
+function sendTxn(c: ApiContext, call: UnaryCall, result: Parameters<typeof writeTxn>[1]): void {
   call.replyFramed(
     framed(256, (w) => {
       c.header.write(w, result.revision, c.replica.node.term);

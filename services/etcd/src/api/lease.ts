@@ -9,7 +9,7 @@ import { rpcError } from "../errors.ts";
 import { type LeaseTimes, leaseTimes, renewLease } from "../node/lease-times.ts";
 import { decodeLeaseTimes } from "../node/peer-service.ts";
 import { PEER_PATH } from "../peer/peer.ts";
-import { type ApiContext, answering, headerOf, linearizable, propose, reply } from "./context.ts";
+import { type ApiContext, authenticated, headerOf, linearizable, propose, reply } from "./context.ts";
 
 const FORWARD_TRIES = 10;
 const FORWARD_WAIT_MS = 100;
@@ -21,7 +21,7 @@ export function serveLease(router: Router, c: ApiContext): void {
 
   router.unary("/etcdserverpb.Lease/LeaseGrant", (request, call) => {
     const grant = decode(rpc.LeaseGrantRequest, request);
-    const ID = grant.ID === "0" ? freshId(c) : grant.ID;
+    const ID = grant.ID === "0" ? newLeaseId(c) : grant.ID;
     const payload = encode(rpc.LeaseGrantRequest, { TTL: grant.TTL, ID });
     c.access.run(call, (who) => {
       machine.auth.requireUser(who);
@@ -46,7 +46,7 @@ export function serveLease(router: Router, c: ApiContext): void {
     call.open();
     let renewing = 0;
     let ended = false;
-    // A client that has closed its side of the stream still gets the answers to its last renewals.
+    // A client that has half-closed the stream still gets the responses to its last keepalives.
     const endWhenDone = () => {
       if (ended && renewing === 0) call.end();
     };
@@ -55,7 +55,7 @@ export function serveLease(router: Router, c: ApiContext): void {
       renewing++;
       onLeader(c, "LeaseKeepAlive", ID, renewLease).then(
         ({ ttl_s }) => {
-          // The answer for a lease that no longer exists has a TTL of 0, as in etcd.
+          // The response for a lease that no longer exists has a TTL of 0, as in etcd.
           call.send(encode(rpc.LeaseKeepAliveResponse, { header: headerOf(c), ID, TTL: Math.max(0, ttl_s) }));
           renewing--;
           endWhenDone();
@@ -72,7 +72,7 @@ export function serveLease(router: Router, c: ApiContext): void {
   const remaining = async (request: Buffer, call: UnaryCall, who: AuthInfo) => {
     const { ID, keys } = decode(rpc.LeaseTimeToLiveRequest, request);
     await linearizable(c);
-    // The caller needs the right to read the attached keys in order to see their names.
+    // Listing the attached keys requires read permission on them.
     if (keys) c.access.rights(who)?.leaseKeys(ID);
     const { ttl_s, granted_s } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
     const attached = keys && ttl_s >= 0 ? [...(machine.lessor.get(ID)?.keys ?? [])].sort() : [];
@@ -83,18 +83,18 @@ export function serveLease(router: Router, c: ApiContext): void {
       keys: attached.map((k) => Buffer.from(k, "latin1")),
     });
   };
-  router.unary("/etcdserverpb.Lease/LeaseTimeToLive", answering(c, remaining));
+  router.unary("/etcdserverpb.Lease/LeaseTimeToLive", authenticated(c, remaining));
 
   const list = async (_request: Buffer, call: UnaryCall) => {
     await linearizable(c);
     reply(c, call, rpc.LeaseLeasesResponse, { leases: [...machine.lessor.all()].map(({ id }) => ({ ID: id })) });
   };
-  router.unary("/etcdserverpb.Lease/LeaseLeases", answering(c, list));
+  router.unary("/etcdserverpb.Lease/LeaseLeases", authenticated(c, list));
 }
 
 /**
- * Answers with `local` if this member is the leader, otherwise asks the leader. Retries for about a second if there is no leader.
- * @throws RpcError if no leader answers in that time
+ * Runs `local` on the leader, otherwise forwards the request to the leader. Retries for about a second if there is no leader.
+ * @throws RpcError if no leader responds in that time
  */
 async function onLeader(c: ApiContext, method: string, id: string, local: typeof leaseTimes): Promise<LeaseTimes> {
   for (let n = 0; n < FORWARD_TRIES; n++) {
@@ -104,7 +104,7 @@ async function onLeader(c: ApiContext, method: string, id: string, local: typeof
       if (leader) return decodeLeaseTimes(await callOnce(leader, `${PEER_PATH}/${method}`, encode(LeaseRequest, { id })));
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
-      // The leader has just changed or stopped, so the loop tries again.
+      // The leader has just changed or stopped: retry.
     }
     await new Promise<void>((resolve) => void c.clock.setTimeout(resolve, FORWARD_WAIT_MS));
   }
@@ -112,7 +112,7 @@ async function onLeader(c: ApiContext, method: string, id: string, local: typeof
 }
 
 /** Returns a random id between 1 and 2^52 that no lease has. */
-export function freshId(c: ApiContext): string {
+export function newLeaseId(c: ApiContext): string {
   for (;;) {
     const id = String(randomInt(c.random, 2 ** 52) + 1);
     if (!c.replica.machine.lessor.has(id)) return id;

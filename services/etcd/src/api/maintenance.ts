@@ -6,7 +6,7 @@ import type { AuthInfo } from "../auth/types.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { ALARM_NAMES } from "../node/state-machine.ts";
 import { SERVER_VERSION } from "../version.ts";
-import { type ApiContext, answering, reply } from "./context.ts";
+import { type ApiContext, authenticated, reply } from "./context.ts";
 import { downgrade } from "./downgrade.ts";
 import { serveSnapshot } from "./snapshot.ts";
 
@@ -18,7 +18,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
   const { replica } = c;
   const { machine } = replica;
   const method = (name: string, run: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Maintenance/${name}`, answering(c, run));
+    router.unary(`/etcdserverpb.Maintenance/${name}`, authenticated(c, run));
   const admin = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     method(name, async (request, call, who) => {
       machine.auth.requireAdmin(who);
@@ -79,19 +79,19 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
     if (target !== replica.leaderId) {
       if (!replica.node.transferLeader(target)) throw rpcError("badTransferee");
       replica.schedule();
-      await transferred(c, target);
+      await waitForTransfer(c, target);
     }
     reply(c, call, rpc.MoveLeaderResponse, {});
   });
 
   router.unary(
     "/etcdserverpb.Maintenance/Downgrade",
-    answering(c, (request, call, who) => downgrade(c, request, call, who)),
+    authenticated(c, (request, call, who) => downgrade(c, request, call, who)),
   );
   serveSnapshot(router, c);
 }
 
-async function transferred(c: ApiContext, target: number): Promise<void> {
+async function waitForTransfer(c: ApiContext, target: number): Promise<void> {
   for (let waited = 0; waited < TRANSFER_TIMEOUT_MS; waited += TRANSFER_POLL_MS) {
     if (c.replica.leaderId === target) return;
     await new Promise<void>((resolve) => void c.clock.setTimeout(resolve, TRANSFER_POLL_MS));

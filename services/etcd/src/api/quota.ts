@@ -4,12 +4,12 @@ import { NOSPACE } from "../node/state-machine.ts";
 import type { ApiContext } from "./context.ts";
 
 /**
- * Tells whether the quota has room for a write. If not, the call fails, and the first such call raises the NOSPACE alarm. As in
- * etcd, all members then refuse writes until the alarm is disarmed. That call only fails once the alarm is set, so whoever got the
- * error also finds the alarm.
- * @throws RpcError if the alarm is set already
+ * Whether a write fits the backend quota. If not, the call fails, and the first such call raises the NOSPACE alarm. As in etcd, all members
+ * then reject writes until the alarm is disarmed. The call fails only once the alarm is set, so a client that gets the error also sees the
+ * alarm.
+ * @throws RpcError if the alarm is already set
  */
-export function hasRoom(c: ApiContext, call: UnaryCall, request_bytes: number): boolean {
+export function checkQuota(c: ApiContext, call: UnaryCall, request_bytes: number): boolean {
   const { machine } = c.replica;
   if (machine.hasNoSpace) throw rpcError("noSpace");
   if (c.limits.quota_bytes <= 0 || machine.store.bytes + request_bytes <= c.limits.quota_bytes) return true;

@@ -5,8 +5,8 @@ import { rangeOf } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Replica } from "../node/replica.ts";
 
-/** Streams that need a leader end when there has been none for this many checks in a row. */
-const MISSED_MAX = 3;
+/** Streams that require a leader are closed after this many consecutive checks without one. */
+const NO_LEADER_CHECKS_MAX = 3;
 
 const RANGE = "/etcdserverpb.KV/Range";
 const STATUS = "/etcdserverpb.Maintenance/Status";
@@ -17,8 +17,8 @@ const HEALTH = "/grpc.health.v1.Health/";
 const needsLeader = (headers: Headers) => headers["hasleader"] === "true";
 
 /**
- * The client API's router, with the checks that hold for all methods. A learner refuses calls whose answers might be stale
- * without the client knowing, and calls that need a leader fail when there is none.
+ * The client API's router, with the checks that apply to all methods. A learner rejects calls that could silently return stale data, and
+ * calls that require a leader fail when there is none.
  */
 export class ClientRouter extends Router {
   private readonly replica: Replica;
@@ -31,7 +31,7 @@ export class ClientRouter extends Router {
     let missed = 0;
     this.timer = clock.setInterval(() => {
       missed = replica.node.leader === 0 ? missed + 1 : 0;
-      if (missed < MISSED_MAX) return;
+      if (missed < NO_LEADER_CHECKS_MAX) return;
       for (const call of this.needy) call.fail(rpcError("noLeader"));
       this.needy.clear();
     }, election_ms);
@@ -81,7 +81,7 @@ export class ClientRouter extends Router {
   }
 }
 
-/** Tells whether a learner may answer this call: it may report its own state, and serve reads that may be stale. */
+/** Whether a learner may serve this call: its own status, health checks and serializable reads. */
 function isForLearners(path: string, request: Buffer): boolean {
   if (path === RANGE) return rangeOf(request).serializable;
   return path === STATUS || path.startsWith(HEALTH);

@@ -7,8 +7,8 @@ import { boltSize, writeBolt } from "../restore/bolt/writer.ts";
 import { type ApiContext, headerOf } from "./context.ts";
 
 /**
- * Serves Maintenance.Snapshot. The store is sent in the format of etcd's own database file, so that etcdctl can inspect it and
- * etcd can start from it. The last 32 bytes are the SHA-256 of everything before.
+ * Serves Maintenance.Snapshot. The state is streamed in etcd's bbolt format, so that etcdctl can inspect it and etcd can restore it. The
+ * last 32 bytes are the SHA-256 of everything before.
  */
 export function serveSnapshot(router: Router, c: ApiContext): void {
   router.streaming(

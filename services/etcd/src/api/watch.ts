@@ -14,7 +14,7 @@ const NOPUT = 0;
 
 const COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-interface Open {
+interface ActiveWatch {
   readonly id: number;
   readonly watcher: Watcher;
   readonly prevKv: boolean;
@@ -43,8 +43,8 @@ export function serveWatch(router: Router, c: ApiContext, progressNotify_ms: num
 }
 
 class WatchSession implements WatchSink {
-  private readonly open = new Map<number, Open>();
-  private readonly byWatcher = new Map<Watcher, Open>();
+  private readonly open = new Map<number, ActiveWatch>();
+  private readonly byWatcher = new Map<Watcher, ActiveWatch>();
   private next = 0;
   private readonly c: ApiContext;
   private readonly call: StreamCall;
@@ -107,9 +107,9 @@ class WatchSession implements WatchSink {
     }
   }
 
-  /** Creates a watch if the caller may read its keys. A refusal is sent as an answer and leaves the stream open. */
+  /** Creates a watch if the caller may read its keys. A rejection is sent as a response and leaves the stream open. */
   private admit(request: WatchCreateRequest): void {
-    const refuse = (error: unknown) => {
+    const reject = (error: unknown) => {
       if (!(error instanceof RpcError)) return this.call.fail(error);
       const { revision } = this.c.replica.machine.store;
       this.send(-1, revision, (w) => w.bool(0x18, true).bool(0x20, true).text(0x32, goError(error.code, error.message)));
@@ -121,7 +121,7 @@ class WatchSession implements WatchSink {
       get gone() {
         return call.gone;
       },
-      fail: refuse,
+      fail: reject,
     };
     try {
       this.c.access.run(caller, (who) => {
@@ -130,7 +130,7 @@ class WatchSession implements WatchSink {
         this.create(request, range);
       });
     } catch (error) {
-      refuse(error);
+      reject(error);
     }
   }
 
@@ -152,7 +152,14 @@ class WatchSession implements WatchSink {
     const filters = request.filters as number[];
     const spec = { key, end, start: Math.max(0, request.startRevision), noPut: filters.includes(NOPUT), noDelete: filters.includes(1) };
     const watcher = watch.watch(spec, this);
-    const open: Open = { id, watcher, prevKv: request.prevKv, fragment: request.fragment, progress: request.progressNotify, spoke: false };
+    const open: ActiveWatch = {
+      id,
+      watcher,
+      prevKv: request.prevKv,
+      fragment: request.fragment,
+      progress: request.progressNotify,
+      spoke: false,
+    };
     this.open.set(id, open);
     this.byWatcher.set(watcher, open);
     if (watcher.state === "behind") this.c.replica.schedule();
@@ -174,7 +181,7 @@ class WatchSession implements WatchSink {
     this.send(-1, store.revision);
   }
 
-  private sendFragments(open: Open, versions: Version[], revision: number): void {
+  private sendFragments(open: ActiveWatch, versions: Version[], revision: number): void {
     const fragment_bytes = this.c.limits.request_bytes_max + GRPC_OVERHEAD_BYTES;
     for (let from = 0; from < versions.length; ) {
       let to = from;
@@ -185,7 +192,7 @@ class WatchSession implements WatchSink {
     }
   }
 
-  private forget(open: Open): void {
+  private forget(open: ActiveWatch): void {
     this.open.delete(open.id);
     this.byWatcher.delete(open.watcher);
   }

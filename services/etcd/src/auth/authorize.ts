@@ -3,7 +3,7 @@ import type { AuthStore } from "./store.ts";
 import type { AuthInfo } from "./types.ts";
 
 /**
- * Checks which rights commands and reads need. The same rules hold when a command is applied and when a read is served. All
+ * Checks the permissions that commands and reads require. The same rules hold when a command is applied and when a read is served. All
  * methods throw RpcError.
  */
 export class Authorizer {
@@ -20,7 +20,7 @@ export class Authorizer {
   put(op: PutOp): void {
     const key = { key: op.key, end: undefined };
     this.auth.requireWrite(this.who, key);
-    // Attaching a key to a lease needs the same rights as revoking the lease: to write all of its keys.
+    // Attaching a key to a lease requires the same permission as revoking the lease: write access to all of its keys.
     this.lease(op.lease);
     if (op.prevKv) this.auth.requireRead(this.who, key);
   }
@@ -30,20 +30,20 @@ export class Authorizer {
     if (op.prevKv) this.auth.requireRead(this.who, op);
   }
 
-  /** Checks both branches, whichever of them will run. Otherwise the answer could reveal keys that the user may not read. */
+  /** Checks both branches, whichever will run. Otherwise the response could reveal keys that the user may not read. */
   txn(op: TxnOp): void {
     for (const c of op.compare) this.auth.requireRead(this.who, c);
     for (const o of op.success) this.op(o);
     for (const o of op.failure) this.op(o);
   }
 
-  /** Requires the right to write every key that is attached to the lease. */
+  /** Requires write permission on every key that is attached to the lease. */
   lease(id: string): void {
     if (id === "0") return;
     for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireWrite(this.who, { key, end: undefined });
   }
 
-  /** Requires the right to read every key that is attached to the lease. */
+  /** Requires read permission on every key that is attached to the lease. */
   leaseKeys(id: string): void {
     for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireRead(this.who, { key, end: undefined });
   }

@@ -2,7 +2,7 @@ import type { KeyRange } from "@flotilla/mvcc";
 import type { AuthStore } from "./store.ts";
 import type { AuthInfo, Permission } from "./types.ts";
 
-/** A change of users, roles or rights, as the log stores it (JSON). It holds password hashes, never passwords. */
+/** A change of users, roles or permissions, as the log stores it (JSON). It holds password hashes, never passwords. */
 export type AuthCommand =
   | { op: "enable" }
   | { op: "disable" }

@@ -22,7 +22,7 @@ interface Keys {
 const CACHED_MAX = 4096;
 /** Unauthenticated clients can start verifications, which run in the thread pool that disk writes need too. */
 const PENDING_MAX = 1024;
-/** RFC 7518, section 3.3. jose refuses shorter keys. */
+/** RFC 7518, section 3.3. jose rejects shorter keys. */
 const RSA_BITS_MIN = 2048;
 const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
 
@@ -108,7 +108,7 @@ function loadKeys({ method, publicKey, privateKey }: JwtOptions): Keys {
   return { signing: privateKey && createPrivateKey(privateKey), verifying };
 }
 
-/** Fails at startup for a key that jose would refuse at the first request. */
+/** Fails at startup for a key that jose would reject at the first request. */
 function checkKeyType({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject, method: string): void {
   const needs = (key: string) => new Error(`--auth-token: sign-method ${method} needs ${key}`);
   if (method === "EdDSA") {

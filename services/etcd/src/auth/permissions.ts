@@ -7,14 +7,14 @@ interface Interval {
   end: Bytes | undefined;
 }
 
-/** What a user may do by all roles together. The intervals are sorted, and no two of them overlap or touch. */
-export interface Rights {
+/** A user's permissions, merged over all roles. The intervals are sorted, disjoint and not adjacent. */
+export interface RangePermissions {
   readonly read: readonly Interval[];
   readonly write: readonly Interval[];
 }
 
-/** Merges permissions into one set of rights. Two adjoining ranges grant the same as one range over both. */
-export function rightsOf(permissions: Iterable<Permission>): Rights {
+/** Merges permissions. Two adjacent ranges grant the same as one range over both. */
+export function mergePermissions(permissions: Iterable<Permission>): RangePermissions {
   const read: Interval[] = [];
   const write: Interval[] = [];
   for (const p of permissions) {
@@ -27,7 +27,7 @@ export function rightsOf(permissions: Iterable<Permission>): Rights {
 /** Tells whether one of the intervals contains the whole range. */
 export function covers(intervals: readonly Interval[], range: KeyRange): boolean {
   const { from, end } = intervalOf(range);
-  return intervals.some((i) => i.from <= from && !ends(i.end, end));
+  return intervals.some((i) => i.from <= from && !endsBefore(i.end, end));
 }
 
 /** Returns the range as an interval. A single key becomes the interval up to the next possible key. */
@@ -36,15 +36,15 @@ function intervalOf({ key, end }: KeyRange): Interval {
   return { from: key, end: end === NO_END ? undefined : end };
 }
 
-/** Tells whether an interval that ends at `a` ends before one that ends at `b`. */
-const ends = (a: Bytes | undefined, b: Bytes | undefined) => a !== undefined && (b === undefined || a < b);
+/** Whether the interval end `a` is before `b`. Undefined means unbounded. */
+const endsBefore = (a: Bytes | undefined, b: Bytes | undefined) => a !== undefined && (b === undefined || a < b);
 
 function merge(intervals: Interval[]): Interval[] {
   const out: Interval[] = [];
   for (const next of intervals.sort((a, b) => (a.from < b.from ? -1 : 1))) {
     const last = out.at(-1);
     if (last && (last.end === undefined || next.from <= last.end)) {
-      if (ends(last.end, next.end)) last.end = next.end;
+      if (endsBefore(last.end, next.end)) last.end = next.end;
     } else out.push({ ...next });
   }
   return out;

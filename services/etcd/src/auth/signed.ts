@@ -2,8 +2,8 @@ import { COMMANDS, type CommandKind, kindOf } from "../codec/command.ts";
 import type { AuthInfo } from "./types.ts";
 
 /**
- * A command together with the user who asked for it. Rights are checked when the command is applied, so that it cannot use rights
- * that an earlier log entry has withdrawn.
+ * A command together with the requesting user. Permissions are checked when the command is applied, so that it cannot use one that an
+ * earlier log entry has revoked.
  *
  * Layout: kind (1 byte), auth revision (double), length of the name (u16), the name, payload. Numbers are little-endian.
  */

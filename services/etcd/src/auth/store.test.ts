@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { inRange, type KeyRange } from "@flotilla/mvcc";
 import fc from "fast-check";
 import { type AuthCommand, applyAuth } from "./commands.ts";
-import { covers, rightsOf } from "./permissions.ts";
+import { covers, mergePermissions } from "./permissions.ts";
 import { AuthStore } from "./store.ts";
 import type { AuthInfo, Permission } from "./types.ts";
 
@@ -119,7 +119,7 @@ test("authentication needs a root user with the root role", () => {
   assert.equal(enable(), "ok");
 });
 
-test("rights end at once when a role, a permission or a user is removed", () => {
+test("access is lost immediately when a role, a permission or a user is removed", () => {
   const may = (store: AuthStore) =>
     outcome(() => store.requireRead({ user: "alice", revision: store.revision }, { key: "a", end: undefined }));
   const steps: AuthCommand[] = [
@@ -148,17 +148,17 @@ test("a range is allowed if all of its keys are, regardless of how the permissio
   const range = fc.record({ key, end: fc.option(fc.oneof(key, fc.constant("\0")), { nil: undefined }) });
   const points = ["a", "b", "c"].flatMap((x) => [x, ...["a", "b", "c"].map((y) => x + y)]).flatMap((p) => [p, `${p}\0`, `${p}~`]);
   fc.assert(
-    fc.property(fc.array(range, { maxLength: 6 }), range, (granted, asked) => {
+    fc.property(fc.array(range, { maxLength: 6 }), range, (granted, requested) => {
       const permissions: Permission[] = granted
         .filter((g) => g.end === undefined || g.end === "\0" || g.key < g.end)
         .map((g) => ({ kind: "read", ...g }));
-      const inside = points.filter((p) => inRange(asked, p));
+      const inside = points.filter((p) => inRange(requested, p));
       if (inside.length === 0) return;
       const expected = inside.every((p) => permissions.some((g) => inRange(g, p)));
       // Every end of a range is one of these points or the next possible key after one, so testing the points is enough. Only the
       // keys after the last point need a separate check.
-      const open = asked.end === "\0" && !permissions.some((g) => g.end === "\0");
-      assert.equal(covers(rightsOf(permissions).read, asked), expected && !open);
+      const open = requested.end === "\0" && !permissions.some((g) => g.end === "\0");
+      assert.equal(covers(mergePermissions(permissions).read, requested), expected && !open);
     }),
     { numRuns: 2000 },
   );

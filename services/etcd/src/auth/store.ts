@@ -1,7 +1,7 @@
 import type { KeyRange } from "@flotilla/mvcc";
 import { rpcError } from "../errors.ts";
-import { covers, isGrantable, type Rights, rightsOf } from "./permissions.ts";
-import { type AuthInfo, EVERYTHING, type Permission, ROOT, type Role, type User } from "./types.ts";
+import { covers, isGrantable, mergePermissions, type RangePermissions } from "./permissions.ts";
+import { type AuthInfo, type Permission, ROOT, ROOT_PERMISSION, type Role, type User } from "./types.ts";
 
 /** The auth store's contents, as snapshots hold them. */
 export interface AuthState {
@@ -24,8 +24,8 @@ export class AuthStore {
   revision = 1;
   private readonly users = new Map<string, User>();
   private readonly roles = new Map<string, Role>();
-  /** Maps a user to the merged rights of all roles. Entries are computed on first use after a change. */
-  private readonly rights = new Map<string, Rights>();
+  /** Caches each user's merged permissions. Entries are computed on first use after a change. */
+  private readonly rights = new Map<string, RangePermissions>();
 
   /** @throws RpcError: permission denied, user name is empty, or revision of auth store is old */
   requireRead(who: AuthInfo, range: KeyRange): void {
@@ -110,7 +110,7 @@ export class AuthStore {
   role(name: string): Role {
     const role = this.roles.get(name);
     if (!role) throw rpcError("roleNotFound");
-    return name === ROOT ? { name, permissions: [EVERYTHING] } : role;
+    return name === ROOT ? { name, permissions: [ROOT_PERMISSION] } : role;
   }
 
   roleNames(): string[] {
@@ -167,7 +167,7 @@ export class AuthStore {
     return store;
   }
 
-  private require(who: AuthInfo, range: KeyRange, what: keyof Rights): void {
+  private require(who: AuthInfo, range: KeyRange, what: keyof RangePermissions): void {
     if (!this.enabled) return;
     if (who.revision === 0) throw rpcError("userEmpty");
     if (who.revision < this.revision) throw rpcError("authOldRevision");
@@ -179,14 +179,14 @@ export class AuthStore {
     return this.users.get(name)?.roles.includes(ROOT) ?? false;
   }
 
-  private rightsOf(name: string): Rights {
-    let rights = this.rights.get(name);
-    if (!rights) {
+  private rightsOf(name: string): RangePermissions {
+    let merged = this.rights.get(name);
+    if (!merged) {
       const roles = this.users.get(name)?.roles ?? [];
-      rights = rightsOf(roles.flatMap((r) => this.roles.get(r)?.permissions ?? []));
-      this.rights.set(name, rights);
+      merged = mergePermissions(roles.flatMap((r) => this.roles.get(r)?.permissions ?? []));
+      this.rights.set(name, merged);
     }
-    return rights;
+    return merged;
   }
 
   private setUser(user: User): void {

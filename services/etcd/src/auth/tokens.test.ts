@@ -8,7 +8,7 @@ import { parseTokenSpec } from "./provider.ts";
 import { readSigned, sign } from "./signed.ts";
 import { SimpleTokens, tokenIndex, tokenPrefix } from "./simple-tokens.ts";
 
-test("a simple token stays valid while it is used, and ends with its user", () => {
+test("a simple token stays valid while it is used, and is invalidated with its user", () => {
   const clock = new FakeClock();
   const tokens = new SimpleTokens(clock, 300);
   const prefix = tokenPrefix(seededRandom(1));
@@ -76,7 +76,7 @@ test("a member that has only the public key can check tokens but not issue them"
   await assert.rejects(half.issue({ user: "a", revision: 1 }), /priv-key/);
 });
 
-test("a key that doesn't fit the sign method is refused at startup", () => {
+test("a key that doesn't match the sign method is rejected at startup", () => {
   for (const method of ["ES256", "EdDSA"])
     assert.throws(() => new JwtTokens(new FakeClock(), { ...rsa, method, ttl_ms: 1000 }), /sign-method \w+ needs an/);
 });

@@ -28,15 +28,15 @@ export interface Role {
 export const ROOT = "root";
 
 /**
- * The user on whose behalf a call runs, and the revision of the auth store at which the user was authenticated. If the store has
- * changed since, the call is refused, so that it cannot use rights that have been withdrawn.
+ * The user on whose behalf a call runs, and the auth store revision at which the user was authenticated. If the auth store has changed
+ * since, the call is rejected, so that it cannot use revoked permissions.
  */
 export interface AuthInfo {
   readonly user: string;
   readonly revision: number;
 }
 
-export const NOBODY: AuthInfo = { user: "", revision: 0 };
+export const ANONYMOUS: AuthInfo = { user: "", revision: 0 };
 
 /** The permission of the root role: to read and write all keys. */
-export const EVERYTHING: Permission = { kind: "readwrite", key: "" as Bytes, end: "\0" };
+export const ROOT_PERMISSION: Permission = { kind: "readwrite", key: "" as Bytes, end: "\0" };

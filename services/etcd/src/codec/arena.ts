@@ -3,9 +3,8 @@ const CHUNK_BYTES = 256 << 10;
 const SHARED_BYTES_MAX = CHUNK_BYTES >> 4;
 
 /**
- * Allocates memory for log entries. They are released in the order in which they came, so all entries of a chunk are released at
- * about the same time. In Node's shared buffer pool they would lie between buffers that live for a moment only, and each entry
- * would keep those alive, too: about three extra bytes for each of its own.
+ * Allocates memory for log entries. They are freed in FIFO order, so all entries of a chunk are freed at about the same time. In Node's
+ * shared buffer pool they would be interleaved with short-lived buffers and retain them: about three extra bytes for each byte of an entry.
  */
 export class Arena {
   private chunk = Buffer.allocUnsafeSlow(0);

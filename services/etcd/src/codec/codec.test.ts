@@ -82,7 +82,7 @@ const MESSAGES: Message[] = [
   { type: "propose", from: 1, to: 2, term: 3, id: 4, proposals: [{ kind: "normal", data: Buffer.from("y") }] },
 ];
 
-test("messages between members are the same after they were sent, and have the format of the proto file", () => {
+test("peer messages survive a round trip, and match the proto file", () => {
   const w = new Writer();
   writeBatch(w, MESSAGES);
   const bytes = Buffer.from(w.finish());
@@ -121,7 +121,7 @@ test("no bytes make a decoder crash, hang or read too far", () => {
   );
 });
 
-test("a transaction with too many operations at all levels together is refused while it is decoded", () => {
+test("a transaction with too many operations across all nesting levels is rejected during decoding", () => {
   const inner = { request: { $case: "requestTxn" as const, value: { compare: Array(9).fill({}) } } };
   const request = encode(rpc.TxnRequest, { success: Array(10).fill(inner) });
   assert.equal(txnOf(request, 100).success.length, 10);

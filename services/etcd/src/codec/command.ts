@@ -18,11 +18,11 @@ export const COMMANDS = {
   "lease-revoke": 6,
   publish: 7,
   alarm: 8,
-  /** Changes users, roles or rights. */
+  /** Changes users, roles or permissions. */
   auth: 9,
-  /** Wraps another command together with the user who asked for it (`auth/signed.ts`). */
+  /** Wraps another command together with the requesting user (`auth/signed.ts`). */
   signed: 10,
-  /** Revokes an expired lease. The leader proposes this itself, so no user's rights are checked. */
+  /** Revokes an expired lease. The leader proposes this itself, so no permissions are checked. */
   "lease-expire": 11,
   /** Announces a downgrade or cancels it. */
   downgrade: 12,

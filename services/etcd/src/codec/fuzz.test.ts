@@ -9,8 +9,7 @@ import { readBatch, writeBatch } from "../peer/codec.ts";
 import { decodeCommand, encodeCommand } from "./command.ts";
 import { compactOf, deleteOf, putOf, rangeOf, txnOf } from "./kv-requests.ts";
 
-// These tests check that arbitrary data from the network is either decoded or refused, without crashes, endless loops or huge
-// results.
+// Fuzz tests: arbitrary data from the network is either decoded or rejected, without crashes, infinite loops or huge results.
 const WIRE = { errors: ["WireError"] };
 const bytes = (text: string) => Buffer.from(text, "latin1");
 const made = (writer: { finish(): Uint8Array }) => Buffer.from(writer.finish());
@@ -26,7 +25,7 @@ const flat = rpc.TxnRequest.create({
 });
 const nested = rpc.TxnRequest.create({ success: [{ request: { $case: "requestTxn", value: flat } }], failure: [] });
 
-test("damaged KV requests are refused", () => {
+test("malformed KV requests are rejected", () => {
   fuzz(putOf, [made(rpc.PutRequest.encode(put))], WIRE);
   fuzz(rangeOf, [made(rpc.RangeRequest.encode(range))], WIRE);
   fuzz(deleteOf, [made(rpc.DeleteRangeRequest.encode(remove))], WIRE);
@@ -46,7 +45,7 @@ test("deeply nested transactions do not exhaust the stack", () => {
   }
 });
 
-test("damaged messages between members are refused", () => {
+test("malformed peer messages are rejected", () => {
   const entry = { index: 9, term: 3, kind: "normal" as const, data: bytes("entry".repeat(20)) };
   const conf = { voters: [1, 2, 3], outgoing: [1], learners: [4], learnersNext: [] };
   const envelope = { from: 1, to: 2, term: 3 };
@@ -62,7 +61,7 @@ test("damaged messages between members are refused", () => {
   fuzz(decodeSetRequest, [encodeSetRequest({})], WIRE);
 });
 
-test("damaged log entries are refused", () => {
+test("malformed log entries are rejected", () => {
   const command = encodeCommand("put", 7, 8, made(rpc.PutRequest.encode(put)));
   fuzz(decodeCommand, [command], { errors: ["Error", "RangeError"] });
   fuzz(readSigned, [sign({ user: "root", revision: 3 }, "put", bytes("x"))], {

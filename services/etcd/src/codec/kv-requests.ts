@@ -18,7 +18,7 @@ export interface CompactRequest {
   physical: boolean;
 }
 
-/** Deeper nested transactions are refused, because they could exhaust the stack. */
+/** More deeply nested transactions are rejected, because they could overflow the stack. */
 const TXN_DEPTH_MAX = 64;
 const SORT_TARGETS: SortTarget[] = ["key", "version", "create", "mod", "value"];
 const RESULTS: Compare["result"][] = ["equal", "greater", "less", "not-equal"];

@@ -2,8 +2,8 @@ import type { Clock, Timer } from "@flotilla/base";
 import type { Faults } from "./state.ts";
 
 /**
- * Returns a clock with a wrong offset and a wrong rate. Its monotonic time never jumps, because a new rate applies only from the
- * moment of the change. A timer keeps the rate at which it was set, while an interval adopts the new rate after each period.
+ * Returns a clock with skew and drift. Its monotonic time never jumps, because a new rate applies only from the moment of the change. A
+ * timer keeps the rate at which it was set, while an interval adopts the new rate after each period.
  */
 export function skewedClock(inner: Clock, faults: Faults): Clock {
   let rate = 1;
@@ -12,14 +12,14 @@ export function skewedClock(inner: Clock, faults: Faults): Clock {
   /** Returns how far the wrong rate has moved the clock by now. */
   const drifted_ms = () => skewed_ms - inner_ms;
 
-  const settle = (): void => {
+  const advance = (): void => {
     const now_ms = inner.monotonic();
     skewed_ms += (now_ms - inner_ms) * rate;
     inner_ms = now_ms;
     rate = 1 + faults.current.clock.drift_ppm / 1e6;
   };
   const later = (fn: () => void, delay_ms: number): Timer => {
-    settle();
+    advance();
     return inner.setTimeout(fn, delay_ms / rate);
   };
   const repeat = (fn: () => void, period_ms: number): Timer => {
@@ -35,11 +35,11 @@ export function skewedClock(inner: Clock, faults: Faults): Clock {
   };
   return {
     now() {
-      settle();
+      advance();
       return inner.now() + drifted_ms() + faults.current.clock.offset_ms;
     },
     monotonic() {
-      settle();
+      advance();
       return skewed_ms;
     },
     setTimeout: later,

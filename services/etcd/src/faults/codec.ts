@@ -33,7 +33,7 @@ const linkToMessage = (link: LinkFault): pb.LinkFault => ({
 export const encodeSetRequest = (faults: Partial<FaultSet>): Buffer => encode(pb.SetFaultsRequest, { faults: toMessage(faults) });
 
 /**
- * Decodes a SetFaults request. The result has only the parts that the request sets.
+ * Decodes a SetFaults request. The result has only the fields that the request sets.
  * @throws WireError if a value is out of range
  */
 export function decodeSetRequest(bytes: Buffer): Partial<FaultSet> {

@@ -2,7 +2,7 @@ import { type Clock, type Random, sleep } from "@flotilla/base";
 import type { Disk, DiskFile } from "../storage/disk.ts";
 import type { Faults } from "./state.ts";
 
-export interface DiskFaultPorts {
+export interface DiskFaultDeps {
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -11,7 +11,7 @@ export interface DiskFaultPorts {
 const DELAY_STEP_MS = 50;
 
 /** Wraps a disk and makes it slow, full or unable to sync while such a fault is set. */
-export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultPorts): Disk {
+export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultDeps): Disk {
   return {
     mkdir: (path) => inner.mkdir(path),
     list: (path) => inner.list(path),
@@ -29,7 +29,7 @@ export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultPorts): 
   };
 }
 
-function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultPorts): DiskFile {
+function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultDeps): DiskFile {
   return {
     async append(data, zeros_bytes) {
       const fits_bytes = faults.takeSpace(data.length);
@@ -56,7 +56,7 @@ function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultPorts): Dis
   };
 }
 
-async function slow(faults: Faults, { clock }: DiskFaultPorts): Promise<void> {
+async function slow(faults: Faults, { clock }: DiskFaultDeps): Promise<void> {
   if (faults.current.disk.sync_delay_ms === 0) return;
   faults.count("sync-delayed");
   const from_ms = clock.monotonic();

@@ -33,7 +33,7 @@ test("faults are converted to and from their messages", () => {
   assert.deepEqual(decodeSetRequest(bytes), ALL);
 });
 
-test("parts that a request doesn't set stay unchanged, and invalid values are refused", () => {
+test("fields that a request doesn't set stay unchanged, and invalid values are rejected", () => {
   const faults = new Faults();
   faults.set(decodeSetRequest(encodeSetRequest({ clock: ALL.clock })));
   faults.set(decodeSetRequest(encodeSetRequest({ network: [] })));
@@ -67,7 +67,7 @@ function memory() {
   return { disk, written, syncs: () => syncs };
 }
 
-test("a full disk writes as much as fits and refuses the rest, and works again when it has space", async () => {
+test("a full disk does a short write and then fails, and recovers when it has space", async () => {
   const faults = new Faults();
   const { disk, written } = memory();
   const file = await faultyDisk(disk, faults, { clock: new FakeClock(), random: seededRandom(1) }).open("wal", 0);

@@ -9,7 +9,7 @@ import { faultyTransport, NetworkFaults } from "./network.ts";
 import { serveFaults } from "./service.ts";
 import { Faults } from "./state.ts";
 
-export interface HonestPorts {
+export interface MemberIoDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -18,7 +18,7 @@ export interface HonestPorts {
 
 type Step = (messages: readonly Message[]) => void;
 
-/** The ports of a member, either unchanged or wrapped so that faults can be injected. */
+/** The dependencies of a member, either unchanged or wrapped for fault injection. */
 export interface Injection {
   readonly clock: Clock;
   readonly disk: Disk;
@@ -31,7 +31,7 @@ export interface Injection {
   serve(router: Router): void;
 }
 
-export const noFaults = ({ clock, disk }: HonestPorts): Injection => ({
+export const noFaults = ({ clock, disk }: MemberIoDeps): Injection => ({
   clock,
   disk,
   transport: (inner) => inner,
@@ -41,7 +41,7 @@ export const noFaults = ({ clock, disk }: HonestPorts): Injection => ({
 });
 
 /** Injects the faults that are set in `faults`. Clients set them by the service `Faults`. */
-export function withFaults(ports: HonestPorts, faults = new Faults()): Injection {
+export function withFaults(ports: MemberIoDeps, faults = new Faults()): Injection {
   let network: NetworkFaults | undefined;
   return {
     clock: skewedClock(ports.clock, faults),

@@ -3,7 +3,7 @@ import type { Message, NodeId } from "@flotilla/raft";
 import type { PeerTransport } from "../peer/transport.ts";
 import type { Direction, Faults, LinkFault } from "./state.ts";
 
-export interface NetworkFaultPorts {
+export interface NetworkFaultDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** Returns a member's name, because faults name the members that they apply to. */
@@ -11,7 +11,7 @@ export interface NetworkFaultPorts {
 }
 
 /** Limits the delayed messages. Further ones are lost, as in a router with a full queue. */
-const HELD_MAX = 10_000;
+const DELAYED_MAX = 10_000;
 
 /**
  * Applies network faults to Raft's messages in both directions. Connections stay open: a cut link only drops everything, as a
@@ -19,10 +19,10 @@ const HELD_MAX = 10_000;
  */
 export class NetworkFaults {
   private readonly faults: Faults;
-  private readonly ports: NetworkFaultPorts;
+  private readonly ports: NetworkFaultDeps;
   private held = 0;
 
-  constructor(faults: Faults, ports: NetworkFaultPorts) {
+  constructor(faults: Faults, ports: NetworkFaultDeps) {
     this.faults = faults;
     this.ports = ports;
   }
@@ -37,10 +37,10 @@ export class NetworkFaults {
     const links = this.meant(direction, peer);
     if (links.length === 0) return deliver(messages);
     const onTime = messages.filter((m) => {
-      const fate = this.fateOf(links);
-      if (fate.copy_ms !== undefined) this.later([m], fate.copy_ms, deliver);
-      if (fate.kind === "late") this.later([m], fate.delay_ms, deliver);
-      return fate.kind === "on-time";
+      const delivery = this.fateOf(links);
+      if (delivery.copy_ms !== undefined) this.later([m], delivery.copy_ms, deliver);
+      if (delivery.kind === "late") this.later([m], delivery.delay_ms, deliver);
+      return delivery.kind === "on-time";
     });
     if (onTime.length > 0) deliver(onTime);
   }
@@ -52,7 +52,7 @@ export class NetworkFaults {
     return network.filter((f) => includes(f.direction, direction) && names.includes(f.peer));
   }
 
-  private fateOf(links: readonly LinkFault[]): Fate {
+  private fateOf(links: readonly LinkFault[]): Delivery {
     let delay_ms: number | undefined;
     let copy_ms: number | undefined;
     for (const f of links) {
@@ -64,8 +64,8 @@ export class NetworkFaults {
     return delay_ms === undefined ? { kind: "on-time", copy_ms } : { kind: "late", delay_ms, copy_ms };
   }
 
-  private lost(strike: "cut" | "dropped"): Fate {
-    this.faults.count(strike);
+  private lost(kind: "cut" | "dropped"): Delivery {
+    this.faults.count(kind);
     return { kind: "lost", copy_ms: undefined };
   }
 
@@ -73,13 +73,13 @@ export class NetworkFaults {
     return permille > 0 && this.ports.random.next() * 1000 < permille;
   }
 
-  private within(delay_ms: number, strike: "duplicated" | "delayed"): number {
-    this.faults.count(strike);
+  private within(delay_ms: number, kind: "duplicated" | "delayed"): number {
+    this.faults.count(kind);
     return randomInt(this.ports.random, delay_ms + 1);
   }
 
   private later(messages: readonly Message[], delay_ms: number, deliver: (messages: readonly Message[]) => void): void {
-    if (this.held >= HELD_MAX) return;
+    if (this.held >= DELAYED_MAX) return;
     this.held++;
     this.ports.clock.setTimeout(() => {
       this.held--;
@@ -88,7 +88,7 @@ export class NetworkFaults {
   }
 }
 
-type Fate =
+type Delivery =
   | { kind: "on-time"; copy_ms: number | undefined }
   | { kind: "late"; delay_ms: number; copy_ms: number | undefined }
   | { kind: "lost"; copy_ms: undefined };

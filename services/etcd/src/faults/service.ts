@@ -13,9 +13,9 @@ export function serveFaults(router: Router, faults: Faults, log: Logger): void {
     call.reply(encode(FaultsReply, { faults: toMessage(faults.current), struck: Object.fromEntries(faults.struck) }));
   router.unary(`${FAULTS_PATH}/GetFaults`, (_request, call) => reply(call));
   router.unary(`${FAULTS_PATH}/SetFaults`, (request, call) => {
-    const parts = decodeSetRequest(request);
-    faults.set(parts);
-    log.warn("faults are injected", { faults: parts });
+    const update = decodeSetRequest(request);
+    faults.set(update);
+    log.warn("faults are injected", { faults: update });
     reply(call);
   });
   router.unary(`${FAULTS_PATH}/ClearFaults`, (_request, call) => {

@@ -51,32 +51,32 @@ export const LINK_OK: LinkFault = {
   delay_ms: 0,
 };
 
-export const STRIKES = ["sync-delayed", "sync-failed", "disk-full", "cut", "dropped", "duplicated", "delayed"] as const;
-export type Strike = (typeof STRIKES)[number];
+export const FAULT_KINDS = ["sync-delayed", "sync-failed", "disk-full", "cut", "dropped", "duplicated", "delayed"] as const;
+export type FaultKind = (typeof FAULT_KINDS)[number];
 
 /** Holds the present faults and counts how often each kind took effect. */
 export class Faults {
   private now: FaultSet = HEALTHY;
-  private readonly counts = new Map<Strike, number>();
+  private readonly counts = new Map<FaultKind, number>();
 
   get current(): FaultSet {
     return this.now;
   }
 
-  get struck(): ReadonlyMap<Strike, number> {
+  get struck(): ReadonlyMap<FaultKind, number> {
     return this.counts;
   }
 
-  set(parts: Partial<FaultSet>): void {
-    this.now = { ...this.now, ...parts };
+  set(update: Partial<FaultSet>): void {
+    this.now = { ...this.now, ...update };
   }
 
   clear(): void {
     this.now = HEALTHY;
   }
 
-  count(strike: Strike): void {
-    this.counts.set(strike, (this.counts.get(strike) ?? 0) + 1);
+  count(kind: FaultKind): void {
+    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
   }
 
   /** Returns how many of these bytes the disk can still take, and subtracts them from its free space. */

@@ -2,14 +2,14 @@ import { Code, decodeMessage, encodeMessage, RpcError } from "@flotilla/rpc";
 import type { CallStatus, CallStream, Headers, Session } from "@flotilla/rpc/transport";
 import { Deframer, frame } from "@flotilla/rpc/transport";
 import { httpStatusOf } from "./http-status.ts";
-import { JsonTexts } from "./json-texts.ts";
+import { JsonSplitter } from "./json-splitter.ts";
 import type { JsonMethod } from "./messages.ts";
 
-/** The destination of a call's answers: an HTTP response or a WebSocket. */
-export interface Outlet {
-  /** True if the client reads too slowly, so that no more should be sent for now. */
+/** The destination of a call's responses: an HTTP response or a WebSocket. */
+export interface ResponseSink {
+  /** Backpressure: true while the client reads too slowly. */
   readonly full: boolean;
-  /** @param httpCode the HTTP status. It has an effect only with the first text, because the status is sent before it */
+  /** @param httpCode the HTTP status. It only takes effect on the first call, which sends the headers */
   send(text: string, httpCode: number): void;
   end(): void;
 }
@@ -18,9 +18,8 @@ const MESSAGE_BYTES_MAX = 1 << 30;
 const ignore = () => {};
 
 /**
- * A call with JSON messages, which the gRPC router handles like any other call. It turns the client's JSON into gRPC messages and
- * the answers back into JSON, in the format of the grpc-gateway that is built into etcd. A unary method answers with a single
- * text, and a stream with one line for each message.
+ * A JSON call, which the gRPC router handles like any other. It transcodes JSON requests to gRPC messages and the responses back, in the
+ * format of etcd's built-in grpc-gateway. A unary method responds with one JSON object, and a stream with one line per message.
  */
 export class GatewayCall implements CallStream {
   readonly headers: Headers;
@@ -35,18 +34,18 @@ export class GatewayCall implements CallStream {
   onClose: () => void = ignore;
   onDrain: () => void = ignore;
   private readonly method: JsonMethod;
-  private readonly outlet: Outlet;
-  private readonly texts: JsonTexts;
+  private readonly outlet: ResponseSink;
+  private readonly texts: JsonSplitter;
   private readonly answers = new Deframer(MESSAGE_BYTES_MAX);
   private asked = false;
   private answered = false;
 
-  constructor(method: JsonMethod, headers: Headers, session: Session, outlet: Outlet, chars_max: number) {
+  constructor(method: JsonMethod, headers: Headers, session: Session, sink: ResponseSink, chars_max: number) {
     this.method = method;
     this.headers = { ...headers, ":path": method.path };
     this.session = session;
-    this.outlet = outlet;
-    this.texts = new JsonTexts(chars_max);
+    this.outlet = sink;
+    this.texts = new JsonSplitter(chars_max);
   }
 
   get full(): boolean {
@@ -75,8 +74,8 @@ export class GatewayCall implements CallStream {
     if (this.closed || this.ended) return;
     this.opened = true;
     this.answers.push(data, (message) => {
-      const answer = this.method.decode(message);
-      this.outlet.send(this.method.streaming ? `${JSON.stringify({ result: answer })}\n` : JSON.stringify(answer), 200);
+      const response = this.method.decode(message);
+      this.outlet.send(this.method.streaming ? `${JSON.stringify({ result: response })}\n` : JSON.stringify(response), 200);
       this.answered = true;
     });
   }

@@ -4,7 +4,7 @@ import { answerPings } from "@flotilla/base";
 import type { Headers, HttpHandlers, Router, Session } from "@flotilla/rpc/transport";
 import { type WebSocket, WebSocketServer } from "ws";
 import { CORS, send } from "../http.ts";
-import { GatewayCall, type Outlet } from "./call.ts";
+import { GatewayCall, type ResponseSink } from "./call.ts";
 import { isGatewayPath, methodAt } from "./routes.ts";
 
 export interface GatewayOptions {
@@ -18,8 +18,8 @@ export interface GatewayOptions {
 const JSON_GROWTH = 2;
 
 /**
- * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell scripts use. A stream such as
- * `/v3/watch` answers with one line for each message, or with one WebSocket message each.
+ * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell scripts use. A stream such as `/v3/watch`
+ * sends one line, or one WebSocket message, per response.
  */
 export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions): HttpHandlers {
   const chars_max = request_bytes_max * JSON_GROWTH;
@@ -33,7 +33,7 @@ export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions
     if (response.destroyed) return;
     if (!method) return send(response, 404, "text/plain; charset=utf-8", "Not Found\n");
     if (request.method !== "POST") return send(response, 405, "text/plain; charset=utf-8", "Method Not Allowed\n");
-    const call = new GatewayCall(method, metadata(request), sessionOf(request), httpOutlet(response), chars_max);
+    const call = new GatewayCall(method, metadata(request), sessionOf(request), httpSink(response), chars_max);
     response.on("close", () => call.close());
     response.on("drain", () => call.onDrain());
     router.handle(call);
@@ -47,7 +47,7 @@ export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions
     if (socket.destroyed) return;
     if (!method) return void socket.end("HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
     webSockets.handleUpgrade(request, socket, head, (webSocket) => {
-      const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketOutlet(webSocket), chars_max);
+      const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketSink(webSocket), chars_max);
       answerPings(webSocket);
       webSocket.on("close", () => call.close());
       webSocket.on("error", () => call.close());
@@ -59,7 +59,7 @@ export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions
   return { request, upgrade };
 }
 
-function httpOutlet(response: ServerResponse): Outlet {
+function httpSink(response: ServerResponse): ResponseSink {
   return {
     get full() {
       return response.writableNeedDrain;
@@ -76,7 +76,7 @@ function httpOutlet(response: ServerResponse): Outlet {
 
 const FULL_BYTES = 1 << 20;
 
-function webSocketOutlet(webSocket: WebSocket): Outlet {
+function webSocketSink(webSocket: WebSocket): ResponseSink {
   return {
     get full() {
       return webSocket.bufferedAmount > FULL_BYTES;

@@ -19,7 +19,7 @@ import { Authorizer } from "../auth/authorize.ts";
 import { type AuthCommand, applyAuth, type TokenSink } from "../auth/commands.ts";
 import { readSigned } from "../auth/signed.ts";
 import { AuthStore } from "../auth/store.ts";
-import { type AuthInfo, NOBODY } from "../auth/types.ts";
+import { ANONYMOUS, type AuthInfo } from "../auth/types.ts";
 import type { Command, CommandKind } from "../codec/command.ts";
 import { compactOf, deleteOf, putOf, txnOf } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
@@ -122,7 +122,7 @@ export class StateMachine {
    * @throws StoreError or RpcError if the command is refused. Every member refuses it, and the client gets the error
    */
   apply(command: Command, decoded: unknown, now_ms: number): Result {
-    if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, now_ms, NOBODY);
+    if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, now_ms, ANONYMOUS);
     const { kind, payload, who } = readSigned(command.payload);
     return this.run(kind, payload, decoded, now_ms, who);
   }

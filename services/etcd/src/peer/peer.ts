@@ -3,7 +3,7 @@ import type { Message } from "@flotilla/raft";
 import type { TlsOptions } from "@flotilla/rpc";
 import type { OpenStream } from "@flotilla/rpc/transport";
 import { callHeaders, FRAME_HEADER_BYTES, Http2Connection, sealFrame, startCall, Writer } from "@flotilla/rpc/transport";
-import { isExpulsion } from "../errors.ts";
+import { isMemberRemovedError } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
 import { sizeOf, writeBatch } from "./codec.ts";
 import { SendMemory } from "./send-memory.ts";
@@ -155,7 +155,7 @@ export class Peer {
       message() {},
       ended: (error) => {
         if (error) this.options.log.debug("peer stream ended", { error: error.message });
-        if (error && isExpulsion(error)) {
+        if (error && isMemberRemovedError(error)) {
           this.options.log.error("peer refuses this member for good", { error });
           this.options.events.expelled();
         }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
 import { FlagError, type FlagSpecs, HelpRequested, helpText, parseFlags } from "@flotilla/process/flags.ts";
-import { foundCluster } from "../bootstrap.ts";
+import { bootstrapCluster } from "../bootstrap.ts";
 import { bootstrapMembers, parseInitialCluster, sameUrls } from "../members.ts";
 import { type Disk, pathOf } from "../storage/disk.ts";
 import { databaseIn } from "./file.ts";
@@ -111,7 +111,7 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);
   const onFailure = (error: Error) => log.error("the write-ahead log cannot be written", { error });
-  const { wal, clusterId } = await foundCluster(machine, members, self, f["initial-cluster-token"], {
+  const { wal, clusterId } = await bootstrapCluster(machine, members, self, f["initial-cluster-token"], {
     disk,
     log,
     onFailure,

@@ -1,7 +1,7 @@
 import type { Message, NodeId } from "@flotilla/raft";
 import { callHeaders, startCall, Writer } from "@flotilla/rpc/transport";
-import type { Start } from "../bootstrap.ts";
-import { isExpulsion } from "../errors.ts";
+import type { InitialState } from "../bootstrap.ts";
+import { isMemberRemovedError } from "../errors.ts";
 import type { Member } from "../members.ts";
 import { readBatch, writeBatch } from "../peer/codec.ts";
 import { PEER_HEADERS, PEER_PATH } from "../peer/peer.ts";
@@ -23,7 +23,7 @@ interface SimLink {
   waiting: (() => void)[] | undefined;
 }
 
-type Identity = Pick<Start, "self" | "clusterId" | "dataId">;
+type Identity = Pick<InitialState, "self" | "clusterId" | "dataId">;
 
 /** One member's links to the others. It replaces `Peers`, which uses real sockets. */
 export class SimTransport implements PeerTransport {
@@ -158,7 +158,7 @@ export class SimTransport implements PeerTransport {
     startCall(connection, callHeaders(connection, `${PEER_PATH}/Exchange`, this.headers), {
       message() {},
       ended: (error) => {
-        if (error && isExpulsion(error)) this.events.expelled(id);
+        if (error && isMemberRemovedError(error)) this.events.expelled(id);
         this.broken(id, link, connection);
       },
     });

@@ -7,20 +7,20 @@ import { nodesReady, retryUnavailable, StartupAbortedError } from "./wait.ts";
 
 test("a request that times out on overloaded API servers is retried", async () => {
   const clock = new FakeClock();
-  const answers = [apiError("ServiceUnavailable", "no answer within 10000 ms"), apiError("Timeout", "no answer"), "an answer"];
+  const responses = [apiError("ServiceUnavailable", "no response within 10000 ms"), apiError("Timeout", "no response"), "a response"];
   const result = retryUnavailable(clock, 60_000, async () => {
-    const next = answers.shift();
+    const next = responses.shift();
     if (typeof next !== "string") throw next;
     return next;
   });
   await clock.advanceAsync(10_000);
-  assert.equal(await result, "an answer");
+  assert.equal(await result, "a response");
 });
 
 test("the timeout error includes the last error", async () => {
   const clock = new FakeClock();
-  const result = retryUnavailable(clock, 60_000, () => Promise.reject(apiError("ServiceUnavailable", "no answer within 10000 ms")));
-  const refused = assert.rejects(result, /timed out; last error: no answer within 10000 ms/);
+  const result = retryUnavailable(clock, 60_000, () => Promise.reject(apiError("ServiceUnavailable", "no response within 10000 ms")));
+  const refused = assert.rejects(result, /timed out; last error: no response within 10000 ms/);
   await clock.advanceAsync(61_000);
   await refused;
 });

@@ -6,8 +6,8 @@ import type { Cluster } from "../../cluster/index.ts";
  * Records the state of each node, including Node objects that flotillad doesn't manage: simulated nodes, and those that users have joined.
  */
 export function recordNodes({ clock, live, nodes }: Sources, cluster: Cluster): void {
-  const ours = cluster.all().map(({ name, state, context: facts }): [string, MachineEntry] => {
-    const { role, address } = facts.machine;
+  const ours = cluster.all().map(({ name, state, context }): [string, MachineEntry] => {
+    const { role, address } = context.machine;
     const { address: _, ...node } = nodes.get(name) ?? { address };
     return [name, { role, address, state, ...node }];
   });

@@ -14,23 +14,23 @@ test("a process exit is reported even if it happens while the node's components 
   const clock = { now: () => now_ms, monotonic: () => now_ms };
   const live = { table: new Map(), get() {}, set() {}, report: (event: ClusterEvent) => events.push(event) };
   const collector = processes({ clock, live, nodes: new Map(), isWatched: () => true, since_ms: 0 } as never);
-  let answer = () => {};
+  let respond = () => {};
   const status = { machine: "cp1", component: "etcd", pid: child.pid, restarts: 0, state: "running" };
-  const components = () => new Promise((resolve) => (answer = () => resolve([status])));
-  const machine = { name: "cp1", state: "running", facts: { machine: {} }, components };
+  const components = () => new Promise((resolve) => (respond = () => resolve([status])));
+  const machine = { name: "cp1", state: "running", context: { machine: {} }, components };
   const cluster = { all: () => [machine], machine: () => machine } as never;
 
   collector.look(cluster);
-  answer();
+  respond();
   await nextTurn();
   now_ms += 10_000;
   collector.look(cluster);
   child.kill("SIGKILL");
   await once(child, "exit");
-  answer();
+  respond();
   await nextTurn();
   collector.look(cluster);
 
-  const ends = events.filter(({ type }) => type === "process-exited");
-  assert.deepEqual(ends, [{ type: "process-exited", at: now_ms, process: "process/cp1/etcd", pid: child.pid }]);
+  const exits = events.filter(({ type }) => type === "process-exited");
+  assert.deepEqual(exits, [{ type: "process-exited", at: now_ms, process: "process/cp1/etcd", pid: child.pid }]);
 });

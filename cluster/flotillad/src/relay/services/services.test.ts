@@ -34,7 +34,7 @@ test("nodes that fail their health check get no connections, unless all of them 
 
 test("a node is unhealthy after two failed checks, and healthy after one that succeeds", async () => {
   const clock = new FakeClock();
-  const codes: (number | Error)[] = [503, new Error("no answer"), 200];
+  const codes: (number | Error)[] = [503, new Error("no response"), 200];
   const changes: boolean[] = [];
   const health: NodeHealth = new NodeHealth(
     clock,
@@ -70,10 +70,10 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
     backend.close();
     rmSync(dir, { recursive: true });
   });
-  const answers = createInterface({ input: control })[Symbol.asyncIterator]();
+  const responses = createInterface({ input: control })[Symbol.asyncIterator]();
   const send = async (text: string) => {
     control.write(`${text}\n`);
-    return (await answers.next()).value as string;
+    return (await responses.next()).value as string;
   };
   const port = await freePort();
   const talk = () =>
@@ -107,7 +107,7 @@ test("the relay survives a flotillad that disconnects before reading the respons
   dying.destroy();
   const next = connect(path);
   next.write("[]\n");
-  const answer = await new Promise((resolve) => next.setEncoding("utf8").once("data", resolve));
+  const response = await new Promise((resolve) => next.setEncoding("utf8").once("data", resolve));
   next.destroy();
-  assert.equal(answer, "OK\n");
+  assert.equal(response, "OK\n");
 });

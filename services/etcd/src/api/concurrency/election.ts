@@ -5,7 +5,7 @@ import type { Router, StreamCall } from "@flotilla/rpc/transport";
 import { type ApiContext, headerOf, reply } from "../context.ts";
 import { contenderKey, endOf, ifCreatedAt, prefixOf } from "./requests.ts";
 import { serveCalls } from "./serve.ts";
-import { Cancelled, Session, waitForTurn } from "./session.ts";
+import { CanceledError, Session, waitForTurn } from "./session.ts";
 
 const noLeader = () => new RpcError(Code.UNKNOWN, "election: no leader");
 const notLeader = () => new RpcError(Code.UNKNOWN, "election: not leader");
@@ -54,7 +54,7 @@ export function serveElection(router: Router, c: ApiContext): void {
           session = new Session(c, who);
           const prefix = prefixOf(decode(pb.LeaderRequest, request).name);
           observe(session, prefix, call).catch((error) => {
-            if (!(error instanceof Cancelled)) call.fail(error);
+            if (!(error instanceof CanceledError)) call.fail(error);
           });
         });
     },
@@ -66,8 +66,8 @@ export function serveElection(router: Router, c: ApiContext): void {
  * Returns once this candidate leads.
  * @throws RpcError after withdrawing the candidate
  */
-async function campaign(session: Session, name: Buffer, given: string, value: string): Promise<pb.LeaderKey> {
-  const lease = await session.lease(given);
+async function campaign(session: Session, name: Buffer, requested: string, value: string): Promise<pb.LeaderKey> {
+  const lease = await session.lease(requested);
   const prefix = prefixOf(name);
   const key = contenderKey(prefix, lease);
   const entered = await session.txn(ifCreatedAt(key, 0, { yes: [{ put: key, value, lease }], no: [{ get: key }] }));

@@ -31,8 +31,8 @@ export function serveLock(router: Router, c: ApiContext): void {
  * Waits for the lock and returns the key that stands for owning it.
  * @throws RpcError after removing the key again
  */
-async function acquire(session: Session, prefix: string, given: string): Promise<string> {
-  const lease = await session.lease(given);
+async function acquire(session: Session, prefix: string, requested: string): Promise<string> {
+  const lease = await session.lease(requested);
   const key = contenderKey(prefix, lease);
   const own = await session.txn(
     ifCreatedAt(key, 0, {
@@ -45,7 +45,7 @@ async function acquire(session: Session, prefix: string, given: string): Promise
   if (first?.kind === "range" && first.range.kvs[0]?.create === created) return key;
   try {
     await waitForTurn(session, prefix, created);
-    // The lease may have expired during the wait, which removes the key and with it the place in the queue.
+    // The lease may have expired during the wait, which deletes the key and with it the position in the queue.
     if (!(await session.get(key))) throw new RpcError(Code.UNKNOWN, "mutex: session is expired");
     return key;
   } catch (error) {

@@ -5,20 +5,20 @@ import type { AuthInfo } from "../../auth/types.ts";
 import { txnOf } from "../../codec/kv-requests.ts";
 import { toRpcError } from "../../errors.ts";
 import { type ApiContext, linearizable, proposed } from "../context.ts";
-import { freshId } from "../lease.ts";
+import { newLeaseId } from "../lease.ts";
 import { endOf } from "./requests.ts";
 
-/** Time to live in seconds of the lease for a caller that brings none (the default of etcd's concurrency package). */
+/** The lease TTL in seconds for a caller that provides no lease (the default of etcd's concurrency package). */
 const SESSION_TTL_S = 60;
 
-/** The client has disconnected or cancelled its call. */
-export class Cancelled extends RpcError {
+/** The client has disconnected or canceled its call. */
+export class CanceledError extends RpcError {
   constructor() {
     super(Code.CANCELLED, "context canceled");
   }
 }
 
-/** Reads and changes the store on behalf of one call, for as long as the call lasts. */
+/** Reads and writes keys on behalf of one call, for the lifetime of that call. */
 export class Session {
   readonly c: ApiContext;
   readonly who: AuthInfo;
@@ -37,9 +37,9 @@ export class Session {
   }
 
   /** Returns the caller's own lease, or grants a new one. Nothing renews a new lease, so it expires by itself. */
-  async lease(given: string): Promise<string> {
-    if (given !== "0") return given;
-    const ID = freshId(this.c);
+  async lease(requested: string): Promise<string> {
+    if (requested !== "0") return requested;
+    const ID = newLeaseId(this.c);
     await proposed(this.c, this.who, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_S, ID }));
     return ID;
   }
@@ -66,18 +66,18 @@ export class Session {
   }
 
   /**
-   * Returns the first event in these keys from revision `start` on.
-   * @throws Cancelled if the call ends before
+   * Returns the first event on these keys from revision `start` on.
+   * @throws CanceledError if the call closes first
    */
   next(keys: { key: Bytes; end: Bytes | undefined }, start: number, wanted: "put" | "delete" | "any"): Promise<Version | "compacted"> {
     const { watch } = this.c.replica.machine;
     return new Promise((resolve, reject) => {
-      if (this.closed) return reject(new Cancelled());
-      const done = (answer: Version | "compacted" | undefined) => {
+      if (this.closed) return reject(new CanceledError());
+      const done = (respond: Version | "compacted" | undefined) => {
         watch.cancel(watcher);
         this.watching.delete(cancel);
-        if (answer) resolve(answer);
-        else reject(new Cancelled());
+        if (respond) resolve(respond);
+        else reject(new CanceledError());
       };
       const cancel = () => done(undefined);
       const watcher = watch.watch(

@@ -1,11 +1,10 @@
 import { Code, RpcError } from "@flotilla/rpc";
 
 /**
- * Splits a body into JSON objects that follow one another, with or without white space between them. A watcher sends several
- * requests in this way. Each object's text is passed on as soon as it is complete, and the receiver checks whether it is valid
- * JSON.
+ * Splits a body into concatenated JSON objects, with or without whitespace between them, as a watch client sends them. Each object is
+ * emitted as soon as it is complete. The receiver validates it.
  */
-export class JsonTexts {
+export class JsonSplitter {
   private text = "";
   private at = 0;
   private depth = 0;
@@ -34,10 +33,10 @@ export class JsonTexts {
       else if (closing) this.depth--;
       if (this.depth > 0 || /\s/.test(char)) continue;
       if (this.depth < 0 || !closing) throw new RpcError(Code.INVALID_ARGUMENT, `invalid character '${char}' looking for a JSON object`);
-      const whole = this.text.slice(0, this.at);
+      const json = this.text.slice(0, this.at);
       this.text = this.text.slice(this.at);
       this.at = 0;
-      onText(whole);
+      onText(json);
     }
     if (this.text.length > this.chars_max) {
       throw new RpcError(Code.RESOURCE_EXHAUSTED, `the request is longer than ${this.chars_max} characters`);
