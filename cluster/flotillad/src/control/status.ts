@@ -69,7 +69,7 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
 /** Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them while the problem persists. */
 async function unenforcedPolicies(client: ApiClient): Promise<string[]> {
   const options = { fieldSelector: "reason=NotEnforced,involvedObject.kind=NetworkPolicy", resourceVersion: "0" };
-  // `status` must work while the API is down in any way. It then reports the processes only.
+  // `status` must work whatever the API error is. It then only reports the processes.
   const list = await client.list(Events, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
   return (list?.items ?? []).map(
     ({ involvedObject, message }) => `NetworkPolicy ${involvedObject.namespace}/${involvedObject.name}: ${message}`,

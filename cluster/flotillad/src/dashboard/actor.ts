@@ -27,8 +27,8 @@ export class Actor {
 
   /** @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1" @throws UsageError */
   async act(action: ActRequest_Action, target: string): Promise<ActReply> {
-    const { clock, daemon, beforeAction: stir } = this.deps;
-    stir();
+    const { clock, daemon, beforeAction } = this.deps;
+    beforeAction();
     if (target.startsWith("pod/")) {
       const atMs = clock.now();
       const message = await this.actOnPod(action, target as Key<"pod">);

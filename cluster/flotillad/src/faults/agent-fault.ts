@@ -55,10 +55,10 @@ export class AgentFault implements InjectedFault {
   }
 
   async heal(): Promise<void> {
-    const { running: carried } = this;
-    if (!carried) return;
-    await carried.fault.stop();
-    this.struckBefore += carried.fault.report.struck;
+    const { running } = this;
+    if (!running) return;
+    await running.fault.stop();
+    this.struckBefore += running.fault.report.struck;
     this.running = undefined;
   }
 }

@@ -15,7 +15,7 @@ export interface VethPair {
 export type InterfaceRef = Pick<NetworkCard, "network" | "device">;
 
 export interface VethPairs {
-  pod(place: PodPlace): Promise<VethPair>;
+  pod(pod: PodPlace): Promise<VethPair>;
   machine(name: string): Promise<NodeVethPair>;
 }
 

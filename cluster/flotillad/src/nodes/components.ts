@@ -61,14 +61,14 @@ const process = (
   component: string,
   view: View | undefined,
   args: () => string[],
-): ProcessSpec => program(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
+): ProcessSpec => processSpec(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
 
 const containerd = (context: MachineContext, paths: MachineLayout): ProcessSpec =>
-  program(context, paths, "containerd", undefined, () => {
+  processSpec(context, paths, "containerd", undefined, () => {
     return [findBinary("containerd", context.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
   });
 
-function program(
+function processSpec(
   context: MachineContext,
   paths: MachineLayout,
   component: string,

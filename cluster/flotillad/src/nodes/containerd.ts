@@ -52,15 +52,15 @@ export function containerdProblem(path: string, isRoot: boolean): string | undef
 }
 
 /** Writes a node's containerd configuration and CNI plugins. */
-export function writeContainerdFiles(dir: MachineLayout, install: Install, cniBinDir: string, network: Network): void {
-  const paths = containerdPaths(dir);
+export function writeContainerdFiles(layout: MachineLayout, install: Install, cniBinDir: string, network: Network): void {
+  const paths = containerdPaths(layout);
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
   };
   write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
   write(join(paths.registries, "_default/hosts.toml"), `server = "http://${mirrorOf(network)}"\n\n[host]\n`);
-  const plugin = { type: "flotilla", capabilities: { portMappings: true }, confDir: dir.cniConf, binDirs: cniBinDir.split(":") };
+  const plugin = { type: "flotilla", capabilities: { portMappings: true }, confDir: layout.cniConf, binDirs: cniBinDir.split(":") };
   write(join(paths.cniConf, "flotilla.conflist"), JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }));
   const quoted = nodeCommand(install, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
@@ -122,15 +122,15 @@ SystemdCgroup = false
 }
 
 /** Removes the files that a node's containerd left outside the node's directory. Its processes must have exited. */
-export function removeContainerdLeftovers(dir: MachineLayout): void {
-  const tasks = join(containerdPaths(dir).state, "io.containerd.runtime.v2.task/k8s.io");
+export function removeContainerdLeftovers(layout: MachineLayout): void {
+  const tasks = join(containerdPaths(layout).state, "io.containerd.runtime.v2.task/k8s.io");
   for (const id of listed(tasks)) {
     const address = read(join(tasks, id, "address")).replace("unix://", "");
     if (address.startsWith(`${SHIM_SOCKETS}/`)) rmSync(address, { force: true });
   }
   for (const name of listed(CNI_RESULTS)) {
     const file = join(CNI_RESULTS, name);
-    if (read(file).includes(JSON.stringify(`${dir.run}/`).slice(0, -1))) rmSync(file, { force: true });
+    if (read(file).includes(JSON.stringify(`${layout.run}/`).slice(0, -1))) rmSync(file, { force: true });
   }
   for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
     // It may not exist, or may contain another containerd's files.

@@ -44,9 +44,9 @@ export class LocalPower implements Power {
   async start(): Promise<void> {
     if (this.up) return;
     this.touched = true;
-    for (const dir of machineFolders(this.dir)) mkdirSync(dir, { recursive: true });
+    for (const dir of machineFolders(this.paths)) mkdirSync(dir, { recursive: true });
     this.up = true;
-    await shareMounts(this.dir.kubelet, this.deps.log);
+    await shareMounts(this.paths.kubelet, this.deps.log);
     if (!this.up) return; // it was powered off in the meantime
     for (const process of this.supervised) process.start();
   }
@@ -96,7 +96,7 @@ export class LocalPower implements Power {
     for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
   }
 
-  private get dir() {
+  private get paths() {
     return this.context.layout.machine(this.context.machine.name);
   }
 
@@ -104,7 +104,7 @@ export class LocalPower implements Power {
     const own = this.supervised.flatMap((process) => process.process ?? []);
     const { spec, machine, layout, hosts } = this.context;
     const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, machine.name)) : [];
-    const all = new Map([...own, ...nodeProcesses(hosts.network(machine), this.dir.cri), ...rest].map((id) => [id.pid, id]));
+    const all = new Map([...own, ...nodeProcesses(hosts.network(machine), this.paths.cri), ...rest].map((id) => [id.pid, id]));
     all.delete(process.pid);
     return [...all.values()];
   }

@@ -83,12 +83,12 @@ export class NodeProvisioner {
   /** Deletes a node's data. Its processes must have exited. */
   async erase(name: string): Promise<void> {
     const { clock, log } = this.deps;
-    const dir = this.layout.machine(name);
+    const paths = this.layout.machine(name);
     await this.removeContainers(name);
-    await unmountForRemoval(dir.root, log);
-    removeContainerdLeftovers(dir);
+    await unmountForRemoval(paths.root, log);
+    removeContainerdLeftovers(paths);
     await removeCgroups(clock, containerdCgroup(this.layout, name));
-    await removeTree(dir.root);
+    await removeTree(paths.root);
   }
 
   /** Removes the Docker containers of a node's pods. */

@@ -126,7 +126,7 @@ export class Resolver {
     const list = async (signal: AbortSignal) => (await this.client().list(Services, { resourceVersion: "0", signal })).items;
     const [hostRoutes, services] = await Promise.all([this.hostRoutes(), this.cache.get("services", list).catch(noApi)]);
     return [
-      ...hostRoutes.map(({ host, source: by }) => ({ name: by, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
+      ...hostRoutes.map(({ host, source }) => ({ name: source, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
       ...services.flatMap((service) => {
         const { namespace, name } = service.metadata;
         return serviceHosts(service).map((host) => ({ name: `service ${namespace}/${name}`, host }));

@@ -35,17 +35,17 @@ test("the Ingress or Gateway with the most specific host wins", () => {
     [gateway],
     [route("shop", ["shop.localhost"]), route("sections", undefined, "tls")],
   );
-  const by = (host: string) => findHostRoute(hostRoutes, host)?.source;
-  assert.equal(by("web.localhost"), "ingress default/exact");
-  assert.equal(by("other.localhost"), "ingress default/wild");
-  assert.equal(by("example.com"), "ingress default/all");
+  const sourceOf = (host: string) => findHostRoute(hostRoutes, host)?.source;
+  assert.equal(sourceOf("web.localhost"), "ingress default/exact");
+  assert.equal(sourceOf("other.localhost"), "ingress default/wild");
+  assert.equal(sourceOf("example.com"), "ingress default/all");
   assert.deepEqual(findHostRoute(hostRoutes, "shop.localhost"), {
-    ...{ host: "shop.localhost", by: "httproute default/shop", address: "172.30.0.202", http: 8080, https: 8443, isSecure: false },
+    ...{ host: "shop.localhost", source: "httproute default/shop", address: "172.30.0.202", http: 8080, https: 8443, isSecure: false },
   });
   assert.deepEqual(findHostRoute(hostRoutes, "a.shop.localhost"), {
     ...{
       host: "*.shop.localhost",
-      by: "httproute default/sections",
+      source: "httproute default/sections",
       address: "172.30.0.202",
       http: undefined,
       https: 8443,

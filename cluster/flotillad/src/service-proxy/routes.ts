@@ -41,9 +41,9 @@ function ofIngress({ metadata, spec, status }: Ingress): HostRoute[] {
   const hosts = new Set((spec?.rules ?? []).map(({ host }) => host ?? ""));
   if (spec?.defaultBackend) hosts.add("");
   const address = status?.loadBalancer?.ingress?.find(({ ip }) => ip)?.ip;
-  const by = `ingress ${metadata.namespace}/${metadata.name}`;
+  const source = `ingress ${metadata.namespace}/${metadata.name}`;
   const secure = new Set((spec?.tls ?? []).flatMap((one) => one.hosts ?? []));
-  return [...hosts].map((host) => ({ host, by, address, http: 80, https: 443, isSecure: secure.has(host) }));
+  return [...hosts].map((host) => ({ host, source, address, http: 80, https: 443, isSecure: secure.has(host) }));
 }
 
 function ofRoute({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): HostRoute[] {
@@ -54,10 +54,10 @@ function ofRoute({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): H
     const hosts = spec.hostnames?.length ? spec.hostnames : [...new Set(listeners.map(({ hostname }) => hostname ?? ""))];
     const portFor = (protocol: string) => listeners.find((one) => one.protocol === protocol)?.port;
     const address = gateway.status?.addresses?.[0]?.value;
-    const by = `httproute ${metadata.namespace}/${metadata.name}`;
+    const source = `httproute ${metadata.namespace}/${metadata.name}`;
     const http = portFor("HTTP");
     const https = portFor("HTTPS");
-    return hosts.map((host) => ({ host, by, address, http, https, isSecure: http === undefined }));
+    return hosts.map((host) => ({ host, source, address, http, https, isSecure: http === undefined }));
   });
 }
 

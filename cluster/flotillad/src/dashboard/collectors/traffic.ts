@@ -26,7 +26,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
       const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (at_ms - last.at_ms));
       live.set(key, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
     } catch {
-      // An API server that fails in any way shows no traffic. Another collector reports that it is down.
+      // On any error, the API server shows no traffic. Another collector reports that it is down.
       before.delete(name);
       live.delete(key);
     }
