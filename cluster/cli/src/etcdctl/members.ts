@@ -29,9 +29,7 @@ export function addMemberCommands(program: Command, add: Add): void {
   add(member, "add <memberName>", "Adds a member into the cluster", async ({ client, print }, [name = ""], { peerUrls, learner }) => {
     const added = await client.call(ClusterService.memberAdd, { peerURLs: urls(peerUrls), isLearner: learner === true });
     const id = added.member!.ID;
-    const all = added.members.flatMap((forEndpoints) =>
-      forEndpoints.peerURLs.map((url) => `${forEndpoints.ID === id ? name : forEndpoints.name}=${url}`),
-    );
+    const all = added.members.flatMap((each) => each.peerURLs.map((url) => `${each.ID === id ? name : each.name}=${url}`));
     print(`Member ${hex(id).padStart(16)} added to cluster ${hex(added.header!.clusterId).padStart(16)}
 
 ETCD_NAME="${name}"

@@ -91,7 +91,7 @@ export function addTxnCommand(program: Command, add: Add): void {
     const response = await client.call(KVService.txn, request);
     if (format === "json") return print(`${json(response)}\n`);
     print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
-    for (const forEndpoints of response.responses) print(Buffer.concat([Buffer.from("\n"), textOf(forEndpoints)]));
+    for (const each of response.responses) print(Buffer.concat([Buffer.from("\n"), textOf(each)]));
   });
 }
 

@@ -55,7 +55,7 @@ export class CrashLoopDetector {
     );
   };
 
-  private async countExits(): Promise<{ status: ComponentStatus; countExits: number }[]> {
+  private async countExits(): Promise<{ status: ComponentStatus; exits: number }[]> {
     return (await this.components()).map((status) => {
       // The container runtime has just started and may not have responded yet. Its first response can have any restart count.
       const isUnknown = !this.before.has(status.name) && status.state === "exited" && status.restarts === 0;

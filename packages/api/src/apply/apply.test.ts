@@ -79,7 +79,7 @@ test("an update that changes nothing changes no owner", () => {
   assert.deepEqual(same, first);
 });
 
-test("managedFields in an applied configuration are refused", () => {
+test("managedFields in an applied configuration are rejected", () => {
   const body = config(1, { a: "1" });
   assert.throws(
     () => apply(undefined, { ...body, metadata: { ...body.metadata, managedFields: [{ manager: "x" }] } }, "me"),
@@ -219,17 +219,17 @@ for (const [name, body, message] of REFUSED) {
   test(`refuses ${name}`, () => assert.throws(() => apply(apply(undefined, config(2, { a: "1" }), "me"), body, "me"), { message }));
 }
 
-test("apply owns the given fields but not their defaults, and refuses duplicate items", () => {
+test("apply owns the given fields but not their defaults, and rejects duplicate items", () => {
   const first = apply(undefined, config(2, { a: "1" }), "me");
   assert.equal(first.metadata.managedFields[0].fieldsV1["f:spec"]["f:strategy"], undefined);
   const item = first.metadata.managedFields[0].fieldsV1["f:spec"]["f:template"]["f:spec"]["f:containers"]['k:{"name":"a"}'];
   assert.deepEqual(item, { ".": {}, "f:name": {}, "f:image": {} });
-  const twice: any = config(2, { a: "1" });
-  twice.spec.template.spec.containers.push({ name: "a", image: "2" });
-  assert.throws(() => apply(undefined, twice, "me"), /\.spec\.template\.spec\.containers: duplicate entries for key \[name="a"\]$/);
+  const duplicated: any = config(2, { a: "1" });
+  duplicated.spec.template.spec.containers.push({ name: "a", image: "2" });
+  assert.throws(() => apply(undefined, duplicated, "me"), /\.spec\.template\.spec\.containers: duplicate entries for key \[name="a"\]$/);
 });
 
-test("a key that a configuration has twice is an error, a warning or neither, and its last value counts", () => {
+test("a duplicate key in a configuration is an error, a warning or ignored, and the last value wins", () => {
   const body = new TextEncoder().encode(
     "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  paused: false\n  paused: true\n",
   );
@@ -244,7 +244,7 @@ test("a key that a configuration has twice is an error, a warning or neither, an
   assert.deepEqual([object.spec.paused, warnings], [true, []]);
 });
 
-test("field sets are written with sorted elements, since Go clients compare them as texts", () => {
+test("field sets are serialized in sorted order, since Go clients compare them as strings", () => {
   const first = apply(undefined, { ...config(2, { b: "1", a: "1" }, { z: "1", a: "1" }) }, "me");
   const written = structuredClone(first);
   written.metadata.labels = { y: "1", x: "1" };
@@ -263,7 +263,7 @@ test("field sets are written with sorted elements, since Go clients compare them
   for (const { fieldsV1 } of again.metadata.managedFields) assert.equal(JSON.stringify(fieldsV1), JSON.stringify(sorted(fieldsV1)));
 });
 
-test("an object with an item that nobody can own can't be applied to before it has managed fields", () => {
+test("apply fails on an object without managed fields that has a list item without a key", () => {
   const accounts = builtinDefinitions().find("", "v1", "serviceaccounts")!;
   const live = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", namespace: "ns" }, secrets: [{}] } as KubeObject;
   const body = new TextEncoder().encode('{"apiVersion":"v1","kind":"ServiceAccount","metadata":{"name":"a"}}');
@@ -272,7 +272,7 @@ test("an object with an item that nobody can own can't be applied to before it h
   });
 });
 
-test("an empty list in a value with one owner is a change, since it isn't stored", () => {
+test("an empty list in an atomic value is a change, since it isn't stored", () => {
   const term = { topologyKey: "zone", labelSelector: {} };
   const withTerms = (...terms: object[]) => {
     const deployment = config(2, { a: "1" });

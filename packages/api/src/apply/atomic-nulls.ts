@@ -1,6 +1,6 @@
 /**
- * Go writes some unset fields as null, such as apiGroup in references. Within a value that managers own only as a whole, such a null
- * counts: applying the value without it is a change, and so a conflict if somebody else owns the value.
+ * Go serializes some unset fields as null, such as apiGroup in references. Inside an atomic value such a null is significant: applying the
+ * value without it is a change, and therefore a conflict if another manager owns the value.
  */
 import { cloneJson } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
@@ -11,11 +11,11 @@ import { memberShape } from "./typed.ts";
 
 const affected = new WeakMap<StructType, boolean>();
 
-/** Returns whether the inner objects of this type can have nulls. */
+/** Returns whether structs nested in this type can have such nulls. */
 function isAffected(type: StructType): boolean {
   const known = affected.get(type);
   if (known !== undefined) return known;
-  // Types can contain themselves.
+  // Types can be recursive.
   affected.set(type, false);
   const found = [...type.fields.values()].some(({ ref }) => {
     const inner = ref === undefined ? undefined : structOf(ref);
@@ -32,7 +32,7 @@ function withAllNulls(shape: Shape, value: unknown): unknown {
   return copy;
 }
 
-/** Returns the stored value with the nulls in values that have a single owner. The argument isn't changed. */
+/** Returns the stored value with those nulls added inside atomic values. Doesn't mutate the argument. */
 export function withAtomicNulls(shape: Shape, value: unknown): unknown {
   if (shape.kind === "list-map" && Array.isArray(value)) return value.map((item) => withAtomicNulls(shape.item, item));
   if (shape.kind === "list" && Array.isArray(value)) return value.map((item) => withAllNulls(shape.item, item));

@@ -49,7 +49,7 @@ class Check {
   }
 
   private members(shape: Shape, value: Record<string, unknown>, path: string): void {
-    // Upstream stops at the first unknown member. Go visits them in any order, but mostly begins with the first in the alphabet.
+    // Upstream stops at the first unknown field. Go's map order is unspecified, but usually starts with the alphabetically first key.
     for (const name of Object.keys(value).sort()) {
       const member = memberShape(shape, name);
       if (!member) return this.add(`${path}.${name}`, "field not declared in schema");
@@ -62,7 +62,7 @@ class Check {
     const seen = new Set<string>();
     for (const [index, item] of items.entries()) {
       if (this.isFull) return;
-      const wrong = shape.kind === "set" ? wrongMember(item) : wrongItem(shape, item);
+      const wrong = shape.kind === "set" ? setItemError(item) : listMapItemError(shape, item);
       if (wrong !== undefined) return this.add(path, `element ${index}: ${wrong}`);
       const element = itemElement(shape, item);
       const text = elementText(element);
@@ -83,7 +83,7 @@ class Check {
   }
 }
 
-function wrongItem({ keys, defaultOf }: Shape & { kind: "list-map" }, item: unknown): string | undefined {
+function listMapItemError({ keys, defaultOf }: Shape & { kind: "list-map" }, item: unknown): string | undefined {
   if (item === null) return "associative list with keys may not have a null element";
   if (!isObject(item)) return "associative list with keys may not have non-map elements";
   if (keys.some((key) => item[key] !== undefined || defaultOf(key) !== undefined)) return undefined;
@@ -91,7 +91,7 @@ function wrongItem({ keys, defaultOf }: Shape & { kind: "list-map" }, item: unkn
   return `associative list with keys has an element that omits all key fields ${names} (and doesn't have default values for any key fields)`;
 }
 
-function wrongMember(item: unknown): string | undefined {
+function setItemError(item: unknown): string | undefined {
   if (item === null) return "associative list without keys has an element that's an explicit null";
   if (Array.isArray(item)) return "not supported: associative list with lists as elements";
   return isObject(item) ? "associative list without keys has an element that's a map type" : undefined;
@@ -108,7 +108,7 @@ function scalarProblem(type: string, value: unknown): string[] {
 
 const goValue = (value: unknown): string => `&{${goFormat(value)}}`;
 
-/** Writes a value as Go's `%#v` does. */
+/** Formats a value like Go's `%#v`. */
 function goSyntax(value: unknown): string {
   if (Array.isArray(value)) return `[]interface {}{${concat(value.map(goSyntax), ", ")}}`;
   if (!isObject(value)) return value === null ? "interface {}(nil)" : JSON.stringify(value);

@@ -5,7 +5,7 @@ import { compare } from "./compare.ts";
 
 const FREE: Shape = { kind: "any", atomic: false };
 
-test("a value without a schema that stops being an object loses its members, and one that becomes an object gets them", () => {
+test("a schemaless value that changes to or from an object has its fields added or removed", () => {
   const none = { added: {}, modified: {}, removed: {} };
   const [object, text] = [{ a: { b: 1 } }, { a: "x" }];
   assert.deepEqual(compare(FREE, object, text), { ...none, removed: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });

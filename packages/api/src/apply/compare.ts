@@ -4,7 +4,7 @@ import { hasSentOff, hasUnstoredInList, sentNullBytes, sentOff } from "../schema
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
-import { isEmpty, isWhole, itemElement, itemShape, memberOf, memberShape, unsetNulls } from "./typed.ts";
+import { isAtomic, isEmpty, itemElement, itemShape, memberOf, memberShape, unsetNulls } from "./typed.ts";
 
 /** No field is in more than one of the sets. */
 export interface Comparison {
@@ -12,7 +12,7 @@ export interface Comparison {
   modified: FieldSet;
   removed: FieldSet;
 }
-/** What differs at one place. Each set is the subtree below that place; {} means the place itself. */
+/** The difference at one path. Each set is the subtree below that path; {} means the path itself. */
 type Difference = Partial<Comparison> | undefined;
 
 export function compare(shape: Shape, before: unknown, after: unknown): Comparison {
@@ -20,8 +20,8 @@ export function compare(shape: Shape, before: unknown, after: unknown): Comparis
 }
 
 /**
- * Returns the set without the fields that are null only because nobody has set them. Upstream finds out what an applied configuration
- * adds before it writes these nulls.
+ * Returns the set without the fields that are null only because they are unset. Upstream computes what an applied configuration adds before
+ * it serializes these nulls.
  */
 export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): FieldSet {
   // Values without a schema have no such fields.
@@ -38,39 +38,39 @@ export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): 
 
 function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (before === after) return undefined;
-  if (before !== undefined && after !== undefined && turns(shape, before, after)) return differInKind(shape, before, after);
-  const whole = isWhole(shape, before ?? after) || isWhole(shape, after ?? before);
-  // Empty lists and objects have no parts in which they could differ. But an object that is added or removed has its fields that Go
-  // writes as null, and one that a client has sent has the fields whose feature is off.
-  const comesOrGoes = (before === undefined || after === undefined) && isObject(before ?? after);
-  const hasParts = (comesOrGoes && unsetNulls(shape).length > 0) || (isObject(after) && sentOff(after) !== undefined);
-  if (whole || (isEmpty(before) && isEmpty(after) && !hasParts)) {
+  if (before !== undefined && after !== undefined && changesObjectKind(shape, before, after)) return differInKind(shape, before, after);
+  const atomic = isAtomic(shape, before ?? after) || isAtomic(shape, after ?? before);
+  // Empty lists and objects have no children to compare. But an added or removed object still has the fields that Go serializes as null,
+  // and one sent by a client may have fields behind a disabled feature gate.
+  const isAddedOrRemoved = (before === undefined || after === undefined) && isObject(before ?? after);
+  const hasChildren = (isAddedOrRemoved && unsetNulls(shape).length > 0) || (isObject(after) && sentOff(after) !== undefined);
+  if (atomic || (isEmpty(before) && isEmpty(after) && !hasChildren)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };
-    // Upstream compares lists by how Go holds them in memory. There an empty list differs from the missing one that is stored, and an
-    // unset quantity from the stored "0". Fields whose feature is off aren't stored either. So sending one of these is always a change.
-    const hasUnstored = () => whole && (hasUnstoredInList(after) || hasSentOff(after));
+    // Upstream compares lists by their in-memory Go representation, where an empty list differs from the stored nil, and an unset quantity
+    // from the stored "0". Fields behind a disabled feature gate aren't stored either. So sending any of these is always a change.
+    const hasUnstored = () => atomic && (hasUnstoredInList(after) || hasSentOff(after));
     return jsonEqual(before, after) && !hasUnstored() ? undefined : { modified: {} };
   }
   const lists = Array.isArray(before) || Array.isArray(after);
-  const parts = lists ? differInItems(shape, before, after) : differInMembers(shape, before, after);
-  if (before === undefined) return { ...parts, added: memberWith(parts?.added) };
-  if (after === undefined) return { ...parts, removed: memberWith(parts?.removed) };
-  return parts;
+  const children = lists ? differInItems(shape, before, after) : differInMembers(shape, before, after);
+  if (before === undefined) return { ...children, added: memberWith(children?.added) };
+  if (after === undefined) return { ...children, removed: memberWith(children?.removed) };
+  return children;
 }
 
-/** Returns whether a value without a schema becomes an object, or was one. */
-const turns = (shape: Shape, before: unknown, after: unknown): boolean =>
+/** Returns whether a schemaless value changes to or from an object. */
+const changesObjectKind = (shape: Shape, before: unknown, after: unknown): boolean =>
   shape.kind === "any" && !shape.atomic && isObject(before) !== isObject(after) && !(isEmpty(before) && isEmpty(after));
 
 /** The object's members are added or removed, and the value itself is modified. A null counts as an object without members. */
 function differInKind(shape: Shape, before: unknown, after: unknown): Difference {
-  const parts = differInMembers(shape, isObject(before) ? before : undefined, isObject(after) ? after : undefined);
-  return before === null || after === null ? parts : { ...parts, modified: memberWith(parts?.modified) };
+  const children = differInMembers(shape, isObject(before) ? before : undefined, isObject(after) ? after : undefined);
+  return before === null || after === null ? children : { ...children, modified: memberWith(children?.modified) };
 }
 
-/** Collects the differences of the parts. Equal parts cost nothing. */
-class Parts {
+/** Accumulates the differences of a value's children. Allocates nothing for equal children. */
+class ChildDifferences {
   found: Partial<Comparison> | undefined;
 
   add(element: string, difference: Difference): void {
@@ -84,48 +84,48 @@ class Parts {
 }
 
 function differInMembers(shape: Shape, before: unknown, after: unknown): Difference {
-  const parts = new Parts();
+  const children = new ChildDifferences();
   const visit = (name: string) => {
     const member = memberShape(shape, name);
     const difference = member && differ(member, memberOf(shape, before, name), memberOf(shape, after, name));
-    if (difference) parts.add(`f:${name}`, difference);
+    if (difference) children.add(`f:${name}`, difference);
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
-  for (const name of sentNullBytes(after) ?? []) if (isObject(before) && before[name] === "") parts.add(`f:${name}`, { modified: {} });
+  for (const name of sentNullBytes(after) ?? []) if (isObject(before) && before[name] === "") children.add(`f:${name}`, { modified: {} });
   const unused = isObject(after) ? sentOff(after) : undefined;
   const isSent = (name: string) => isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
   if (isObject(before)) for (const name of Object.keys(before)) if (!isSent(name)) visit(name);
   if (unused) {
     for (const [name, value] of Object.entries(unused)) {
       const member = memberShape(shape, name);
-      if (member) parts.add(`f:${name}`, differ(member, isObject(before) ? before[name] : undefined, value));
+      if (member) children.add(`f:${name}`, differ(member, isObject(before) ? before[name] : undefined, value));
     }
   }
   // If only one of the objects exists, the fields that are null in it differ, too.
   const only = isObject(before) ? (isObject(after) ? undefined : before) : after;
   if (isObject(only)) for (const name of unsetNulls(shape)) if (only[name] === undefined) visit(name);
-  return parts.found;
+  return children.found;
 }
 
 function differInItems(shape: Shape, before: unknown, after: unknown): Difference {
-  const parts = new Parts();
+  const children = new ChildDifferences();
   const [old, now] = [byElement(shape, before), byElement(shape, after)];
   for (const element of new Set([...old.keys(), ...now.keys()])) {
     const [left = [], right = []] = [old.get(element), now.get(element)];
-    // Nobody can own an item without its key. So it always counts as changed, and then no field of the object has an owner.
-    if (element === "k:{}") parts.add(element, { modified: {} });
-    else if (left.length <= 1 && right.length <= 1) parts.add(element, differ(itemShape(shape), left[0], right[0]));
-    // Items with the same key can't be told apart, so together they count as a single value.
-    else if (left.length > 1 && right.length > 1) parts.add(element, jsonEqual(left, right) ? undefined : { modified: {} });
+    // An item without its key can't be owned. It always counts as changed, which clears the object's managedFields.
+    if (element === "k:{}") children.add(element, { modified: {} });
+    else if (left.length <= 1 && right.length <= 1) children.add(element, differ(itemShape(shape), left[0], right[0]));
+    // Items with duplicate keys are indistinguishable, so together they count as a single value.
+    else if (left.length > 1 && right.length > 1) children.add(element, jsonEqual(left, right) ? undefined : { modified: {} });
     else if (left.length > 1) {
       const { added } = differ(itemShape(shape), undefined, right[0]) ?? {};
-      parts.add(element, { removed: {}, ...(added ? { added } : {}) });
+      children.add(element, { removed: {}, ...(added ? { added } : {}) });
     } else {
       const { removed } = differ(itemShape(shape), left[0], undefined) ?? {};
-      parts.add(element, { added: {}, ...(removed ? { removed } : {}) });
+      children.add(element, { added: {}, ...(removed ? { removed } : {}) });
     }
   }
-  return parts.found;
+  return children.found;
 }
 
 function byElement(shape: Shape, items: unknown): Map<string, unknown[]> {

@@ -8,7 +8,7 @@ const pods = builtinDefinitions().find("", "v1", "pods")!;
 const live = (spec: object): KubeObject => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "x", labels: { a: "1" } }, spec }) as never;
 const merge = (spec: object, configuration: object): any => mergeConfiguration(pods, live(spec), configuration);
 
-test("items are merged by their keys and stand in the applied order, and maps are merged member by member", () => {
+test("items are merged by key in the applied order, and maps are merged entry by entry", () => {
   const merged = merge(
     { containers: [{ name: "a", image: "1" }] },
     {
@@ -31,9 +31,9 @@ test("items are merged by their keys and stand in the applied order, and maps ar
   );
 });
 
-test("of several items with the same key, the first is changed and the others are removed, but other lists stay as they are", () => {
-  const twice = { name: "c", env: [{ name: "A", value: "1" }, { name: "B" }, { name: "A", value: "2" }] };
-  const envOf = (configuration: object) => merge({ containers: [twice] }, configuration).spec.containers[0].env;
+test("among items with duplicate keys the first is updated and the rest removed; other lists are untouched", () => {
+  const duplicated = { name: "c", env: [{ name: "A", value: "1" }, { name: "B" }, { name: "A", value: "2" }] };
+  const envOf = (configuration: object) => merge({ containers: [duplicated] }, configuration).spec.containers[0].env;
   assert.deepEqual(envOf({ spec: { containers: [{ name: "c", env: [{ name: "A", value: "3" }] }] } }), [
     { name: "A", value: "3" },
     { name: "B" },

@@ -1,4 +1,4 @@
-/** Words the conflicts between managers that want different values of the same field. */
+/** Builds the error for conflicts between field managers. */
 import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "../limits.ts";
 import { type ApiError, apiError, type StatusCause } from "../status.ts";
 import { eachPath, type FieldSet, pathText } from "./field-set.ts";
@@ -16,26 +16,28 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
   const byManager = conflicts
     .map(({ entry, fields }) => {
       const paths: string[] = [];
-      const who = describe(entry);
+      const managerName = describe(entry);
       eachPath(fields, (path) => {
         if (++count > MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) return;
         const text = pathText(path);
-        chars += who.length + text.length;
+        chars += managerName.length + text.length;
         paths.push(text);
       });
-      return { who, key: keyOf(entry), paths };
+      return { who: managerName, key: keyOf(entry), paths };
     })
     .filter(({ paths }) => paths.length > 0)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
-  const causes: StatusCause[] = byManager.flatMap(({ who, paths }) =>
-    paths.map((field) => ({ reason: "FieldManagerConflict", message: `conflict with ${who}`, field })),
+  const causes: StatusCause[] = byManager.flatMap(({ who: managerName, paths }) =>
+    paths.map((field) => ({ reason: "FieldManagerConflict", message: `conflict with ${managerName}`, field })),
   );
   const s = count > 1 ? "s" : "";
-  const texts = byManager.map(({ who, paths }) => `conflict${s} with ${who}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`);
+  const texts = byManager.map(
+    ({ who: managerName, paths }) => `conflict${s} with ${managerName}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`,
+  );
   return apiError("Conflict", `Apply failed with ${count} conflict${s}: ${texts.join("\n")}`, { causes });
 }
 
-/** Upstream sorts the managers by this text. */
+/** Upstream sorts managers by this string. */
 function keyOf({ manager, operation, apiVersion, subresource }: ManagerEntry): string {
   return JSON.stringify({ manager, operation, ...(operation === "Update" ? { apiVersion } : {}), subresource });
 }

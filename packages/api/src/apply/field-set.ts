@@ -1,12 +1,13 @@
 import { readJson } from "@flotilla/base";
 
 /**
- * A set of field paths in the form of metav1.FieldsV1 (KEP-555). It is a tree of objects whose keys are path elements:
+ * A set of field paths in metav1.FieldsV1 format (KEP-555): a trie whose keys are path elements.
  * - `f:name` is a field
- * - `k:{"name":"a"}` is an item of a list whose items have keys
+ * - `k:{"name":"a"}` is an item of an associative list
  * - `v:1` is a member of a set
- * - `.` says that the element around it is in the set itself
- * An element with nothing below it has the value {} and is in the set. The functions here change no set that they are given.
+ * - `.` marks the enclosing element as a member itself
+ *
+ * A leaf has the value {} and is a member. The functions here never mutate their arguments.
  */
 export type FieldSet = { [element: string]: FieldSet };
 
@@ -25,8 +26,8 @@ export const memberWith = (below: FieldSet | undefined): FieldSet =>
   below === undefined || below[SELF] !== undefined || isEmptySet(below) ? (below ?? {}) : { [SELF]: {}, ...below };
 
 /**
- * Combines two sets element by element. What only one of them has is taken over as a whole, or not at all.
- * @param keeps decides whether an element is in the result, from whether it is in each of the sets
+ * Combines two sets element by element. A subtree that only one of them has is kept or dropped entirely.
+ * @param keeps decides whether an element is in the result, given its membership in each set
  */
 function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) => boolean): FieldSet {
   const result: FieldSet = {};
@@ -48,13 +49,12 @@ function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) =
 }
 
 export const union = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? b : isEmptySet(b) ? a : combine(a, b, (x, y) => x || y));
-// These two take time only for the size of `a`, because they are called for each manager with the same large `b`.
+// `difference` and `intersection` are O(size of `a`), because they are called for each manager with the same large `b`.
 export const difference = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? a : combine(a, b, (x, y) => x && !y));
 export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? {} : combine(a, b, (x, y) => x && y));
 
 /**
- * Returns the set with sorted elements, as upstream writes it. Go clients keep a field set as a text, so to them the same set in another
- * order is another one.
+ * Returns the set with its elements sorted, as upstream serializes it. Go clients keep a field set as raw JSON, so order affects equality.
  */
 export function inOrder(set: FieldSet): FieldSet {
   const elements = Object.keys(set);
@@ -67,23 +67,23 @@ export function inOrder(set: FieldSet): FieldSet {
   return sorted;
 }
 
-/** Numbers in the keys of items are compared by their values, so that port 80 comes before port 443. */
+/** Numbers in item keys sort numerically, so that port 80 comes before port 443. */
 const sortKey = (element: string): string =>
   element.startsWith("k:") ? element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0")) : element;
 
 export type Relation = "in" | "above" | "out";
 
-/** Tells how an element relates to the set: it is in the set itself, something below it is, or neither. */
+/** Returns whether the element is a member of the set, an ancestor of a member, or neither. */
 export function relation(set: FieldSet, element: string): Relation {
   const node = set[element];
   return node === undefined ? "out" : isMember(node) ? "in" : "above";
 }
 
 /**
- * Calls `visit` for each path that is in the set, sorted: first all at one place, then what is below them. `hasParts` tells
- * whether the set also has paths below it. `visit` must not keep the array, which changes afterwards.
+ * Calls `visit` for each path in the set, sorted, with the members of one level before their descendants. `hasChildren` is whether the set
+ * also has paths below it. The array is reused, so `visit` must not retain it.
  */
-export function eachPath(set: FieldSet, visit: (path: readonly string[], hasParts: boolean) => void, path: string[] = []): void {
+export function eachPath(set: FieldSet, visit: (path: readonly string[], hasChildren: boolean) => void, path: string[] = []): void {
   const elements = Object.keys(set)
     .filter((element) => element !== SELF)
     .sort();

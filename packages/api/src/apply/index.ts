@@ -22,7 +22,7 @@ import { type Comparison, compare, withoutUnsetNulls } from "./compare.ts";
 import { conflictError, type FieldConflict } from "./conflicts.ts";
 import { difference, type FieldSet, intersection, isEmptySet, union } from "./field-set.ts";
 import { fieldsOf } from "./fields-of.ts";
-import { lastAppliedFields, rememberLastApplied } from "./last-applied.ts";
+import { lastAppliedFields, updateLastApplied } from "./last-applied.ts";
 import {
   capUpdaters,
   fieldsOfAll,
@@ -64,7 +64,7 @@ export function applyServerSide(def: ResourceDefinition, live: KubeObject | unde
   return finishApply(draft, pruned(draft));
 }
 
-/** Does what `applyServerSide` does, and awaits `pause` between its steps, so that a server can handle other requests meanwhile. */
+/** Like `applyServerSide`, but awaits `pause` between steps so that the server can yield to other requests. */
 export async function applyInSteps(
   def: ResourceDefinition,
   live: KubeObject | undefined,
@@ -93,8 +93,8 @@ function pruned({ shape, merged, last, others, given }: Draft): unknown {
 /** An apply whose configuration is merged into the live object. Nothing is pruned yet. */
 export type Draft = ReturnType<typeof startApply>;
 
-/** What a write changes in each other version of the kind, by apiVersion. Managers of versions that it lacks lose their entries. */
-export type ChangesElsewhere = ReadonlyMap<string, Comparison>;
+/** What a write changes in each other API version, by apiVersion. Entries of versions missing from this map are dropped. */
+export type ChangesByVersion = ReadonlyMap<string, Comparison>;
 
 export function startApply(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest, parsed = readApplied(request)) {
   const { tree, duplicates } = parsed;
@@ -113,13 +113,13 @@ export function startApply(def: ResourceDefinition, live: KubeObject | undefined
 }
 
 /** @param merged the merged object after pruning */
-export function finishApply(draft: Draft, merged: unknown, elsewhere?: ChangesElsewhere): Decoded {
+export function finishApply(draft: Draft, merged: unknown, otherVersions?: ChangesByVersion): Decoded {
   const { def, live, request, duplicates, configuration, shape, id, stored, others, last, given } = draft;
   const fields = difference(given, UNOWNED);
   const compared = compare(shape, stored, merged);
   const added = withoutUnsetNulls(shape, compared.added, merged);
   const changes = changesWithin(def, request.subresource, { ...compared, added });
-  const conflicts = inEachVersion(def, conflictsOf, others, changes, elsewhere);
+  const conflicts = inEachVersion(def, conflictsOf, others, changes, otherVersions);
   if (conflicts.length > 0 && !request.force) {
     const allowed = request.manager === "kubectl" && live !== undefined ? lastAppliedFields(def, live) : {};
     const left = conflicts.flatMap((conflict) => {
@@ -128,24 +128,24 @@ export function finishApply(draft: Draft, merged: unknown, elsewhere?: ChangesEl
     });
     if (left.length > 0) throw conflictError(left);
   }
-  // Another order of a list's items is a change, although no field has another value then.
+  // Reordering a list is a change, even though no field value differs.
   const sameFields = [compared.added, compared.modified, compared.removed].every(isEmptySet);
   const unchanged =
     jsonEqual(stored, merged) ||
     (sameFields && jsonEqual(withoutUnset(def, stored as KubeObject), withoutUnset(def, merged as KubeObject)));
-  const refuse = (problem: string) => notConvertible(def, configuration, problem);
+  const reject = (problem: string) => notConvertible(def, configuration, problem);
   const result = cloneJson(merged);
   orderRaw(def, result, deeplySorted);
-  const { object } = decodeTree(def, result, undefined, { converted: true, refuse });
+  const { object } = decodeTree(def, result, undefined, { converted: true, refuse: reject });
   object.metadata ??= {};
-  const entries = withManager(inEachVersion(def, disown, others, changes, elsewhere), id, fields, request.now_ms);
+  const entries = withManager(inEachVersion(def, disown, others, changes, otherVersions), id, fields, request.now_ms);
   // The time is that of the last change. An apply that never changed anything has none.
   const time = unchanged ? last?.time : rfc3339(request.now_ms);
   writeManagers(
     object,
     entries.map((entry) => (isSame(entry, id) ? at(entry, time) : entry)),
   );
-  if (request.manager === "kubectl") rememberLastApplied(object, configuration);
+  if (request.manager === "kubectl") updateLastApplied(object, configuration);
   if (request.fieldValidation === "Strict" && duplicates.length > 0) {
     throw apiError("BadRequest", `error strict decoding YAML: error converting YAML to JSON: ${duplicateKeysError(duplicates)}`);
   }
@@ -158,14 +158,14 @@ export function trackManagedFields(
   obj: KubeObject,
   old: KubeObject | undefined,
   write: ManagedWrite,
-  elsewhere?: ChangesElsewhere,
+  otherVersions?: ChangesByVersion,
 ): void {
   const before = managersGiven(obj, old, write.subresource);
   // An old object without managed fields gets none before the first apply.
   if (before.length === 0 && old !== undefined) return writeManagers(obj, []);
   const all = compare(kindShape(def), withoutManagers(old ?? emptyObject(def)), withoutManagers(obj));
   const changes = changesWithin(def, write.subresource, all);
-  const entries = inEachVersion(def, disown, before, changes, elsewhere);
+  const entries = inEachVersion(def, disown, before, changes, otherVersions);
   const fields = difference(union(changes.added, changes.modified), UNOWNED);
   if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified)) return writeManagers(obj, []);
   if (isEmptySet(fields)) return writeManagers(obj, entries);
@@ -175,8 +175,8 @@ export function trackManagedFields(
 }
 
 /**
- * Returns whether a list has an item that lacks all fields by which such items are told apart, such as a ServiceAccount's secret without
- * a name. Nobody can own such an item, so upstream records no owner for any field of the object.
+ * Returns whether a list has an item that lacks all of its key fields, such as a ServiceAccount secret without a name. Such an item can't
+ * be owned, so upstream records no managed fields for the object.
  */
 function hasItemWithoutKey(fields: FieldSet): boolean {
   for (const element in fields) if (element === "k:{}" || hasItemWithoutKey(fields[element]!)) return true;
@@ -199,19 +199,19 @@ export function withoutManagers(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-/** Calls `judge` with the managers of each version and the changes in that version. Managers of unknown versions are left out. */
+/** Calls `process` with the managers and the changes of each version. Managers of unknown versions are skipped. */
 function inEachVersion<T>(
   def: ResourceDefinition,
-  judge: (entries: readonly ManagerEntry[], changes: Comparison) => T[],
+  process: (entries: readonly ManagerEntry[], changes: Comparison) => T[],
   entries: readonly ManagerEntry[],
   changes: Comparison,
-  elsewhere: ChangesElsewhere | undefined,
+  otherVersions: ChangesByVersion | undefined,
 ): T[] {
-  const own = groupVersion(def.group, def.version);
+  const ownVersion = groupVersion(def.group, def.version);
   const managersIn = (apiVersion: string) => entries.filter((entry) => entry.apiVersion === apiVersion);
-  if (elsewhere === undefined) return judge(def.versions ? entries : managersIn(own), changes);
-  const all = [[own, changes] as const, ...elsewhere];
-  return all.flatMap(([apiVersion, changed]) => judge(managersIn(apiVersion), changed));
+  if (otherVersions === undefined) return process(def.versions ? entries : managersIn(ownVersion), changes);
+  const all = [[ownVersion, changes] as const, ...otherVersions];
+  return all.flatMap(([apiVersion, changed]) => process(managersIn(apiVersion), changed));
 }
 
 function conflictsOf(others: readonly ManagerEntry[], { added, modified }: Comparison): FieldConflict[] {
@@ -222,13 +222,13 @@ function conflictsOf(others: readonly ManagerEntry[], { added, modified }: Compa
   });
 }
 
-/** Takes all changed fields away from their managers. A manager that owns nothing any more has no entry. */
+/** Removes all changed fields from their managers, and drops entries that become empty. */
 function disown(entries: readonly ManagerEntry[], { added, modified, removed }: Comparison): ManagerEntry[] {
   if (entries.length === 0) return [];
-  const gone = union(union(added, modified), removed);
-  if (isEmptySet(gone)) return [...entries];
+  const changed = union(union(added, modified), removed);
+  if (isEmptySet(changed)) return [...entries];
   return entries.flatMap((entry) => {
-    const fieldsV1 = difference(entry.fieldsV1, gone);
+    const fieldsV1 = difference(entry.fieldsV1, changed);
     return isEmptySet(fieldsV1) ? [] : [{ ...entry, fieldsV1 }];
   });
 }

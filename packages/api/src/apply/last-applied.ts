@@ -1,6 +1,6 @@
 /**
- * Lets `kubectl apply --server-side` take over objects from `kubectl apply`, which keeps what it has applied in an annotation.
- * Other managers don't read the annotation (KEP-555, "Upgrade from client-side to server-side apply").
+ * Lets `kubectl apply --server-side` adopt objects from client-side `kubectl apply`, which records the last applied configuration in an
+ * annotation. Other managers ignore the annotation (KEP-555, "Upgrade from client-side to server-side apply").
  */
 import { parseJson } from "../decode/json.ts";
 import { groupVersion } from "../decode.ts";
@@ -31,7 +31,7 @@ export function lastAppliedFields(def: ResourceDefinition, live: KubeObject): Fi
 }
 
 /** Keeps the annotation up to date, if the object has one. Otherwise the next client-side apply would undo what was applied here. */
-export function rememberLastApplied(object: KubeObject, configuration: KubeObject): void {
+export function updateLastApplied(object: KubeObject, configuration: KubeObject): void {
   const { annotations } = object.metadata;
   if (!annotations?.[ANNOTATION]) return;
   const copy = cloneJson(configuration);

@@ -1,4 +1,4 @@
-/** Reads and writes metadata.managedFields, which say what manager owns which fields, and by which operation. */
+/** Reads and writes metadata.managedFields, which records which manager owns which fields, and through which operation. */
 import { hasLength, rfc3339 } from "@flotilla/base";
 import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
@@ -17,20 +17,21 @@ export interface ManagerEntry {
 export type ManagerId = Pick<ManagerEntry, "manager" | "operation" | "apiVersion"> & { subresource?: string };
 
 /**
- * Returns the object's managers. Of several entries for the same manager and operation only the last counts. The entries are those of
- * the object, so callers must not change them.
+ * Returns the object's managedFields entries. Among duplicates for the same manager and operation, the last wins. The entries aren't
+ * copied, so callers must not mutate them.
  */
 export function managersOf(obj: KubeObject | undefined): ManagerEntry[] {
   const entries = (obj?.metadata.managedFields ?? []) as ManagerEntry[];
-  if (entries.length <= FEW) return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));
+  if (entries.length <= PAIRWISE_MAX)
+    return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));
   const last = new Set(new Map(entries.map((entry) => [identityOf(entry), entry])).values());
   return entries.filter((entry) => last.has(entry));
 }
 
-/** Up to so many entries, it is quickest to compare each with each. A client may send a hundred thousand. */
-const FEW = 16;
+/** Up to this many entries, pairwise comparison is fastest. A client may send 100,000. */
+const PAIRWISE_MAX = 16;
 
-/** Returns a text that is equal for two entries if `isSame` holds for them. */
+/** Returns a key that is equal for two entries if `isSame` holds for them. */
 const identityOf = ({ manager, operation, apiVersion, subresource = "" }: ManagerId): string =>
   JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
 
@@ -77,16 +78,16 @@ export function withManager(entries: readonly ManagerEntry[], id: ManagerId, fie
   return [...rest, entry];
 }
 
-/** An object remembers at most this many managers that updated it. */
+/** The maximum number of Update entries per object. */
 const UPDATERS_MAX = 10;
 const OLD_UPDATES = "ancient-changes";
 
-/** Merges the entries of the oldest updates of each version into one, so that managedFields can't grow for ever. */
+/** Merges the oldest Update entries of each version into one, so that managedFields stays bounded. */
 export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
   const oldest = entries.filter(({ operation }) => operation === "Update");
   let count = oldest.length;
   if (count <= UPDATERS_MAX) return [...entries];
-  /** For each version, the entries that become one. */
+  /** The entries to merge, by version. */
   const buckets = new Map<string, ManagerEntry[]>();
   const kept = new Set(entries);
   for (const entry of oldest.sort(byAge)) {
@@ -98,25 +99,25 @@ export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
       count--;
     } else buckets.set(entry.apiVersion, [entry]);
   }
-  return [...kept, ...[...buckets.values()].map(asOne)];
+  return [...kept, ...[...buckets.values()].map(mergeEntries)];
 }
 
 /** @param entries sorted by their age */
-function asOne(entries: readonly ManagerEntry[]): ManagerEntry {
+function mergeEntries(entries: readonly ManagerEntry[]): ManagerEntry {
   if (entries.length === 1) return entries[0]!;
   const { subresource: _, ...first } = entries[0]!;
   const { time } = entries.at(-1)!;
   return { ...first, manager: OLD_UPDATES, fieldsV1: inOrder(fieldsOfAll(entries)), ...(time ? { time } : {}) };
 }
 
-/** Unites the halves of the list, because adding one entry after the other would copy the growing set each time. */
+/** Computes the union by divide and conquer, because a linear fold would copy the growing set each time. */
 export function fieldsOfAll(entries: readonly ManagerEntry[]): FieldSet {
   if (hasLength(entries, 1)) return entries[0].fieldsV1;
   const half = entries.length >> 1;
   return union(fieldsOfAll(entries.slice(0, half)), fieldsOfAll(entries.slice(half)));
 }
 
-/** Stores the entries in the object, sorted: applies come before updates, then time and name count. */
+/** Sets the object's managedFields, sorted by operation (Apply first), time and manager name. */
 export function writeManagers(obj: KubeObject, entries: ManagerEntry[]): void {
   if (entries.length === 0) delete obj.metadata.managedFields;
   else obj.metadata.managedFields = [...entries].sort(byAge) as KubeObject["metadata"]["managedFields"];

@@ -2,14 +2,14 @@
 import { setMember } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
-import { isEmpty, isWhole, itemElement, itemShape, memberShape, unsetNulls } from "./typed.ts";
+import { isAtomic, isEmpty, itemElement, itemShape, memberShape, unsetNulls } from "./typed.ts";
 
-/** Changes neither argument, but the result shares parts with both. What the configuration doesn't contain stays as it is in the live object. */
+/** Mutates neither argument, but the result shares subtrees with both. Fields absent from the configuration keep their live values. */
 export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unknown {
   if (applied === undefined) return live;
   // As in upstream, null doesn't remove the members of an object, even if the schema allows any value there.
-  if (applied === null && hasMembers(shape, live) && !isWhole(shape, live)) return live;
-  if (live === undefined || isWhole(shape, applied) || isWhole(shape, live) || (isEmpty(live) && isEmpty(applied))) return applied;
+  if (applied === null && hasMembers(shape, live) && !isAtomic(shape, live)) return live;
+  if (live === undefined || isAtomic(shape, applied) || isAtomic(shape, live) || (isEmpty(live) && isEmpty(applied))) return applied;
   if (Array.isArray(live) || Array.isArray(applied)) return mergeItems(shape, asList(live), asList(applied));
   const merged: Record<string, unknown> = isObject(live) ? { ...live } : {};
   for (const [name, value] of Object.entries(isObject(applied) ? applied : {})) {
@@ -25,16 +25,16 @@ const hasMembers = (shape: Shape, value: unknown): boolean => isObject(value) &&
 const asList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
 /**
- * Merges lists whose items have keys. Items that both have stand in the applied order, and new ones at the applied place. Other
- * live items stay where they were between them (KEP-555, "ordering of list items").
+ * Merges associative lists. Shared items take the applied order, and new items their applied position. Live-only items keep their position
+ * between them (KEP-555, "ordering of list items").
  */
 function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[] {
   const liveElements = live.map((item) => itemElement(shape, item));
   const elements = applied.map((item) => itemElement(shape, item));
   const first = new Map<string, unknown>();
-  const twice = new Set<string>();
+  const duplicated = new Set<string>();
   for (const [index, element] of liveElements.entries()) {
-    if (first.has(element)) twice.add(element);
+    if (first.has(element)) duplicated.add(element);
     else first.set(element, live[index]);
   }
   const wanted = new Set(elements);
@@ -42,12 +42,12 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   const done = new Set<string>();
   const shared = elements.filter((element) => first.has(element));
   let nextShared = 0;
-  /** Of several live items with the same key none can be merged, so the applied item replaces them all. */
+  /** Live items with duplicate keys can't be merged, so the applied item replaces them all. */
   const take = (index: number) => {
     const element = elements[index]!;
     done.add(element);
     if (shared[nextShared] === element) nextShared++;
-    merged.push(mergeApplied(itemShape(shape), twice.has(element) ? undefined : first.get(element), applied[index]));
+    merged.push(mergeApplied(itemShape(shape), duplicated.has(element) ? undefined : first.get(element), applied[index]));
   };
   let [l, a] = [0, 0];
   while (l < live.length || a < applied.length) {

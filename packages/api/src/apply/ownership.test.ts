@@ -87,7 +87,7 @@ test("after any sequence of applies, exactly those fields exist that a manager o
   );
 });
 
-test("applying the same again changes nothing", () => {
+test("apply is idempotent", () => {
   fc.assert(
     fc.property(fc.array(applied, { minLength: 1, maxLength: 6 }), (history) => {
       let live: KubeObject | undefined;

@@ -3,7 +3,7 @@ import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { difference, type FieldSet, intersection, memberWith, relation, SELF, union } from "./field-set.ts";
 import { fieldsOf } from "./fields-of.ts";
-import { isNamed, isWhole, itemElement, itemShape, memberShape } from "./typed.ts";
+import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /**
  * @param merged the live object with the configuration merged into it
@@ -16,18 +16,18 @@ export function prune(shape: Shape, merged: unknown, last: FieldSet, owned: Fiel
   return withoutAbandoned(shape, merged, left, last, all);
 }
 
-/** The first step of pruning removes all that the manager applied last time, together with the objects around it. */
+/** Step 1: removes everything the manager applied last time, including the enclosing objects. */
 export const withoutApplied = (shape: Shape, merged: unknown, last: FieldSet): unknown =>
   without(shape, merged, withNamedParents(shape, last));
 
-/** The second step brings those fields of `merged` back into `left` that somebody owns. */
+/** Step 2: adds back to `left` the fields of `merged` that any manager owns. */
 export function withOwned(shape: Shape, merged: unknown, left: unknown, owned: FieldSet, all = namedFields(shape, merged)): unknown {
   return without(shape, merged, difference(all, union(namedFields(shape, left), withNamedParents(shape, owned))));
 }
 
 /**
- * The last step removes from `merged` what is missing in `left` and belonged to the manager. Fields that nobody owned before stay,
- * although the object around them lost its last owner.
+ * Step 3: removes from `merged` what is missing in `left` and belonged to the manager. Previously unowned fields stay, even if the
+ * enclosing object lost its last owner.
  */
 export function withoutAbandoned(shape: Shape, merged: unknown, left: unknown, last: FieldSet, all = namedFields(shape, merged)): unknown {
   return without(shape, merged, intersection(difference(all, namedFields(shape, left)), withNamedParents(shape, last)));
@@ -51,14 +51,14 @@ function withNamedParents(shape: Shape, set: FieldSet): FieldSet {
   return result;
 }
 
-/** Returns the value without these fields. An object or a list that loses its last part stays, but is empty. */
+/** Returns the value without these fields. An object or list that loses its last child remains, empty. */
 export function without(shape: Shape, value: unknown, fields: FieldSet): unknown {
   const part = (inner: Shape | undefined, element: string, part: unknown): unknown[] => {
     const is = relation(fields, element);
     if (is === "in") return [];
     return [is === "out" || !inner ? part : without(inner, part, fields[element]!)];
   };
-  if (isWhole(shape, value)) return value;
+  if (isAtomic(shape, value)) return value;
   if (Array.isArray(value)) return value.flatMap((item) => part(itemShape(shape), itemElement(shape, item), item));
   if (!isObject(value)) return value;
   const members = Object.entries(value).flatMap(([name, inner]) =>

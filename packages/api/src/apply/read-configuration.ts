@@ -1,4 +1,4 @@
-/** Checks applied configurations, and words the errors about those that don't fit. */
+/** Validates applied configurations and builds the errors for invalid ones. */
 import { decodeTree, groupVersion } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
 import { checkIdentity } from "../lifecycle.ts";
@@ -32,8 +32,7 @@ export function readConfiguration(def: ResourceDefinition, live: KubeObject | un
 }
 
 /**
- * Checks the live object before an apply. Nobody can own an item of a list that lacks the key by which managers name such items, and
- * the object can't be applied to while it has one.
+ * Checks the live object before an apply. A list item that lacks its key can't be owned, so apply fails while the object has one.
  * @param isFirst whether the object has no managed fields yet
  */
 export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst = false): void {
@@ -49,7 +48,7 @@ function nameOf({ group, version, kind }: ResourceDefinition, { metadata }: Reco
   return `${namespace}/${name}; ${group}/${version}, Kind=${kind}`;
 }
 
-/** The error about a merged object that is no object of its kind. */
+/** The error for a merged object that can't be converted to its kind. */
 export function notConvertible(def: ResourceDefinition, configuration: KubeObject, problem: string): ApiError {
   const object = nameOf(def, configuration as never);
   return errorWithoutReason(`failed to convert new object (${object}) to proper version: ${unconvertible(def, problem)}`);

@@ -14,7 +14,7 @@ const created = (spec: object): KubeObject => {
   return object;
 };
 
-/** Scales the object through its subresource, and returns who owns the number of replicas, with the time if the entry has one. */
+/** Scales the object through its subresource and returns the owners of replicas, each with its timestamp if it has one. */
 function scaled(object: KubeObject, replicas: number, manager = "scaler"): string[] {
   const before = scaleWithManagers(deployments, object);
   const wanted = { ...structuredClone(before), spec: replicas === 0 ? {} : { replicas } };
@@ -25,18 +25,18 @@ function scaled(object: KubeObject, replicas: number, manager = "scaler"): strin
     .map((entry) => [entry.manager, entry.apiVersion, entry.subresource, entry.time].filter(Boolean).join(" "));
 }
 
-test("who scales an object owns the number of replicas, unless that is zero", () => {
+test("the manager that scales an object owns replicas, unless it scales to zero", () => {
   assert.deepEqual(scaled(created({ replicas: 1, paused: true }), 3), ["scaler apps/v1 scale"]);
   assert.deepEqual(scaled(created({ replicas: 1, paused: true }), 0), []);
 });
 
-test("a number that stays the same stays with its owner, in an entry of its own without a time", () => {
+test("unchanged replicas keep their owner, in a separate entry without a timestamp", () => {
   const object = created({ replicas: 3, paused: true });
   assert.deepEqual(scaled(object, 3), ["creator apps/v1"]);
   assert.equal((object.metadata.managedFields as any[]).length, 2);
 });
 
-test("a number that nobody owned gets no owner", () => {
+test("unchanged replicas without an owner stay unowned", () => {
   const object = created({ paused: true });
   assert.deepEqual(scaled(object, 5), []);
   assert.equal((object as any).spec.replicas, 5);

@@ -1,6 +1,6 @@
 /**
- * Field managers of the subresource "scale". A write through it changes a Scale, so its managers are tracked there. These functions
- * move the owners of the number of replicas from the object to its Scale and back.
+ * Field management for the scale subresource. A write through it changes a Scale, so managers are tracked on the Scale. These functions
+ * transfer ownership of replicas from the parent object to its Scale and back.
  */
 import { groupVersion } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
@@ -14,7 +14,7 @@ const IN_SCALE = ["spec", "replicas"];
 const elements = (path: readonly string[]): string[] => path.map((name) => `f:${name}`);
 const setOf = (path: readonly string[]): FieldSet => elements(path).reduceRight<FieldSet>((below, element) => ({ [element]: below }), {});
 
-/** Returns where the manager's version has the number of replicas, if the manager owns it. */
+/** Returns the replicas path in the manager's version, if the manager owns it. */
 function ownedPath({ scale, versions }: ResourceDefinition, { apiVersion, fieldsV1 }: ManagerEntry): readonly string[] | undefined {
   const path = versions ? versions.find(apiVersion)?.scalePath : scale!.path;
   return path && hasPath(fieldsV1, elements(path)) ? path : undefined;
@@ -30,8 +30,8 @@ export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): 
 }
 
 /**
- * Writes the number of replicas and its managers from a changed Scale into the object. Who owns the number by an update gets an
- * entry of its own for it, without a time, even if the number is still the same. Upstream does so, and tools compare the entries.
+ * Copies replicas and their managers from an updated Scale to the object. An Update manager that owns replicas gets a separate entry
+ * without a timestamp, even if the value is unchanged. This matches upstream, and tools compare the entries.
  */
 export function writeScale(def: ResourceDefinition, object: KubeObject, changed: KubeObject): void {
   const { path } = def.scale!;

@@ -1,4 +1,4 @@
-/** Tests how managers take fields over: from client-side apply and from updaters that are long gone. */
+/** Tests ownership transfer from client-side apply and from old Update managers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decodeBody } from "../decode.ts";
@@ -35,7 +35,7 @@ test("kubectl's server-side apply takes over what its client-side apply has set,
   assert.deepEqual(JSON.parse(applied.metadata.annotations[LAST_APPLIED]), configMap({ a: "2" }));
 });
 
-test("a field that somebody else has changed since the last client-side apply is still a conflict", () => {
+test("a field changed by another manager since the last client-side apply is still a conflict", () => {
   const text = JSON.stringify(configMap({ a: "1" }));
   const live = created(configMap({ a: "changed" }, { [LAST_APPLIED]: text }), "editor");
   assert.throws(() => apply(live, configMap({ a: "2" }), "kubectl"), /conflict with "editor" using v1: \.data\.a/);
@@ -47,7 +47,7 @@ test("a manager that applies what is already there gets an entry without a time"
   assert.deepEqual([entry.fieldsV1, entry.time], [{ "f:data": { "f:a": {} } }, undefined]);
 });
 
-test("an object remembers ten managers that updated it, and the fields of older ones in one entry", () => {
+test("an object keeps ten Update entries and merges older ones into one", () => {
   let live = created(configMap({ k0: "v" }), "m0");
   for (let i = 1; i < 14; i++) {
     const next = structuredClone(live) as any;
@@ -72,7 +72,7 @@ test("an object with a list item that has no key has no managers", () => {
   assert.equal(changed.metadata.managedFields, undefined);
 });
 
-test("who sends a field owns it, even if its feature is off and the server drops it", () => {
+test("a manager owns a field that it sends, even if the server drops it because its feature gate is disabled", () => {
   const leases = definitions.find("coordination.k8s.io", "v1", "leases")!;
   const body = { metadata: { name: "a" }, spec: { strategy: "OldestEmulationVersion", leaseDurationSeconds: 1 } };
   const { object } = decodeBody(leases, new TextEncoder().encode(JSON.stringify(body)));

@@ -1,4 +1,4 @@
-/** Tells which values server-side apply treats as a whole, and which have parts that can belong to different managers. */
+/** Determines which values server-side apply treats as atomic, and which are granular and can have several managers. */
 import type { ResourceDefinition } from "../definition.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, findStruct, type Scalar, type StructType, structOf, zeroOf } from "../schema/schema.ts";
@@ -91,16 +91,16 @@ export function isNamed(shape: Shape, name: string): boolean {
   return shape.kind === "custom" && shape.named(name);
 }
 
-/** Returns whether managers own this value only as a whole. */
-export function isWhole(shape: Shape, value: unknown): boolean {
+/** Returns whether the value is atomic. */
+export function isAtomic(shape: Shape, value: unknown): boolean {
   if (shape.kind === "scalar" || shape.kind === "list") return true;
   if (shape.kind === "set" || shape.kind === "list-map") return false;
   return shape.atomic || (shape.kind === "any" && value !== undefined && !isObject(value));
 }
 
 /**
- * Returns the member of a stored object. If it is absent, that is the value that Go always writes, or undefined if Go writes
- * none (pointers and omitempty). Nobody owns such a value until somebody changes it.
+ * Returns a field of a stored object. If it is absent, returns the zero value that Go serializes, or undefined if Go omits it (pointers and
+ * omitempty). Such a value has no owner until it is changed.
  */
 export function memberOf(shape: Shape, value: unknown, name: string): unknown {
   if (!isObject(value)) return undefined;
@@ -110,10 +110,10 @@ export function memberOf(shape: Shape, value: unknown, name: string): unknown {
   return field && unsetValue(field);
 }
 
-/** Returns the names of the fields that Go writes as null while they are unset. */
+/** Returns the names of the fields that Go serializes as null when unset. */
 export const unsetNulls = (shape: Shape): readonly string[] => (shape.kind === "struct" ? nullsOf(shape.type) : []);
 
-/** Returns whether a list or an object has no parts. Apply treats it as a single value then, so that it can have an owner. */
+/** Returns whether a list or object is empty. Apply then treats it as a leaf, so that it can have an owner. */
 export function isEmpty(value: unknown): boolean {
   if (value === undefined || value === null) return true;
   if (Array.isArray(value)) return value.length === 0;

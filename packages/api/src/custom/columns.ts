@@ -24,7 +24,7 @@ const AGE: PrinterColumn = {
   description: createdColumn().description!,
 };
 
-/** Returns the columns up to the first whose path can't be read. Upstream shows no later ones either. */
+/** Returns the columns before the first one whose path fails to parse. Upstream drops the later ones too. */
 export function columnsOf(columns: readonly PrinterColumn[] | undefined): TableColumn<KubeObject>[] {
   const shown = [nameColumn<KubeObject>()];
   for (const column of columns && columns.length > 0 ? columns : [AGE]) {
@@ -38,7 +38,7 @@ export function columnsOf(columns: readonly PrinterColumn[] | undefined): TableC
   return shown;
 }
 
-/** @throws Error if the path can't be read */
+/** @throws Error if the path fails to parse */
 function columnOf({ name, type, jsonPath, format = "", description = "", priority = 0 }: PrinterColumn): TableColumn<KubeObject> {
   const path = parseJsonPath(jsonPath);
   const text = description || `Custom resource definition column (in JSONPath format): ${jsonPath}`;

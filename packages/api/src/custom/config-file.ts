@@ -5,7 +5,7 @@ import { defaultObject, pruneObject } from "./prune.ts";
 import { type JsonSchema, structuralOf } from "./structural.ts";
 import { validateValue } from "./validate.ts";
 
-/** A configuration file can't be used. The message lists every fault with the path of its field. */
+/** An invalid configuration file. The message lists every error with its field path. */
 export class ConfigFileError extends Error {
   override name = "ConfigFileError";
 

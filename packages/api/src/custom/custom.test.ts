@@ -7,7 +7,7 @@ import { customDefinitions } from "./definition.ts";
 import { parseJsonPath } from "./jsonpath.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
 import { type JsonSchema, structuralOf } from "./structural.ts";
-import { crdOf, ports, texts } from "./testing/crd.ts";
+import { crdOf, deps, texts } from "./testing/crd.ts";
 
 import { validateCrdSchemas } from "./validate-schema.ts";
 
@@ -89,7 +89,7 @@ test("printer columns read JSONPaths", () => {
 
 const TEXT = { type: "string" };
 
-test("schemas that are not structural are refused", () => {
+test("non-structural schemas are rejected", () => {
   const at = "spec.validation.openAPIV3Schema";
   for (const [schema, ...wanted] of [
     [{}, `${at}.type: Required value: must not be empty at the root`],
@@ -211,7 +211,7 @@ test("list and map types must fit the schemas of the items", () => {
   }
 });
 
-/** Makes schemas with every keyword, valid or not. `inner` makes the schemas inside of them. */
+/** Generates schemas with every keyword, valid or not. `inner` generates their subschemas. */
 const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   fc.record(
     {
@@ -240,12 +240,12 @@ const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   );
 const anySchema = schemasOf(schemasOf(schemasOf(fc.constant({ type: "string" }))));
 
-test("no schema or object causes an unexpected error, and pruning and defaulting a second time changes nothing", () => {
+test("no schema or object causes an unexpected error, and pruning and defaulting are idempotent", () => {
   fc.assert(
     fc.property(anySchema, fc.jsonValue({ maxDepth: 4 }), (schema, spec) => {
       const crd = crdOf({ type: "object", properties: { spec: schema } });
       validateCrdSchemas(crd, new fieldErrors.FieldErrors());
-      const [def] = customDefinitions(crd, ports);
+      const [def] = customDefinitions(crd, deps);
       const object = { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec } as KubeObject;
       try {
         def!.custom!.conform(object);

@@ -5,30 +5,30 @@ import { pruneValue, TYPE_FIELDS } from "./prune.ts";
 import type { Structural } from "./structural.ts";
 import { validatePart } from "./validate.ts";
 
-/** Builds a resource around a part of its metadata, kind or apiVersion. */
-type Surround = (part: unknown) => Record<string, unknown>;
+/** Wraps a fragment of metadata, kind or apiVersion in a complete resource. */
+type Wrap = (part: unknown) => Record<string, unknown>;
 
 /** Defaults inside of additionalProperties have no effect, so they aren't checked. */
-export function validateDefaults(schema: Structural, path: string, errors: FieldErrors, outer?: Surround): void {
+export function validateDefaults(schema: Structural, path: string, errors: FieldErrors, outer?: Wrap): void {
   const { defaultValue, items, properties, hasDefaults, embedded } = schema;
   if (!hasDefaults) return;
-  const surround = embedded ? undefined : outer;
-  if (defaultValue !== undefined) validateDefault(schema, `${path}.default`, errors, surround);
-  if (items) validateDefaults(items, `${path}.items`, errors, surround && ((item) => surround([item])));
+  const wrap = embedded ? undefined : outer;
+  if (defaultValue !== undefined) validateDefault(schema, `${path}.default`, errors, wrap);
+  if (items) validateDefaults(items, `${path}.items`, errors, wrap && ((item) => wrap([item])));
   for (const [name, property] of properties) {
-    const around = embedded && TYPE_FIELDS.has(name) ? withType : surround;
+    const around = embedded && TYPE_FIELDS.has(name) ? withType : wrap;
     validateDefaults(property, `${path}.properties[${name}]`, errors, around && ((member) => around({ [name]: member })));
   }
 }
 
-const withType: Surround = (fields) => ({ apiVersion: "validation/v1", kind: "Validation", ...(fields as object) });
+const withType: Wrap = (fields) => ({ apiVersion: "validation/v1", kind: "Validation", ...(fields as object) });
 
 /** A default in metadata may have fields that the schema doesn't name, since the rules for all metadata apply to it. */
-function validateDefault(schema: Structural, path: string, errors: FieldErrors, surround: Surround | undefined): void {
+function validateDefault(schema: Structural, path: string, errors: FieldErrors, wrap: Wrap | undefined): void {
   const { defaultValue, source } = schema;
   const found = new FieldErrors();
-  if (surround) {
-    validateResource(surround(defaultValue), "", found);
+  if (wrap) {
+    validateResource(wrap(defaultValue), "", found);
     const texts = found.list.map(({ field, message }) => `${field}: ${message}`);
     const summary = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
     if (!found.empty) errors.invalid(path, defaultValue, `must result in valid metadata: ${summary}`);

@@ -23,13 +23,13 @@ import { type JsonSchema, type Structural, structuralOf } from "./structural.ts"
 import { validatePart, validateValue } from "./validate.ts";
 
 /**
- * Runs the x-kubernetes-validations of a schema on an object.
- * @param old the stored object if this is an update
- * @param warn takes the errors about values that the update leaves as they were
+ * Evaluates a schema's x-kubernetes-validations on an object.
+ * @param old the stored object, on update
+ * @param warn receives the ratcheted errors: those for values that the update leaves unchanged
  */
 export type RuleCheck = (obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors, warn?: WriteContext["warn"]) => void;
 
-export interface CustomPorts {
+export interface CustomDeps {
   /** Returns undefined if the schema has no rules. */
   rules(schema: Structural): RuleCheck | undefined;
   /** Returns the function that converts objects if the definition has the conversion strategy Webhook. */
@@ -43,14 +43,14 @@ export interface CustomPorts {
 class LazySchema implements KindVersion {
   readonly source: JsonSchema;
   readonly scale: ScalePaths | undefined;
-  private readonly ports: CustomPorts;
+  private readonly deps: CustomDeps;
   private built: { schema: Structural; rules: RuleCheck | undefined } | undefined;
   private builtShape: Shape | undefined;
 
-  constructor(source: JsonSchema, ports: CustomPorts, scale: ScalePaths | undefined) {
+  constructor(source: JsonSchema, deps: CustomDeps, scale: ScalePaths | undefined) {
     this.source = source;
     this.scale = scale;
-    this.ports = ports;
+    this.deps = deps;
   }
 
   get schema(): Structural {
@@ -72,22 +72,22 @@ class LazySchema implements KindVersion {
   private build() {
     if (!this.built) {
       const schema = structuralOf(this.source);
-      this.built = { schema, rules: this.ports.rules(schema) };
+      this.built = { schema, rules: this.deps.rules(schema) };
     }
     return this.built;
   }
 }
 
 /** Returns a definition for each version that is served. */
-export function customDefinitions(crd: CustomResourceDefinition, ports: CustomPorts): ResourceDefinition[] {
+export function customDefinitions(crd: CustomResourceDefinition, deps: CustomDeps): ResourceDefinition[] {
   const { group, versions } = crd.spec;
   const schemas = new Map(
     versions.map(({ name, schema, subresources }) => [
       `${group}/${name}`,
-      new LazySchema((schema?.openAPIV3Schema ?? {}) as JsonSchema, ports, subresources?.scale),
+      new LazySchema((schema?.openAPIV3Schema ?? {}) as JsonSchema, deps, subresources?.scale),
     ]),
   );
-  const webhook = crd.spec.conversion?.strategy === "Webhook" ? ports.converter(crd) : undefined;
+  const webhook = crd.spec.conversion?.strategy === "Webhook" ? deps.converter(crd) : undefined;
   return versions.filter(({ served }) => served).map((version) => customDefinition(crd, version, schemas, webhook));
 }
 
@@ -172,7 +172,7 @@ function validateObject(lazy: LazySchema, obj: KubeObject, old: KubeObject | und
   validateListsAndRules(lazy, obj, old, errors, ctx);
 }
 
-/** Only the schema of the status counts, so that a controller can report on an object whose other parts are wrong. */
+/** Validates only the status, so that a controller can update it even if the rest of the object is invalid. */
 function validateStatus(lazy: LazySchema, obj: KubeObject, old: KubeObject, errors: FieldErrors, ctx: WriteContext): void {
   const status = lazy.schema.properties.get("status");
   if (status && obj["status"] !== undefined) validatePart(status.source, obj["status"], "status", errors, { old: old["status"] });
@@ -187,14 +187,14 @@ function validateListsAndRules(
   errors: FieldErrors,
   ctx?: WriteContext,
 ): void {
-  errors.append(doubleItems(schema, obj, old));
+  errors.append(duplicateItems(schema, obj, old));
   if (!rules) return;
   if (errors.list.some(({ type }) => BLOCKS_RULES.has(type))) errors.invalid("<nil>", undefined, RULES_SKIPPED);
   else rules(obj, old, errors, ctx?.warn);
 }
 
-/** Returns errors about items that a list may have only once, unless the old object had such errors. */
-function doubleItems(schema: Structural, obj: KubeObject, old: KubeObject | undefined): readonly FieldError[] {
+/** Returns errors for duplicate list items, unless the old object already had such errors. */
+function duplicateItems(schema: Structural, obj: KubeObject, old: KubeObject | undefined): readonly FieldError[] {
   const errorsOf = (object: KubeObject) => {
     const errors = new FieldErrors();
     validateLists(schema, object, "", errors);

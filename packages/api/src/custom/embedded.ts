@@ -25,9 +25,9 @@ export function validateResource(value: Record<string, unknown>, at: string, err
   const prefix = at === "" ? "" : `${at}.`;
   const { apiVersion, kind, metadata } = value;
   for (const name of ["apiVersion", "kind"]) if (!(name in value)) errors.required(`${prefix}${name}`);
-  if (isText(apiVersion, `${prefix}apiVersion`, errors) && apiVersion.split("/").length > 2)
+  if (isString(apiVersion, `${prefix}apiVersion`, errors) && apiVersion.split("/").length > 2)
     errors.invalid(`${prefix}apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
-  if (isText(kind, `${prefix}kind`, errors)) {
+  if (isString(kind, `${prefix}kind`, errors)) {
     const problems = dns1035LabelErrors(kind.toLowerCase());
     if (problems.length > 0)
       errors.invalid(`${prefix}kind`, kind, `may have mixed case, but should otherwise match: ${problems.join(",")}`);
@@ -50,7 +50,7 @@ function decodeMetadata(metadata: unknown, field: string, errors: FieldErrors): 
   }
 }
 
-function isText(value: unknown, field: string, errors: FieldErrors): value is string {
+function isString(value: unknown, field: string, errors: FieldErrors): value is string {
   if (value === undefined) return false;
   if (typeof value !== "string") errors.invalid(field, value, "must be a string");
   else if (value === "") errors.invalid(field, value, "must not be empty");

@@ -3,7 +3,7 @@ import type { CustomResourceDefinition } from "./crd.ts";
 import { isKnownFormat } from "./formats.ts";
 import type { JsonSchema } from "./structural.ts";
 
-/** Returns warnings about new formats that no server checks, since their author may rely on them. */
+/** Returns warnings for newly added formats that aren't validated, since the CRD author may rely on them. */
 export function formatWarnings(crd: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const before = new Set(old ? unknownFormats(old) : []);
   return unknownFormats(crd)

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hasFormat } from "./formats.ts";
 
-/** What upstream accepts and refuses for each format. Odd answers are marked. */
+/** What upstream accepts and rejects for each format. Surprising results are marked. */
 const FORMATS: Record<string, { yes: string[]; no: string[] }> = {
   byte: { yes: ["aGk=", "aGVsbG8="], no: ["", "aGk", "a==="] },
   cidr: { yes: ["10.0.0.0/8", "10.0.0.1/08", "::/128"], no: ["10.0.0.0", "10.0.0.0/33", "::/129"] },
@@ -47,7 +47,7 @@ for (const [format, { yes, no }] of Object.entries(FORMATS)) {
   });
 }
 
-test("long texts are checked quickly", () => {
+test("long strings are validated quickly", () => {
   for (const format of Object.keys(FORMATS))
     for (const part of ["a", "1", " ", "-", "1 ", "a.", "1a ", '"', "(", "a:", "%25", "=", "[", "@"])
       hasFormat(format, part.repeat(50_000));

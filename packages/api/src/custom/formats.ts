@@ -14,7 +14,7 @@ const K8S_SHORT_NAME = new RegExp(`^(?=.{1,63}$)${SHORT_NAME}$`);
 const K8S_LONG_NAME = new RegExp(`^(?=.{1,253}$)${SHORT_NAME}(?:\\.${SHORT_NAME})*$`);
 
 /** Checks for the formats of strings. The names here have no dashes, since "date-time" and "datetime" are the same format. */
-const TEXTS: Record<string, (text: string) => boolean> = {
+const STRING_FORMATS: Record<string, (text: string) => boolean> = {
   bsonobjectid: (text) => /^[0-9a-fA-F]{24}$/.test(text),
   uri: isRequestUri,
   email: isEmail,
@@ -46,7 +46,7 @@ const TEXTS: Record<string, (text: string) => boolean> = {
 
 const textFormat = (format: string) => {
   const name = format.replaceAll("-", "");
-  return Object.hasOwn(TEXTS, name) ? TEXTS[name] : undefined;
+  return Object.hasOwn(STRING_FORMATS, name) ? STRING_FORMATS[name] : undefined;
 };
 
 export const hasFormat = (format: string, text: string): boolean => textFormat(format)?.(text) ?? true;
@@ -64,8 +64,8 @@ export const numberFormat = (type: string, format: unknown): string | undefined 
 export function isInRange(type: string, format: string | undefined, value: Int64): boolean {
   if (typeof value === "bigint") return format !== "int32";
   if (type === "integer" && !Number.isInteger(value)) return false;
-  const [least, most] = RANGES[type]?.[format ?? (type === "integer" ? "int64" : "double")] ?? [value, value];
-  return least <= value && value <= most;
+  const [min, max] = RANGES[type]?.[format ?? (type === "integer" ? "int64" : "double")] ?? [value, value];
+  return min <= value && value <= max;
 }
 
 /** Returns whether a format is checked. The authors of schemas are warned about formats that aren't. */

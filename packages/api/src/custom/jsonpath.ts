@@ -7,8 +7,8 @@ import { isObject } from "../schema/conform.ts";
 export type JsonPath = (root: unknown) => unknown[];
 
 /**
- * Parses a JSONPath. It selects nothing in an object that it doesn't fit, for example if a list is too short for a slice.
- * @throws Error that says what is not understood
+ * Parses a JSONPath. It selects nothing in an object that it doesn't match, for example if a slice is out of range.
+ * @throws Error on a syntax error
  */
 export function parseJsonPath(text: string): JsonPath {
   // Each of these steps visits everything below each value, so several of them would multiply the work.

@@ -20,7 +20,7 @@ const UNSUPPORTED: readonly [string, boolean][] = [
   ["$ref", false],
 ];
 
-interface Place {
+interface SchemaContext {
   isRoot: boolean;
   /** Whether the schema describes the metadata, kind or apiVersion of an object, or a part of it. */
   inMetadata: boolean;
@@ -28,22 +28,22 @@ interface Place {
   noDefault: string | undefined;
 }
 
-export const ROOT: Place = { isRoot: true, inMetadata: false, noDefault: undefined };
+export const ROOT: SchemaContext = { isRoot: true, inMetadata: false, noDefault: undefined };
 
-export function validateKeywords(schema: JsonSchema, path: string, place: Place, errors: FieldErrors): void {
+export function validateKeywords(schema: JsonSchema, path: string, context: SchemaContext, errors: FieldErrors): void {
   const { properties = {}, additionalProperties, "x-kubernetes-preserve-unknown-fields": preserve } = schema;
-  supported(schema, path, place, errors);
+  supported(schema, path, context, errors);
   if (schema["uniqueItems"])
     errors.forbidden(`${path}.uniqueItems`, "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
   if (Object.keys(properties).length > 0 && additionalProperties !== undefined && additionalProperties !== true)
     errors.forbidden(`${path}.additionalProperties`, "additionalProperties and properties are mutual exclusive");
-  for (const [inner, name, where] of inside(schema, place)) validateKeywords(inner, `${path}.${name}`, where, errors);
+  for (const [inner, name, where] of subschemas(schema, context)) validateKeywords(inner, `${path}.${name}`, where, errors);
   if (preserve === false) errors.invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined");
   validateListTypes(schema, path, errors);
   validateRules(schema, path, errors);
 }
 
-function supported(schema: JsonSchema, path: string, { inMetadata, noDefault }: Place, errors: FieldErrors): void {
+function supported(schema: JsonSchema, path: string, { inMetadata, noDefault }: SchemaContext, errors: FieldErrors): void {
   const { type, items } = schema;
   if (type && !TYPES.includes(type)) errors.notSupported(`${path}.type`, type, TYPES);
   if (schema["default"] !== undefined && noDefault !== undefined) errors.forbidden(`${path}.default`, `must not be set ${noDefault}`);
@@ -58,20 +58,20 @@ function supported(schema: JsonSchema, path: string, { inMetadata, noDefault }: 
   if (inMetadata && schema[EMBEDDED]) errors.forbidden(`${path}.${EMBEDDED}`, "must not be used inside of resource meta");
 }
 
-/** Yields the schemas inside of a schema with their names, in the order of upstream's messages. */
-function* inside(schema: JsonSchema, place: Place): Generator<[JsonSchema, name: string, Place]> {
+/** Yields a schema's subschemas with their names, in the order of upstream's errors. */
+function* subschemas(schema: JsonSchema, context: SchemaContext): Generator<[JsonSchema, name: string, SchemaContext]> {
   const { additionalProperties, items } = schema;
-  const here = { ...place, isRoot: false };
+  const here = { ...context, isRoot: false };
   // A schema that is null counts as an empty one, as in Go.
   const entries = (key: string) =>
     Object.entries((schema[key] ?? {}) as Record<string, JsonSchema | null>).map(([name, part]) => [name, part ?? {}] as const);
   if (isObject(additionalProperties)) {
     const noDefault = "inside additionalProperties applying to object metadata";
-    yield [additionalProperties, "additionalProperties", place.inMetadata ? { ...here, noDefault } : here];
+    yield [additionalProperties, "additionalProperties", context.inMetadata ? { ...here, noDefault } : here];
   }
   for (const [name, property] of entries("properties")) {
-    const isMetadata = (place.isRoot || schema[EMBEDDED]) && OBJECT_FIELDS.has(name);
-    const noDefault = place.isRoot ? `in top-level ${name}` : here.noDefault;
+    const isMetadata = (context.isRoot || schema[EMBEDDED]) && OBJECT_FIELDS.has(name);
+    const noDefault = context.isRoot ? `in top-level ${name}` : here.noDefault;
     yield [property, `properties[${name}]`, isMetadata ? { isRoot: false, inMetadata: true, noDefault } : here];
   }
   if (isObject(schema["not"])) yield [schema["not"], "not", here];

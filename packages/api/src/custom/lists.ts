@@ -1,4 +1,4 @@
-/** Checks lists with x-kubernetes-list-type set or map, which must not have an item twice. */
+/** Validates that lists with x-kubernetes-list-type set or map have no duplicates. */
 import type { FieldErrors } from "../field-error.ts";
 import { isObject } from "../schema/conform.ts";
 import { memberOf, memberPath, type Structural } from "./structural.ts";
@@ -36,7 +36,7 @@ function keysOf(item: unknown, keys: readonly string[]): Record<string, unknown>
   return Object.fromEntries(keys.flatMap((key) => (isObject(item) && item[key] !== undefined ? [[key, item[key]]] : [])));
 }
 
-/** Returns a text that is the same for equal values, whatever the order of their members. */
+/** Returns a string that is the same for equal values, regardless of key order. */
 function canonical(value: unknown): string {
   return JSON.stringify(value, (_, inner) =>
     isObject(inner) ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1))) : inner,

@@ -3,7 +3,7 @@ import { checkProgramSize } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
 
 /**
- * Limits what compiling the patterns of these schemas will cost, from their texts alone. Equal patterns count once.
+ * Bounds the cost of compiling the patterns in these schemas, estimated from their source. Identical patterns count once.
  * @throws ApiError RequestEntityTooLarge
  */
 export function checkPatternBudget(schemas: readonly JsonSchema[]): void {

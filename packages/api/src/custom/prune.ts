@@ -21,7 +21,7 @@ export function pruneObject(schema: Structural, tree: Record<string, unknown>, k
   return pruner;
 }
 
-/** Changes a part of an object in place, in the same way. The metadata of embedded resources stays as it is. */
+/** Like `pruneObject`, for a nested value. The metadata of embedded resources is left unchanged. */
 export function pruneValue(schema: Structural, value: unknown): ConformResult {
   const pruner = new Pruner(false, false);
   pruner.value(schema, value, false);

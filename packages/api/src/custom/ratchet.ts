@@ -1,9 +1,9 @@
-/** Ratcheting (KEP-4008): errors in stored objects do not block updates that leave the wrong fields as they are. */
+/** Validation ratcheting (KEP-4008): errors in a stored object don't block updates that leave the invalid fields unchanged. */
 import { jsonEqual } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { JsonSchema } from "./structural.ts";
 
-/** Returns an object's own member, so that names such as "constructor" are like all others. */
+/** Returns an own property, so that names such as "constructor" aren't looked up on the prototype. */
 export const ownMember = (value: unknown, name: string): unknown =>
   isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 

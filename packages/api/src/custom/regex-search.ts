@@ -1,17 +1,17 @@
 /**
- * The RE2 library only tells whether a text matches. To find the position of a match and of its groups, we run its compiled program
- * as a Pike VM (Russ Cox, "Regular Expression Matching: the Virtual Machine Approach").
+ * The RE2 library only reports whether a string matches. To find the position of a match and its groups, we run its compiled program as a
+ * Pike VM (Russ Cox, "Regular Expression Matching: the Virtual Machine Approach").
  */
 import type { RE2JS } from "@bufbuild/re2";
 
 export interface SearchOptions {
-  /** Is told the cost of each step, and may throw to end the search. */
+  /** Receives the cost of each step, and may throw to abort the search. */
   meter?: { work(amount: number): void; charge(cost: number): void };
   /** The number of the last group whose position is wanted. */
   lastGroup?: number;
 }
 
-export interface Found {
+export interface Match {
   start: number;
   end: number;
   /** Group n starts at index 2n and ends at index 2n + 1, if it took part in the match. */
@@ -39,7 +39,7 @@ const NEWLINE = 10;
 interface Thread {
   pc: number;
   start: number;
-  captures: Found["captures"];
+  captures: Match["captures"];
 }
 
 /** Returns the leftmost match. If several begin there, it is the one that the pattern prefers. */
@@ -48,16 +48,16 @@ export function findFrom(
   runes: readonly number[],
   from: number,
   { meter, lastGroup = 0 }: SearchOptions,
-): Found | undefined {
+): Match | undefined {
   const program = compiled.re2().prog as Program;
   let threads: Thread[] = [];
-  let best: Found | undefined;
+  let best: Match | undefined;
   for (let at = from; at <= runes.length; at++) {
     meter?.work(program.numInst() >> 3);
     const seen = new Uint8Array(program.numInst());
     const current: Thread[] = [];
-    for (const thread of threads) follow(program, thread, at, runes, lastGroup, seen, current);
-    if (!best) follow(program, { pc: program.start, start: at, captures: [] }, at, runes, lastGroup, seen, current);
+    for (const thread of threads) addThreads(program, thread, at, runes, lastGroup, seen, current);
+    if (!best) addThreads(program, { pc: program.start, start: at, captures: [] }, at, runes, lastGroup, seen, current);
     if (current.length === 0) {
       if (best) return best;
       threads = [];
@@ -78,7 +78,7 @@ export function findFrom(
   return best;
 }
 
-function withCapture(captures: Found["captures"], index: number, at: number): Found["captures"] {
+function withCapture(captures: Match["captures"], index: number, at: number): Match["captures"] {
   const changed = captures.slice();
   changed[index] = at;
   return changed;
@@ -91,7 +91,7 @@ function takes(instruction: Instruction, rune: number): boolean {
 }
 
 /** Adds all threads that can be reached from `first` without reading a character, in the order of their priority. */
-function follow(
+function addThreads(
   program: Program,
   first: Thread,
   at: number,

@@ -17,7 +17,7 @@ export class RegexBudgetError extends Error {
   }
 }
 
-/** The work that compiling and matching may still do, and the patterns whose compilation has been counted. */
+/** Tracks the compile and match steps used so far, and the patterns whose compilation has been charged. */
 export class RegexBudget {
   readonly patterns = new Set<string>();
   private steps = 0;
@@ -53,7 +53,7 @@ const CACHED_INSTRUCTIONS_MAX = 150_000;
 const cache = new Map<string, RE2JS>();
 let cachedInstructions = 0;
 
-function makeRoom(instructions: number): void {
+function reserveCache(instructions: number): void {
   if (cache.size >= CACHE_MAX || cachedInstructions + instructions > CACHED_INSTRUCTIONS_MAX) {
     cache.clear();
     cachedInstructions = 0;
@@ -62,7 +62,8 @@ function makeRoom(instructions: number): void {
 }
 
 /**
- * Compiles a pattern. A budget pays for its first use even if it is cached, so that repeating a rejected request doesn't get it accepted.
+ * Compiles a pattern. Its first use is charged to the budget even on a cache hit, so that retrying a rejected request doesn't get it
+ * accepted.
  * @throws RegexBudgetError, or Error with the message of Go's regexp
  */
 export function compilePattern(pattern: string): RE2JS {
@@ -81,7 +82,7 @@ export function compilePattern(pattern: string): RE2JS {
     activeBudget?.charge(1);
     return getInst(pc);
   };
-  makeRoom(size);
+  reserveCache(size);
   cache.set(pattern, compiled);
   return compiled;
 }
@@ -95,7 +96,7 @@ export function testPattern(compiled: RE2JS, text: string): boolean {
   } finally {
     // The pattern keeps the states of its DFA. Each has a table of 1 KB, and up to four bytes per instruction.
     const added = Math.max(0, dfa.stateCount - before);
-    if (added > 0) makeRoom(added * (2 + prog.numInst() / 150));
+    if (added > 0) reserveCache(added * (2 + prog.numInst() / 150));
     activeBudget?.charge(added * STEPS_PER_DFA_STATE);
   }
 }

@@ -5,7 +5,7 @@ import { validateScale } from "./scale.ts";
 
 const PATHS = { specReplicasPath: ".spec.ships", statusReplicasPath: ".status.ships", labelSelectorPath: ".status.selector" };
 
-test("what the paths of the scale subresource lead to must have the right types, whatever the schema allows", () => {
+test("the values at the scale subresource's paths must have the right types, whatever the schema allows", () => {
   const problems = (object: object) => {
     const errors = new FieldErrors();
     validateScale(PATHS, { metadata: {}, ...object } as never, errors);

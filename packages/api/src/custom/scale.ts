@@ -26,7 +26,7 @@ export function scaleView(paths: ScalePaths): ScaleView {
         kind: "Scale",
         apiVersion: "autoscaling/v1",
         metadata: { name, ...(namespace ? { namespace } : {}), uid, resourceVersion, creationTimestamp },
-        // Zero is left out, as by upstream.
+        // Zero is omitted, as upstream does.
         spec: numberAt(obj, spec) === 0 ? {} : { replicas: numberAt(obj, spec) },
         status: { replicas: numberAt(obj, status), ...(typeof text === "string" && text !== "" ? { selector: text } : {}) },
       };
@@ -47,7 +47,7 @@ export function scaleView(paths: ScalePaths): ScaleView {
 
 const REPLICAS_MAX = 2 ** 31 - 1;
 
-/** Checks what the paths lead to in the object itself, whatever its schema allows there. */
+/** Validates the values at the scale paths, regardless of what the schema allows there. */
 export function validateScale(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {
   validateReplicas(paths.specReplicasPath, obj, errors);
   validateScaleStatus(paths, obj, errors);
@@ -68,7 +68,7 @@ export function validateScaleStatus(paths: ScalePaths, obj: KubeObject, errors: 
   if (problem) errors.invalid(path, "", problem);
 }
 
-/** Says why there is no value of this Go type at the path, in upstream's words. A missing value is no problem. */
+/** Returns upstream's accessor error if the value at the path isn't of this Go type. A missing value is not an error. */
 function accessProblem(obj: unknown, path: readonly string[], type: "int64" | "string"): string | undefined {
   const wrong = (value: unknown, length: number, expected: string) =>
     `.${path.slice(0, length).join(".")} accessor error: ${goFormat(value)} is of the type ${goType(value)}, expected ${expected}`;

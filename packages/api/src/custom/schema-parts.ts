@@ -1,4 +1,4 @@
-/** Short ways to write the schemas of configuration files and custom resources. */
+/** Shorthands for writing the schemas of configuration files and custom resources. */
 import type { JsonSchema } from "./structural.ts";
 
 export const object = (properties: Record<string, JsonSchema>, required: string[] = []): JsonSchema => ({
@@ -7,5 +7,5 @@ export const object = (properties: Record<string, JsonSchema>, required: string[
   required,
 });
 export const list = (items: JsonSchema): JsonSchema => ({ type: "array", items });
-/** A text that has one of these values. */
+/** A string enum. */
 export const choice = (...values: string[]): JsonSchema => ({ type: "string", enum: values });

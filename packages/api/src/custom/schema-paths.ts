@@ -2,7 +2,7 @@ import { jsonEqual } from "../json-equal.ts";
 import type { CrdVersion, CustomResourceDefinition } from "./crd.ts";
 import type { JsonSchema } from "./structural.ts";
 
-/** What upstream moves out of the versions if it is the same in all of them. */
+/** The fields that upstream hoists to the top level if they are the same in all versions. */
 const SHARED = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"] as const;
 
 export interface CheckedPart {
@@ -13,7 +13,7 @@ export interface CheckedPart {
   hasStatus: boolean;
 }
 
-/** Returns what upstream checks for each version, and at last what it checks once for all of them. */
+/** Returns what upstream validates per version, followed by what it validates once for all of them. */
 export function checkedParts({ spec }: CustomResourceDefinition): CheckedPart[] {
   const versions = spec?.versions ?? [];
   const common = SHARED.filter((name) => versions.every((version) => jsonEqual(version[name], versions[0]?.[name])));

@@ -12,7 +12,7 @@ const withSpec = (properties: object, version: object = {}): CustomResourceDefin
   return crd;
 };
 
-test("selectable fields lead to texts, numbers and booleans; eight at most", () => {
+test("selectable fields must be strings, integers or booleans, and at most eight", () => {
   const types = {
     a: { type: "string" },
     b: { type: "array", items: { type: "string" } },

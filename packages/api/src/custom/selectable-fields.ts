@@ -9,8 +9,8 @@ import { memberOf, type Structural } from "./structural.ts";
 const FIELDS_MAX = 8;
 const TYPES = new Set(["string", "boolean", "integer"]);
 
-/** Returns the names on a path, such as ["spec", "image"] for `.spec.image`, or the reason why it leads nowhere. */
-function follow(schema: Structural, path: string): { names: string[]; found: Structural } | string {
+/** Returns the segments of a path, such as ["spec", "image"] for `.spec.image`, or the reason why it doesn't resolve. */
+function resolvePath(schema: Structural, path: string): { names: string[]; found: Structural } | string {
   const [before, ...names] = path.split(".");
   if (before !== "") return `expected [ or . but got: ${before}`;
   if (/[[\]]/.test(path)) return "array notation is not allowed";
@@ -33,7 +33,7 @@ export function validateSelectableFields(
       errors.required(at);
       continue;
     }
-    const reached = follow(schema, jsonPath);
+    const reached = resolvePath(schema, jsonPath);
     if (typeof reached === "string") {
       errors.invalid(at, jsonPath, `is an invalid path: ${reached}`);
       continue;

@@ -1,4 +1,4 @@
-/** Tells server-side apply how the values of a structural schema are divided into fields. */
+/** Converts a structural schema to the shape that server-side apply uses. */
 
 import { metadataShape } from "../apply/typed.ts";
 import type { ScalarShape, Shape } from "../schema/shape.ts";

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { KubeObject } from "../types.ts";
 import type { CustomResourceDefinition } from "./crd.ts";
 import { customDefinitions } from "./definition.ts";
-import { crdOf, ports } from "./testing/crd.ts";
+import { crdOf, deps } from "./testing/crd.ts";
 
 const version = (name: string) => {
   const properties = { both: { type: "integer" }, [name]: { type: "integer", default: 7 } };
@@ -12,10 +12,10 @@ const version = (name: string) => {
 const thing = (name: string, fields: object) => ({ apiVersion: `example.com/${name}`, kind: "Thing", metadata: { name: "x" }, ...fields });
 
 /** Returns how the version v2 is stored as v1. */
-function storageOfV2(strategy: string, convert: (objects: readonly KubeObject[]) => Promise<readonly KubeObject[]> = ports.converter()) {
+function storageOfV2(strategy: string, convert: (objects: readonly KubeObject[]) => Promise<readonly KubeObject[]> = deps.converter()) {
   const crd = crdOf({});
   const spec = { ...crd.spec, versions: [version("v1"), version("v2")], conversion: { strategy } };
-  return customDefinitions({ ...crd, spec } as CustomResourceDefinition, { ...ports, converter: () => convert })[1]!.storage!;
+  return customDefinitions({ ...crd, spec } as CustomResourceDefinition, { ...deps, converter: () => convert })[1]!.storage!;
 }
 
 test("only the fields of the stored version are stored, and reading doesn't add the defaults of another version", () => {
@@ -24,7 +24,7 @@ test("only the fields of the stored version are stored, and reading doesn't add 
   assert.deepEqual(fromStored!(thing("v1", { both: 1 })), thing("v2", { both: 1 }));
 });
 
-test("a webhook gets the defaults of the stored version, and its answer is pruned", async () => {
+test("a conversion webhook receives the storage version's defaults, and its response is pruned", async () => {
   const { refresh, convert } = storageOfV2("Webhook", async () => [thing("v2", { both: 1, unknown: 2 })]);
   assert.deepEqual(refresh!(thing("v1", { unknown: 1 })), thing("v1", { v1: 7 }));
   assert.deepEqual(await convert!([thing("v1", {})], "v2"), [thing("v2", { both: 1 })]);

@@ -37,7 +37,7 @@ const OUTSIDE_LOGIC: Record<string, "empty" | "undefined" | "false"> = {
 };
 /** Older generators write this beside x-kubernetes-int-or-string. It is the only type that may be there. */
 const INT_AND_STRING = [{ type: "integer" }, { type: "string" }];
-/** With one of these keywords it is another schema for upstream, even if the keyword is empty. */
+/** With any of these keywords upstream considers it a different schema, even if the keyword is empty. */
 const COUNTS_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-kubernetes-validations"];
 
 const isIntAndString = (anyOf: JsonSchema[] | undefined): boolean =>
@@ -45,11 +45,11 @@ const isIntAndString = (anyOf: JsonSchema[] | undefined): boolean =>
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === "" || value === false || (Array.isArray(value) && value.length === 0);
-/** Whether a schema uses a keyword. For some keywords, even an empty text counts. */
-const says = (schema: JsonSchema, key: string): boolean =>
+/** Whether a schema uses a keyword. For some keywords, even an empty string counts. */
+const usesKeyword = (schema: JsonSchema, key: string): boolean =>
   OUTSIDE_LOGIC[key] === "undefined" ? schema[key] !== undefined : !isEmpty(schema[key]);
 
-/** Adds the errors in the order of their texts, as upstream does. */
+/** Adds the errors sorted by message, as upstream does. */
 export function validateStructural(schema: JsonSchema, path: string, errors: FieldErrors): void {
   const found = new FieldErrors();
   definitions(schema, "root", path, found);
@@ -84,7 +84,7 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
     );
 }
 
-/** Checks the schema of a value that is a whole object with a kind and metadata. */
+/** Validates the schema of an embedded resource. */
 function embedded(schema: JsonSchema, path: string, errors: FieldErrors): void {
   const { type = "", additionalProperties, properties = {} } = schema;
   const why = `must be object if ${EMBEDDED} is true`;
@@ -108,13 +108,13 @@ function isPlainMetadata(schema: JsonSchema): boolean {
   if (COUNTS_EMPTY.some((key) => key !== "properties" && hasSentEmpty(schema, key))) return false;
   if (rest["additionalProperties"] !== undefined || rest["example"] !== undefined) return false;
   const names = Object.keys(properties as object);
-  return names.every((name) => name === "name" || name === "generateName") && !Object.keys(rest).some((key) => says(rest, key));
+  return names.every((name) => name === "name" || name === "generateName") && !Object.keys(rest).some((key) => usesKeyword(rest, key));
 }
 
 /**
- * Checks what a schema says about values.
- * @param skipsAnyOf whether anyOf only says that the value is a whole number or a text
- * @param skipsFirst the same about anyOf in the first part of allOf
+ * Checks a schema's value validations.
+ * @param skipsAnyOf whether anyOf is just the int-or-string pattern
+ * @param skipsFirst the same for the anyOf in the first item of allOf
  */
 function values(schema: JsonSchema, skipsAnyOf: boolean, skipsFirst: boolean, path: string, errors: FieldErrors): void {
   for (const key of JUNCTIONS) {
@@ -142,17 +142,17 @@ function onlyValues(part: JsonSchema, skipsAnyOf: boolean, path: string, errors:
   if (additionalProperties !== undefined && additionalProperties !== false)
     errors.forbidden(`${path}.additionalProperties`, "must be undefined to be structural");
   for (const [key, instead] of Object.entries(OUTSIDE_LOGIC))
-    if (says(part, key)) errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
+    if (usesKeyword(part, key)) errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
   if (properties["metadata"]) errors.forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context");
 }
 
 /**
- * Checks that `schema` defines what the parts inside of `part` are about. Upstream only checks the parts at the root of a schema.
+ * Checks that `schema` defines every field that the junctors of `part` refer to. Upstream only checks the junctors at the root.
  * @param path of `schema`
  * @param at path of `part`
  */
 function hasDefinitions(part: JsonSchema, schema: JsonSchema, path: string, at: string, errors: FieldErrors): void {
-  for (const [inner, place] of logicParts(part)) isDefined(inner, schema, path, `${at}.${place}`, errors);
+  for (const [inner, junctor] of logicParts(part)) isDefined(inner, schema, path, `${at}.${junctor}`, errors);
 }
 
 function* logicParts(part: JsonSchema): Generator<[JsonSchema, string]> {

@@ -80,7 +80,7 @@ export function memberPath(schema: Structural, path: string, name: string): stri
   return path === "" ? name : `${path}.${name}`;
 }
 
-/** Yields the schemas directly inside of a schema. */
+/** Yields a schema's direct subschemas. */
 export function* innerSchemas(schema: JsonSchema): Generator<JsonSchema> {
   for (const key of ["items", "additionalProperties", "not"]) if (isObject(schema[key])) yield schema[key];
   for (const key of ["allOf", "anyOf", "oneOf"]) yield* (schema[key] ?? []) as JsonSchema[];

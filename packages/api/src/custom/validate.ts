@@ -101,11 +101,11 @@ function validateType(schema: JsonSchema, format: string, value: unknown, path: 
   }
   const isRight = wanted.includes(type) || (type === "integer" && wanted.includes("number"));
   if (isRight || (wanted.length === 0 && format === "")) return;
-  const isText = type === "string" || type === "array";
+  const isString = type === "string" || type === "array";
   if (format === "") refuse(wanted.join(), type);
   // With a format, upstream names that instead of the type. It accepts texts and lists, unless a number is wanted.
-  else if (!isText && format !== GO_FORMATS[type]) refuse(format, GO_FORMATS[type] ?? "");
-  else if (!isText || wanted.includes("number") || wanted.includes("integer")) refuse(wanted.join(), type);
+  else if (!isString && format !== GO_FORMATS[type]) refuse(format, GO_FORMATS[type] ?? "");
+  else if (!isString || wanted.includes("number") || wanted.includes("integer")) refuse(wanted.join(), type);
 }
 
 function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {

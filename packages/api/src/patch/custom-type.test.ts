@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { customDefinitions } from "../custom/definition.ts";
-import { crdOf, ports } from "../custom/testing/crd.ts";
+import { crdOf, deps } from "../custom/testing/crd.ts";
 import type { PatchType } from "../definition.ts";
 import type { ApiError } from "../status.ts";
 import { applyPatch } from "./index.ts";
 
-const [definition] = customDefinitions(crdOf({ type: "object" }), ports);
+const [definition] = customDefinitions(crdOf({ type: "object" }), deps);
 
 /** Returns the code and message of the refused patch. */
 function refused(type: PatchType, patch: unknown): string {

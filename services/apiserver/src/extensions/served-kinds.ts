@@ -1,4 +1,4 @@
-import { type CustomPorts, type CustomResourceDefinition, customDefinitions, jsonEqual, type ResourceDefinition } from "@flotilla/api";
+import { type CustomDeps, type CustomResourceDefinition, customDefinitions, jsonEqual, type ResourceDefinition } from "@flotilla/api";
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { forbidden } from "../request/errors.ts";
@@ -52,7 +52,7 @@ export class ServedKinds {
     if (before && jsonEqual(before.source, source)) return;
     const { log, random } = this.kernel;
     try {
-      const ports: CustomPorts = {
+      const ports: CustomDeps = {
         rules: compileRules,
         converter: (of) => webhookConverter({ webhooks: this.webhooks, random }, of),
       };

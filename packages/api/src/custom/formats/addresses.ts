@@ -12,7 +12,7 @@ export const isCidr = (text: string): boolean => {
 const MAC = /^(?:[\da-f]{2}([:-])(?:[\da-f]{2}\1)*[\da-f]{2}|[\da-f]{4}(?:\.[\da-f]{4})+|[\da-f]+)$/i;
 /** The digits of MAC-48, EUI-64 and InfiniBand addresses. */
 const MAC_DIGITS = [12, 16, 40];
-/** Digits can be written in pairs, in groups of four, or without marks between them. */
+/** Digits can be written in pairs, in groups of four, or without separators. */
 export const isMac = (text: string): boolean => MAC.test(text) && MAC_DIGITS.includes(text.replace(/[:.-]/g, "").length);
 
 const HOSTNAME = hostnamePattern("a-zA-Z0-9\\p{S}\\p{L}");

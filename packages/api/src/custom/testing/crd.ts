@@ -3,8 +3,8 @@ import type { KubeObject } from "../../types.ts";
 import type { CustomResourceDefinition } from "../crd.ts";
 import type { JsonSchema } from "../structural.ts";
 
-/** Ports that know neither rules nor webhooks. */
-export const ports = { rules: () => undefined, converter: () => async (objects: readonly KubeObject[]) => objects };
+/** Dependencies with no validation rules and no conversion webhook. */
+export const deps = { rules: () => undefined, converter: () => async (objects: readonly KubeObject[]) => objects };
 
 export const texts = (errors: FieldErrors): string[] => errors.list.map(({ field, message }) => `${field}: ${message}`);
 
