@@ -38,19 +38,19 @@ const IGNORE = [
 ] as const;
 
 /** The commands that turn hosts into nodes of a cluster. Options that exist in kubeadm have the same names and defaults. */
-export function hostCommands(ports: HostDeps, stacks: (level: string) => void): Command {
-  const program = new Command(ports.program).exitOverride();
-  initCommand(program, ports);
-  joinCommand(program, ports);
-  tokenCommands(program, ports);
-  configCommands(program, ports);
-  certsCommands(program, ports);
+export function hostCommands(deps: HostDeps, stacks: (level: string) => void): Command {
+  const program = new Command(deps.program).exitOverride();
+  initCommand(program, deps);
+  joinCommand(program, deps);
+  tokenCommands(program, deps);
+  configCommands(program, deps);
+  certsCommands(program, deps);
   program
     .command("reset")
     .description("Performs a best effort revert of changes made to this host by 'flotilla init' or 'flotilla join'.")
     .option("-f, --force", "reset the node without prompting for confirmation")
     .option(...IGNORE, parseList)
-    .action(({ force = false, ignorePreflightErrors = [] }) => reset(ports, { force, ignored: ignorePreflightErrors }));
+    .action(({ force = false, ignorePreflightErrors = [] }) => reset(deps, { force, ignored: ignorePreflightErrors }));
   for (const command of allCommands(program)) {
     command.exitOverride().allowExcessArguments(false);
     command.option("--v <level>", "number for the log level verbosity; from 5 on, errors have a stack trace").on("option:v", stacks);
@@ -69,7 +69,7 @@ const defaultAddress = (): Promise<string> =>
 
 const defaultNodeName = (): string => hostname().toLowerCase();
 
-function initCommand(program: Command, ports: HostDeps): void {
+function initCommand(program: Command, deps: HostDeps): void {
   program
     .command("init")
     .description(
@@ -106,10 +106,10 @@ function initCommand(program: Command, ports: HostDeps): void {
     .option(...IGNORE, parseList)
     .argument("[phase...]", "'phase upload-certs' only uploads the certificates of a control plane that exists")
     .action(async (words: string[], options) => {
-      if (words.length > 0) return runPhase(ports, words.join(" "), options);
+      if (words.length > 0) return runPhase(deps, words.join(" "), options);
       if (options.certificateKey && !options.uploadCerts) throw new Error("cannot use --certificate-key without --upload-certs");
       checkCidrs(options.podNetworkCidr, options.serviceCidr);
-      await init(ports, {
+      await init(deps, {
         nodeName: options.nodeName ?? defaultNodeName(),
         address: options.apiserverAdvertiseAddress ?? (await defaultAddress()),
         controlPlaneEndpoint: options.controlPlaneEndpoint ?? "",
@@ -127,16 +127,16 @@ function initCommand(program: Command, ports: HostDeps): void {
     });
 }
 
-async function runPhase(ports: HostDeps, words: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
+async function runPhase(deps: HostDeps, words: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
   if (words !== "phase upload-certs") throw new Error(`'init ${words}': only 'init phase upload-certs' can be run by itself`);
-  const client = clientOf(ports, "admin.conf");
-  await uploadCertificates(ports, client, certificateKey ?? createCertificateKey(ports.random)).finally(() => client.close());
+  const client = clientOf(deps, "admin.conf");
+  await uploadCertificates(deps, client, certificateKey ?? createCertificateKey(deps.random)).finally(() => client.close());
 }
 
 const UNSAFE =
   "using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-ca-cert-hash, or --discovery-token-unsafe-skip-ca-verification to continue";
 
-function joinCommand(program: Command, ports: HostDeps): void {
+function joinCommand(program: Command, deps: HostDeps): void {
   program
     .command("join")
     .argument("<api-server-endpoint>", "address of the API Server, host:port", parseEndpoint)
@@ -186,7 +186,7 @@ function joinCommand(program: Command, ports: HostDeps): void {
         throw new Error("cannot use --behind-nat with --control-plane: all hosts have to reach a control plane");
       const hashes = options.discoveryTokenCaCertHash ?? [];
       if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification) throw new Error(UNSAFE);
-      await join(ports, {
+      await join(deps, {
         nodeName: options.nodeName ?? defaultNodeName(),
         ...{ endpoint, discoveryToken, bootstrapToken, hashes },
         discoveryLimit_ms: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
@@ -200,7 +200,7 @@ function joinCommand(program: Command, ports: HostDeps): void {
     });
 }
 
-function configCommands(program: Command, ports: HostDeps): void {
+function configCommands(program: Command, deps: HostDeps): void {
   const config = program.command("config").description("Manage images and manifests for use with kubeadm.");
   const images = config
     .command("images")
@@ -208,33 +208,33 @@ function configCommands(program: Command, ports: HostDeps): void {
   images
     .command("list")
     .description("Print a list of these images.")
-    .action(() => printImages(ports));
+    .action(() => printImages(deps));
   images
     .command("save <file>")
     .description("Write these images to an archive, for 'ctr --namespace k8s.io images import'.")
-    .action((file: string) => saveImages(ports, file));
+    .action((file: string) => saveImages(deps, file));
   config
     .command("pod-network")
     .description("Print the manifest of Flotilla's pod network, for 'kubectl apply -f -' in a cluster that kubeadm created.")
     .option("--kubeconfig <file>", "the kubeconfig file to use when talking to the cluster", ADMIN)
-    .action(({ kubeconfig }) => printPodNetwork(ports, kubeconfig));
+    .action(({ kubeconfig }) => printPodNetwork(deps, kubeconfig));
 }
 
-function certsCommands(program: Command, ports: HostDeps): void {
+function certsCommands(program: Command, deps: HostDeps): void {
   const certs = program.command("certs").description("Commands related to handling Kubernetes certificates.");
   certs
     .command("check-expiration")
     .description("Check certificates expiration for this host.")
-    .action(() => checkExpiration(ports));
+    .action(() => checkExpiration(deps));
   certs
     .command("renew")
     .addArgument(new Argument("<certificate>", "which certificate to renew").choices(["all", ...CERTIFICATE_NAMES]))
     .description("Renew certificates of a control plane, which its own CAs sign. Components that use them must be restarted.")
     .option("--restart", "restart kube-apiserver, kube-controller-manager, kube-scheduler, etcd and the kubelet afterwards")
-    .action((name: string, { restart = false }) => renewCertificates(ports, name, restart));
+    .action((name: string, { restart = false }) => renewCertificates(deps, name, restart));
 }
 
-function tokenCommands(program: Command, ports: HostDeps): void {
+function tokenCommands(program: Command, deps: HostDeps): void {
   const token = program.command("token").description("Manage bootstrap tokens, with which hosts join the cluster.");
   const command = (usage: string, description: string) =>
     token
@@ -260,17 +260,17 @@ function tokenCommands(program: Command, ports: HostDeps): void {
       const { kubeconfig, printJoinCommand = false, certificateKey, ttl: ttl_ms = DAY_MS, description, usages, groups } = options;
       if (certificateKey && !printJoinCommand) throw new Error("cannot use --certificate-key without --print-join-command");
       const token = text === undefined ? undefined : parseToken(text);
-      return createToken(ports, { kubeconfig, printJoinCommand, certificateKey, ttl_ms, description, usages, groups, token });
+      return createToken(deps, { kubeconfig, printJoinCommand, certificateKey, ttl_ms, description, usages, groups, token });
     });
-  command("list", "This command will list all bootstrap tokens for you.").action(({ kubeconfig }) => printTokens(ports, kubeconfig));
+  command("list", "This command will list all bootstrap tokens for you.").action(({ kubeconfig }) => printTokens(deps, kubeconfig));
   command("delete <tokens...>", "This command will delete a list of bootstrap tokens for you, by their IDs or in full.").action(
-    (tokens: string[], { kubeconfig }) => deleteTokens(ports, kubeconfig, tokens),
+    (tokens: string[], { kubeconfig }) => deleteTokens(deps, kubeconfig, tokens),
   );
   token
     .command("generate")
     .description("Generate and print a bootstrap token, but do not create it on the server.")
     .action(() => {
-      const { id, secret } = createBootstrapToken(ports.random);
-      ports.terminal.say(`${id}.${secret}`);
+      const { id, secret } = createBootstrapToken(deps.random);
+      deps.terminal.say(`${id}.${secret}`);
     });
 }

@@ -74,9 +74,9 @@ export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spe
 export const clientOf = ({ connect }: HostDeps, file: string): ApiClient =>
   connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
 
-export async function waitForControlPlane(ports: HostDeps, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
-  const { clock, terminal } = ports;
-  await waitForKubelet(layout, ports, terminal);
+export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
+  const { clock, terminal } = deps;
+  await waitForKubelet(layout, deps, terminal);
   terminal.say(`[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
   const since_ms = clock.monotonic();
   const server = `https://${machines[0]!.address}:${API_PORT}`;

@@ -32,11 +32,11 @@ export interface DiscoveredCluster {
  * @throws Error with kubeadm's message
  */
 export async function discover(
-  ports: { clock: Clock; connect(config: ClientConfig): ApiClient },
+  deps: { clock: Clock; connect(config: ClientConfig): ApiClient },
   discovery: Discovery,
 ): Promise<DiscoveredCluster> {
   checkHashes(discovery.hashes);
-  const read = (tls: ClientConfig["tls"]) => clusterInfo(ports, discovery, tls);
+  const read = (tls: ClientConfig["tls"]) => clusterInfo(deps, discovery, tls);
   const first = verified(await read({ insecureSkipVerify: true }), discovery.token);
   const found = clusterOf(first);
   if (discovery.hashes.length === 0) return found;

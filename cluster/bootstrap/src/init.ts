@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { GIT_VERSION } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import { foldersOf } from "@flotilla/cluster-spec";
+import { installDirsOf } from "@flotilla/cluster-spec";
 import { applyAddons, clusterInfo, ENCRYPTION_KEY, kubeadmConfig } from "@flotilla/cluster-spec/addons/index.ts";
 import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
@@ -53,28 +53,28 @@ export interface InitOptions extends ClusterSettings {
 const KEY_BYTES = 32;
 
 /** Makes this host the first control plane of a new cluster, with the phases of `kubeadm init`. */
-export async function init(ports: HostDeps, options: InitOptions): Promise<void> {
-  const { terminal, clock } = ports;
+export async function init(deps: HostDeps, options: InitOptions): Promise<void> {
+  const { terminal, clock } = deps;
   const layout = hostLayout(options.nodeName);
   const node = { name: options.nodeName, address: options.address };
   const { encryptPodNetwork } = options;
   const spec = { ...specOf(node, options), onHosts: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
-  const token = options.token ?? createBootstrapToken(ports.random);
-  const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(ports.random)) : undefined;
+  const token = options.token ?? createBootstrapToken(deps.random);
+  const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(deps.random)) : undefined;
   terminal.say(`[init] Using Kubernetes version: ${GIT_VERSION}`);
-  await phase("preflight", () => preflight(ports, layout, options.ignored));
+  await phase("preflight", () => preflight(deps, layout, options.ignored));
   await phase("preflight", () => claimHost(terminal, layout, node.name, true));
-  await phase("certs", () => writeCredentials(ports, spec, options.certificateNames));
+  await phase("certs", () => writeCredentials(deps, spec, options.certificateNames));
   terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
-  await phase("control-plane", () => writeManifests(ports, layout, spec));
+  await phase("control-plane", () => writeManifests(deps, layout, spec));
   const configuration = kubeletConfiguration(spec);
-  await phase("kubelet-start", () => startNode(layout, { node, configuration, dist: ports.dist }, ports));
-  const client = clientOf(ports, "super-admin.conf");
+  await phase("kubelet-start", () => startNode(layout, { node, configuration, dist: deps.dist }, deps));
+  const client = clientOf(deps, "super-admin.conf");
   try {
     await phase("wait-control-plane", () => {
       const dir = JSON.stringify(layout.host.manifests);
       terminal.say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${dir}`);
-      return waitForControlPlane(ports, layout, spec);
+      return waitForControlPlane(deps, layout, spec);
     });
     await phase("upload-config", async () => {
       await putAll(client, clock, [adminBinding]);
@@ -86,20 +86,20 @@ export async function init(ports: HostDeps, options: InitOptions): Promise<void>
       await putAll(client, clock, kubeletConfigObjects(configuration));
     });
     await phase("upload-certs", async () => {
-      if (certificateKey) await uploadCertificates(ports, client, certificateKey, options.uploadCerts !== "permanent");
+      if (certificateKey) await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
       else terminal.say("[upload-certs] Skipping phase. Please see --upload-certs");
     });
-    await phase("mark-control-plane", () => mark(ports, client, node.name));
-    await phase("bootstrap-token", () => createToken(ports, client, options, spec, token));
+    await phase("mark-control-plane", () => mark(deps, client, node.name));
+    await phase("bootstrap-token", () => createToken(deps, client, options, spec, token));
     await phase("addon", async () => {
-      if (encryptPodNetwork) await putAll(client, clock, [encryptionKey(ports)]);
-      await installAddons(ports, client, layout, spec);
+      if (encryptPodNetwork) await putAll(client, clock, [encryptionKey(deps)]);
+      await installAddons(deps, client, layout, spec);
     });
   } finally {
     client.close();
   }
   // This output goes to a log, where the join command would only leak secrets.
-  if (options.uploadCerts !== "permanent") terminal.say(doneText(ports, options, token, certificateKey));
+  if (options.uploadCerts !== "permanent") terminal.say(doneText(deps, options, token, certificateKey));
 }
 
 async function preflight({ terminal, path }: HostDeps, layout: HostLayout, ignored: readonly string[]): Promise<void> {
@@ -150,7 +150,7 @@ async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, l
     spec,
     machines: "",
     image: (component: string) => componentImage(component, spec),
-    installFolders: foldersOf(hostInstall(layout)),
+    installFolders: installDirsOf(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,
   };
   await applyAddons(client, clock, facts, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });

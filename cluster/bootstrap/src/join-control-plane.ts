@@ -44,23 +44,23 @@ Please ensure that:
 
 /** Writes certificates, kubeconfigs and manifests. The etcd manifest comes later, because the member must be added to the cluster first. */
 export async function prepareControlPlane(
-  ports: HostDeps,
+  deps: HostDeps,
   layout: HostLayout,
   spec: ClusterSpec,
   client: ApiClient,
   options: { certificateKey: string | undefined; certificateNames: readonly string[] },
 ): Promise<void> {
-  if (options.certificateKey) await downloadCertificates(ports, client, options.certificateKey);
-  writeCredentials(ports, spec, options.certificateNames);
-  ports.terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
-  writeManifests(ports, layout, spec, ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
+  if (options.certificateKey) await downloadCertificates(deps, client, options.certificateKey);
+  writeCredentials(deps, spec, options.certificateNames);
+  deps.terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
+  writeManifests(deps, layout, spec, ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
 }
 
 /** Adds the etcd member and waits until this control plane node is healthy. */
-export async function startControlPlane(ports: HostDeps, layout: HostLayout, spec: ClusterSpec): Promise<void> {
-  const { clock, terminal } = ports;
+export async function startControlPlane(deps: HostDeps, layout: HostLayout, spec: ClusterSpec): Promise<void> {
+  const { clock, terminal } = deps;
   const node = spec.machines[0]!;
-  const client = clientOf(ports, "admin.conf");
+  const client = clientOf(deps, "admin.conf");
   try {
     const { items } = await client.list(Nodes, { labelSelector: "node-role.kubernetes.io/control-plane" });
     const others = items
@@ -70,11 +70,11 @@ export async function startControlPlane(ports: HostDeps, layout: HostLayout, spe
     const members = await addLearner(clock, others, node);
     terminal.say("[etcd] Announced new etcd member joining to the existing etcd cluster");
     const etcd = { "initial-cluster": members, "initial-cluster-state": "existing" };
-    writeManifests(ports, layout, { ...spec, flags: { etcd } }, ["etcd"]);
+    writeManifests(deps, layout, { ...spec, flags: { etcd } }, ["etcd"]);
     terminal.say("[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s");
     await promoteMember(clock, others, node.address);
-    await waitForControlPlane(ports, layout, spec);
-    await mark(ports, client, node.name);
+    await waitForControlPlane(deps, layout, spec);
+    await mark(deps, client, node.name);
   } finally {
     client.close();
   }

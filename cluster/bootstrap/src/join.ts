@@ -43,9 +43,9 @@ interface PreflightResult {
 }
 
 /** Makes this host a node of an existing cluster, with the phases of `kubeadm join`. */
-export async function join(ports: HostDeps, options: JoinOptions): Promise<void> {
+export async function join(deps: HostDeps, options: JoinOptions): Promise<void> {
   const layout = hostLayout(options.nodeName);
-  const found = await phase("preflight", () => preflight(ports, layout, options));
+  const found = await phase("preflight", () => preflight(deps, layout, options));
   const [host = ""] = options.endpoint.split(/:\d+$/);
   const node = { name: options.nodeName, address: options.address ?? (await addressToward(host)) };
   // In other clusters, a network addon such as Flannel configures pod networking.
@@ -53,13 +53,13 @@ export async function join(ports: HostDeps, options: JoinOptions): Promise<void>
     ...(isFlotillaCluster(found.clusterConfiguration) ? [] : ["--cni-conf-dir="]),
     ...(options.behindNat ? ["--node-ip-in-pod-network"] : []),
   ];
-  const start = { node, configuration: found.kubeletConfiguration, flags, dist: ports.dist };
-  const client = ports.connect(found.access);
+  const start = { node, configuration: found.kubeletConfiguration, flags, dist: deps.dist };
+  const client = deps.connect(found.access);
   try {
     await phase("kubelet-start", () => rejectDuplicateNode(client, options.nodeName));
-    await phase("preflight", () => claimHost(ports.terminal, layout, node.name, options.controlPlane !== undefined));
-    if (options.controlPlane) await joinControlPlane(ports, layout, client, start, found, options.controlPlane);
-    else await joinWorker(ports, layout, start, found.access);
+    await phase("preflight", () => claimHost(deps.terminal, layout, node.name, options.controlPlane !== undefined));
+    if (options.controlPlane) await joinControlPlane(deps, layout, client, start, found, options.controlPlane);
+    else await joinWorker(deps, layout, start, found.access);
   } finally {
     client.close();
   }
@@ -67,15 +67,15 @@ export async function join(ports: HostDeps, options: JoinOptions): Promise<void>
 
 type Start = Parameters<typeof startNode>[1];
 
-async function joinWorker(ports: HostDeps, layout: HostLayout, start: Start, access: ClientConfig): Promise<void> {
-  const { terminal } = ports;
+async function joinWorker(deps: HostDeps, layout: HostLayout, start: Start, access: ClientConfig): Promise<void> {
+  const { terminal } = deps;
   await phase("kubelet-start", () => {
     writeBootstrapKubeconfig(layout, access);
-    return startNode(layout, start, ports);
+    return startNode(layout, start, deps);
   });
   await phase("kubelet-wait-bootstrap", async () => {
     try {
-      await waitForKubelet(layout, ports, terminal);
+      await waitForKubelet(layout, deps, terminal);
       terminal.say("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
       if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf"))) throw new Error("the kubelet did not obtain a certificate");
     } finally {
@@ -93,7 +93,7 @@ Run 'kubectl get nodes' on the control-plane to see this node join the cluster.
 }
 
 async function joinControlPlane(
-  ports: HostDeps,
+  deps: HostDeps,
   layout: HostLayout,
   client: ApiClient,
   start: Start,
@@ -101,10 +101,10 @@ async function joinControlPlane(
   options: NonNullable<JoinOptions["controlPlane"]>,
 ): Promise<void> {
   const spec = specOf(start.node, parseClusterSettings(clusterConfiguration));
-  await phase("control-plane-prepare", () => prepareControlPlane(ports, layout, spec, client, options));
-  await phase("kubelet-start", () => startNode(layout, start, ports));
-  await phase("control-plane-join", () => startControlPlane(ports, layout, spec));
-  ports.terminal.say(`
+  await phase("control-plane-prepare", () => prepareControlPlane(deps, layout, spec, client, options));
+  await phase("kubelet-start", () => startNode(layout, start, deps));
+  await phase("control-plane-join", () => startControlPlane(deps, layout, spec));
+  deps.terminal.say(`
 This node has joined the cluster and a new control plane instance was created:
 
 * Control plane label and taint were applied to the new node.
@@ -121,8 +121,8 @@ Run 'kubectl get nodes' to see this node join the cluster.
 `);
 }
 
-async function preflight(ports: HostDeps, layout: HostLayout, options: JoinOptions): Promise<PreflightResult> {
-  const { terminal, path } = ports;
+async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOptions): Promise<PreflightResult> {
+  const { terminal, path } = deps;
   terminal.say("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
   const files = [joinPath(KUBERNETES, "kubelet.conf"), layout.bootstrapKubeconfig];
@@ -131,12 +131,12 @@ async function preflight(ports: HostDeps, layout: HostLayout, options: JoinOptio
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
   await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
   const { endpoint, discoveryToken: token, hashes, discoveryLimit_ms: limit_ms } = options;
-  const cluster = await discover(ports, { endpoint, token, hashes, limit_ms }).catch((error) => {
+  const cluster = await discover(deps, { endpoint, token, hashes, limit_ms }).catch((error) => {
     throw wrapError("couldn't validate the identity of the API Server", error);
   });
   const access = bootstrapClientConfig(cluster, options.bootstrapToken);
   terminal.say('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
-  const client = ports.connect(access);
+  const client = deps.connect(access);
   try {
     const config = await configMap(client, "kubeadm-config", "ClusterConfiguration");
     const clusterConfiguration = config["ClusterConfiguration"]!;

@@ -38,10 +38,10 @@ function hostDeps(base: BasePorts): HostDeps {
 
 /** Runs a command. The exit code on failure is 1, as in kubeadm. */
 async function runCommand(): Promise<void> {
-  const ports = hostDeps({ clock: systemClock, random: systemRandom, log: createLogger("host", -1) });
+  const deps = hostDeps({ clock: systemClock, random: systemRandom, log: createLogger("host", -1) });
   let level = 0;
   try {
-    await hostCommands(ports, (text) => (level = Number(text))).parseAsync(process.argv);
+    await hostCommands(deps, (text) => (level = Number(text))).parseAsync(process.argv);
     process.exit(0);
   } catch (error) {
     // Commander has already printed its errors, except for arguments that the commands parse themselves.
@@ -55,15 +55,15 @@ async function runCommand(): Promise<void> {
 const [, , service] = process.argv;
 if (service === "run" || service === "pod") process.argv.splice(2, 1);
 if (service === "pod") {
-  await runMain("pod", "Runs a node in this pod of another Kubernetes cluster.", POD_FLAGS, (flags, ports) =>
-    startPodNode(hostDeps(ports), flags),
+  await runMain("pod", "Runs a node in this pod of another Kubernetes cluster.", POD_FLAGS, (flags, deps) =>
+    startPodNode(hostDeps(deps), flags),
   );
 } else if (service === "run") {
-  await runMain("host", "Keeps the kubelet and the container runtime of this host running.", {}, async (_, ports) => {
+  await runMain("host", "Keeps the kubelet and the container runtime of this host running.", {}, async (_, deps) => {
     const { nodeFile } = hostLayout("");
     const node = readNode(nodeFile);
     if (!node) throw new Error(`${nodeFile} is missing: this host isn't a node. Run 'flotilla join' first`);
-    return createSupervisor(hostLayout(node.name), node.name, ports);
+    return createSupervisor(hostLayout(node.name), node.name, deps);
   });
 } else {
   await runCommand();

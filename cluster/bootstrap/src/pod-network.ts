@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { ConfigMaps } from "@flotilla/api";
 import { loadKubeconfig } from "@flotilla/client";
-import { foldersOf } from "@flotilla/cluster-spec";
+import { installDirsOf } from "@flotilla/cluster-spec";
 import { podNetworkObjects } from "@flotilla/cluster-spec/addons/index.ts";
 import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { stringify } from "yaml";
@@ -13,9 +13,9 @@ import { hostLayout } from "./layout.ts";
 import { wrapError } from "./output.ts";
 
 /** Prints the manifest of Flotilla's pod network, for clusters created by kubeadm, which have none by default. */
-export async function printPodNetwork(ports: HostDeps, kubeconfig: string): Promise<void> {
+export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promise<void> {
   const access = loadKubeconfig(kubeconfig, (path) => readFileSync(path, "utf8"));
-  const client = ports.connect(access);
+  const client = deps.connect(access);
   try {
     const { data } = await client.get(ConfigMaps, "kubeadm-config", { namespace: "kube-system" }).catch((error) => {
       throw wrapError("failed to get config map", error);
@@ -24,9 +24,9 @@ export async function printPodNetwork(ports: HostDeps, kubeconfig: string): Prom
     if (!facts.podSubnet) throw new Error("this cluster has no pod CIDR: 'kubeadm init' needs --pod-network-cidr");
     const address = new URL(access.server).hostname;
     const spec = { ...specOf({ name: "", address }, facts), loadBalancer: address };
-    const installFolders = foldersOf(hostInstall(hostLayout("")));
-    const objects = podNetworkObjects({ spec, installFolders, image: (component) => componentImage(component, spec) });
-    ports.terminal.say(objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n"));
+    const installDirs = installDirsOf(hostInstall(hostLayout("")));
+    const objects = podNetworkObjects({ spec, installFolders: installDirs, image: (component) => componentImage(component, spec) });
+    deps.terminal.say(objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n"));
   } finally {
     client.close();
   }

@@ -9,9 +9,9 @@ const USERS = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-schedu
  * Renews one certificate or all, as `kubeadm certs renew` does.
  * @param restart whether to restart the components that use them
  */
-export async function renewCertificates(ports: HostDeps, name: string, restart: boolean): Promise<void> {
-  for (const each of name === "all" ? CERTIFICATE_NAMES : [name]) renew(ports, each);
-  const { terminal } = ports;
+export async function renewCertificates(deps: HostDeps, name: string, restart: boolean): Promise<void> {
+  for (const each of name === "all" ? CERTIFICATE_NAMES : [name]) renew(deps, each);
+  const { terminal } = deps;
   if (restart) {
     for (const component of USERS) terminal.say(`[certs] Restarting ${component}: ${(await terminateLocal(component)) || "not running"}`);
   } else if (name === "all") {

@@ -28,8 +28,8 @@ It does not remove kubeconfig files of users either, such as $HOME/.kube/config.
 `;
 
 /** Removes everything that `init` or `join` created on this host, with the phases of `kubeadm reset`. */
-export async function reset(ports: HostDeps, { force, ignored }: ResetOptions): Promise<void> {
-  const { terminal } = ports;
+export async function reset(deps: HostDeps, { force, ignored }: ResetOptions): Promise<void> {
+  const { terminal } = deps;
   await phase("preflight", async () => {
     if (isMember()) throw new Error("this node is a pod in another Kubernetes cluster; remove it there with the Helm chart");
     if (!force) {
@@ -45,7 +45,7 @@ export async function reset(ports: HostDeps, { force, ignored }: ResetOptions): 
     terminal.say(`[reset] Nothing was changed: 'flotilla init' and 'flotilla join' have not run on this host (no ${OWNERSHIP_FILE})`);
     return;
   }
-  await phase("cleanup-node", () => cleanUp(ports, ownership));
+  await phase("cleanup-node", () => cleanUp(deps, ownership));
   terminal.say(HINT);
 }
 
@@ -58,22 +58,22 @@ function ownershipOfOlderNode(): Ownership | undefined {
   return { node: node.name, paths: nodePaths(layout, isControlPlane), foreign: [], foreignNetwork: [], wasForwarding: true };
 }
 
-async function cleanUp(ports: HostDeps, ownership: Ownership): Promise<void> {
+async function cleanUp(deps: HostDeps, ownership: Ownership): Promise<void> {
   const layout = hostLayout(ownership.node);
-  const { clock, terminal } = ports;
+  const { clock, terminal } = deps;
   const { host } = layout;
-  await leaveEtcd(ports, layout);
+  await leaveEtcd(deps, layout);
   terminal.say("[reset] Stopping the kubelet service");
-  await stopKubelet(layout, ports);
+  await stopKubelet(layout, deps);
   if (existsSync(host.criSocket)) {
     terminal.say("[reset] Removing Kubernetes-managed containers");
-    await removePods(ports, host.criSocket).catch((error) => terminal.warn(`[reset] Failed to remove containers: ${error.message}`));
+    await removePods(deps, host.criSocket).catch((error) => terminal.warn(`[reset] Failed to remove containers: ${error.message}`));
   }
-  await stopRuntime(layout, ports);
+  await stopRuntime(layout, deps);
   // Kills the processes of any pod that the runtime failed to remove.
   await removeCgroups(clock, layout.cgroup);
   await removeNetwork(terminal, ownership);
-  await removeFiles(ports, layout, ownership);
+  await removeFiles(deps, layout, ownership);
   // Removed last, so that a failed reset can be retried.
   rmSync(OWNERSHIP_FILE, { force: true });
   for (const directory of [host.kubernetes, layout.state]) {

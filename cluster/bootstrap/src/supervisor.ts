@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
-import type { LivePageOptions } from "@flotilla/dashboard-server";
+import type { DashboardOptions } from "@flotilla/dashboard-server";
 import { type BasePorts, type Component, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
@@ -45,19 +45,18 @@ WantedBy=multi-user.target
 const HOST_SOCKET = "/run/flotilla/control.sock";
 
 /** Supervises the node's processes. They survive this process, and the next supervisor adopts them. */
-export function createSupervisor(layout: HostLayout, node: string, ports: BasePorts, dashboardOptions: LivePageOptions = {}): Component {
+export function createSupervisor(layout: HostLayout, node: string, deps: BasePorts, dashboardOptions: DashboardOptions = {}): Component {
   mkdirSync(layout.run, { recursive: true });
   mkdirSync(layout.logs, { recursive: true });
-  for (const spec of nodeProcesses(layout)) new Supervised(spec, ports).start();
+  for (const spec of nodeProcesses(layout)) new Supervised(spec, deps).start();
   if (!existsSync(layout.adminKubeconfig)) {
     // A worker serves nothing here, and supervised processes don't keep Node's event loop alive. Without a timer this process would exit.
-    const keepAlive = ports.clock.setInterval(() => {}, KEEP_ALIVE_MS);
+    const keepAlive = deps.clock.setInterval(() => {}, KEEP_ALIVE_MS);
     return { stop: async () => keepAlive.cancel() };
   }
-  const openDashboard = (actor: HostActor) =>
-    openHostDashboard(ports, clusterLayout(CLUSTER), hostInstall(layout), actor, dashboardOptions);
-  const controlServer = startControlServer(ports, HOST_SOCKET, node, openDashboard);
-  controlServer.catch((error) => ports.log.error("could not start the control server", { error }));
+  const openDashboard = (actor: HostActor) => openHostDashboard(deps, clusterLayout(CLUSTER), hostInstall(layout), actor, dashboardOptions);
+  const controlServer = startControlServer(deps, HOST_SOCKET, node, openDashboard);
+  controlServer.catch((error) => deps.log.error("could not start the control server", { error }));
   // A failure to start has been logged above.
   return { stop: async () => (await controlServer.catch(() => undefined))?.stop() };
 }
@@ -83,18 +82,18 @@ export async function startSupervisor(layout: HostLayout): Promise<string | unde
 }
 
 /** Stops the supervisor and then the kubelet. Pods and the container runtime keep running. */
-export async function stopKubelet(layout: HostLayout, ports: BasePorts): Promise<void> {
+export async function stopKubelet(layout: HostLayout, deps: BasePorts): Promise<void> {
   if (existsSync(UNIT_FILE)) {
     await run(["systemctl", "disable", "--now", UNIT]);
     rmSync(UNIT_FILE);
     await run(["systemctl", "daemon-reload"]);
   }
   const supervisor = readRecord(recordFile(layout));
-  if (supervisor && isAlive(supervisor)) await terminateProcess(ports.clock, supervisor, GRACE_MS);
-  await stopProcess("kubelet", layout, ports);
+  if (supervisor && isAlive(supervisor)) await terminateProcess(deps.clock, supervisor, GRACE_MS);
+  await stopProcess("kubelet", layout, deps);
 }
 
-export const stopRuntime = (layout: HostLayout, ports: BasePorts): Promise<void> => stopProcess("container-runtime", layout, ports);
+export const stopRuntime = (layout: HostLayout, deps: BasePorts): Promise<void> => stopProcess("container-runtime", layout, deps);
 
 async function stopProcess(component: string, layout: HostLayout, { clock }: { clock: Clock }): Promise<void> {
   const running = readRecord(join(layout.run, `${component}.json`));

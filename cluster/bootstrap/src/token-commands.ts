@@ -12,12 +12,12 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Runs `work` with a client for a kubeconfig. */
 async function withApi(
-  ports: HostDeps,
+  deps: HostDeps,
   kubeconfig: string,
   work: (client: ApiClient, access: ClientConfig) => Promise<void>,
 ): Promise<void> {
   const access = loadKubeconfig(kubeconfig, readFile);
-  const client = ports.connect(access);
+  const client = deps.connect(access);
   await work(client, access).finally(() => client.close());
 }
 
@@ -28,30 +28,30 @@ export interface CreateToken extends Omit<TokenOptions, "token"> {
   certificateKey: string | undefined;
 }
 
-export const createToken = (ports: HostDeps, { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken): Promise<void> =>
-  withApi(ports, kubeconfig, async (client, access) => {
-    const token = options.token ?? createBootstrapToken(ports.random);
+export const createToken = (deps: HostDeps, { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken): Promise<void> =>
+  withApi(deps, kubeconfig, async (client, access) => {
+    const token = options.token ?? createBootstrapToken(deps.random);
     const text = `${token.id}.${token.secret}`;
-    await client.create(Secrets, tokenSecret({ ...options, token }, ports.clock.now())).catch((error) => {
+    await client.create(Secrets, tokenSecret({ ...options, token }, deps.clock.now())).catch((error) => {
       throw isAlreadyExists(error) ? new Error(`a token with id ${JSON.stringify(token.id)} already exists`) : error;
     });
-    ports.terminal.say(printJoinCommand ? joinLine(ports.program, { access, token: text, certificateKey }) : text);
+    deps.terminal.say(printJoinCommand ? joinLine(deps.program, { access, token: text, certificateKey }) : text);
   });
 
-export const printTokens = (ports: HostDeps, kubeconfig: string): Promise<void> =>
-  withApi(ports, kubeconfig, async (client) => {
-    const rows = tokenRows(await listTokens(client), ports.clock.now());
-    if (rows.length > 0) ports.terminal.say(table(rows).trimEnd());
+export const printTokens = (deps: HostDeps, kubeconfig: string): Promise<void> =>
+  withApi(deps, kubeconfig, async (client) => {
+    const rows = tokenRows(await listTokens(client), deps.clock.now());
+    if (rows.length > 0) deps.terminal.say(table(rows).trimEnd());
   });
 
-export const deleteTokens = (ports: HostDeps, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
-  withApi(ports, kubeconfig, async (client) => {
+export const deleteTokens = (deps: HostDeps, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
+  withApi(deps, kubeconfig, async (client) => {
     for (const text of tokens) {
       const id = isBootstrapTokenId(text) ? text : parseBootstrapToken(text)?.id;
       if (!id) throw new Error(`given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`);
       await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
         throw wrapError(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
       });
-      ports.terminal.say(`bootstrap token ${JSON.stringify(id)} deleted`);
+      deps.terminal.say(`bootstrap token ${JSON.stringify(id)} deleted`);
     }
   });

@@ -8,20 +8,20 @@ const TOKEN_BYTES = 32;
 const SECRET = 0o600;
 
 /** The dashboard's port and access token. Both persist across restarts of flotillad and the cluster. */
-export interface PageAddress {
+export interface DashboardAddress {
   port: number;
   token: string;
 }
 
-export function readAddress(file: string, random: Random): PageAddress {
-  const { port, token } = readOptionalJson<Partial<PageAddress>>(file) ?? {};
+export function readAddress(file: string, random: Random): DashboardAddress {
+  const { port, token } = readOptionalJson<Partial<DashboardAddress>>(file) ?? {};
   if (typeof port === "number" && typeof token === "string" && token !== "") return { port, token };
   return { port: FIRST_PORT, token: newToken(random) };
 }
 
 export const newToken = (random: Random): string => Buffer.from(random.bytes(TOKEN_BYTES)).toString("base64url");
 
-export function writeAddress(file: string, address: PageAddress): void {
+export function writeAddress(file: string, address: DashboardAddress): void {
   replaceFile(file, JSON.stringify(address), SECRET);
 }
 
@@ -29,4 +29,5 @@ export function writeAddress(file: string, address: PageAddress): void {
  * Returns the dashboard's login URL.
  * @param origin the external origin, if it is behind a proxy
  */
-export const urlOf = ({ port, token }: PageAddress, origin?: string): string => `${origin ?? `http://127.0.0.1:${port}`}/?token=${token}`;
+export const urlOf = ({ port, token }: DashboardAddress, origin?: string): string =>
+  `${origin ?? `http://127.0.0.1:${port}`}/?token=${token}`;

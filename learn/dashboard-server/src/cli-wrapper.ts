@@ -12,16 +12,16 @@ export function hostEnvironment(layout: Layout, install: Install): Record<string
     USER: username,
     KUBECONFIG: layout.adminKubeconfig,
     FLOTILLA_HOME: dirname(layout.state),
-    PATH: `${dirname(ownCommand(layout, install))}:${install.path}`,
+    PATH: `${dirname(cliWrapper(layout, install))}:${install.path}`,
   };
 }
 
 /** Writes a `flotilla` wrapper script that targets this cluster, and returns its path. */
-export function ownCommand({ run, state }: Layout, { node, dist }: Install): string {
-  const folder = join(run, "bin");
+export function cliWrapper({ run, state }: Layout, { node, dist }: Install): string {
+  const dir = join(run, "bin");
   const name = state.split("/").at(-1)!;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(dir, { recursive: true });
   const command = `FLOTILLA_HOME=${shellQuote(dirname(state))} FLOTILLA_COMMAND=flotilla exec ${shellQuote(node)} ${shellQuote(join(dist, "cli.mjs"))} --name ${name} "$@"`;
-  writeFileSync(join(folder, "flotilla"), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
-  return join(folder, "flotilla");
+  writeFileSync(join(dir, "flotilla"), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+  return join(dir, "flotilla");
 }

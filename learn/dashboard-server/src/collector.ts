@@ -11,7 +11,7 @@ export interface Sources {
   /** Receives their results. */
   live: LiveTable;
   /** Node status from the API, which is merged into the machine entries. */
-  nodes: Map<string, NodeFacts>;
+  nodes: Map<string, NodeState>;
   /** The sections of the cluster's state that are currently unavailable. */
   unknown: Set<ClusterEntry["unknown"][number]>;
   /** Records a version of a Kubernetes object, or its deletion if `object` is undefined. */
@@ -23,7 +23,7 @@ export interface Sources {
   /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
   since_ms: number;
 }
-export type NodeFacts = Pick<MachineEntry, "ready" | "unschedulable" | "cpuMillicores" | "memoryBytes"> & { address: string };
+export type NodeState = Pick<MachineEntry, "ready" | "unschedulable" | "cpuMillicores" | "memoryBytes"> & { address: string };
 
 /** The interface common to all kinds of cluster. Collectors that need nothing else also work in the playground. */
 export interface AnyCluster {
@@ -53,7 +53,7 @@ export interface Collector<C = AnyCluster> {
 }
 
 /** Runs work for several targets concurrently. A target whose previous call is still in flight is skipped, so it can't delay the others. */
-export class Turns {
+export class PerTargetRunner {
   private readonly running = new Set<string>();
 
   run(target: string, work: () => Promise<void>): void {

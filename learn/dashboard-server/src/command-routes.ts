@@ -2,9 +2,9 @@ import { type FaultBackend, healFaults, injectSimpleFault } from "@flotilla/cont
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionReply, ActionRequest, FaultRequest } from "@flotilla/recording";
 import { ActRequest_Action } from "@flotilla/rpc/control";
-import type { Answer } from "./http/handler.ts";
+import type { RouteHandler } from "./http/handler.ts";
 
-const OWNER = "the live page";
+const OWNER = "the dashboard";
 const DEFAULT_CLUSTER = "flotilla";
 
 const ACTIONS: Record<string, ActRequest_Action> = {
@@ -15,10 +15,10 @@ const ACTIONS: Record<string, ActRequest_Action> = {
 };
 
 /** Formats a command for this cluster as the user would type it. */
-export type Spell = (...words: (string | undefined)[]) => string;
+export type FormatCommand = (...words: (string | undefined)[]) => string;
 
-export const speller =
-  (cluster: () => string): Spell =>
+export const commandFormatter =
+  (cluster: () => string): FormatCommand =>
   (...words) => {
     const name = cluster() === DEFAULT_CLUSTER ? undefined : `--name ${cluster()}`;
     return ["flotilla", ...words, name].filter(Boolean).join(" ");
@@ -31,10 +31,10 @@ export interface CommandBackend extends FaultBackend {
 }
 
 /** Routes that change the cluster. Each response includes the equivalent CLI command. */
-export function pageCommands(backend: CommandBackend, spelled: Spell): Record<string, Answer> {
+export function commandRoutes(backend: CommandBackend, formatCommand: FormatCommand): Record<string, RouteHandler> {
   const act = async ({ action, target }: ActionRequest): Promise<ActionReply> => {
-    if (typeof target !== "string" || target === "") throw new UsageError("say what to act on");
-    const command = spelled(action, target);
+    if (typeof target !== "string" || target === "") throw new UsageError("target is required");
+    const command = formatCommand(action, target);
     const known = ACTIONS[action];
     if (known !== undefined) return { command, message: (await backend.act(known, target)).message };
     if (action === "stop") await backend.stop(target);
@@ -45,11 +45,14 @@ export function pageCommands(backend: CommandBackend, spelled: Spell): Record<st
 
   const fault = async (request: FaultRequest): Promise<ActionReply> => {
     const { action, targets, oneWay = false, lossPercent = 0, delayMs = 0, durationMs } = request;
-    if (!Array.isArray(targets)) throw new UsageError("say what to break");
+    if (!Array.isArray(targets)) throw new UsageError("targets are required");
     const { effect } = await injectSimpleFault(backend, { action, targets, oneWay, lossPercent, delayMs, durationMs, owner: OWNER });
     const amount = { loss: `--percent ${lossPercent}`, delay: `--by ${delayMs}ms`, "slow-disk": `--by ${delayMs}ms` }[action as string];
     const options = [oneWay && "--one-way", amount].filter(Boolean).join(" ");
-    return { command: spelled("chaos inject", action, ...targets, options, `--for ${Math.round(durationMs / 1000)}s`), message: effect };
+    return {
+      command: formatCommand("chaos inject", action, ...targets, options, `--for ${Math.round(durationMs / 1000)}s`),
+      message: effect,
+    };
   };
 
   return {
@@ -59,7 +62,7 @@ export function pageCommands(backend: CommandBackend, spelled: Spell): Record<st
     "DELETE faults": async (_query, _body, id): Promise<ActionReply> => {
       const { faults, causes, problems } = await healFaults(backend, id ? [id] : []);
       const done = [...faults.map(({ effect }) => effect), ...causes, ...problems];
-      return { command: spelled("chaos stop", id || "--all"), message: done.join("; ") || "no faults" };
+      return { command: formatCommand("chaos stop", id || "--all"), message: done.join("; ") || "no faults" };
     },
   };
 }

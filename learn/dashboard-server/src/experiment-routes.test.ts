@@ -8,59 +8,59 @@ import { clusterLayout } from "@flotilla/cluster-spec";
 import type { ExperimentRun } from "@flotilla/recording";
 import { eventually } from "@flotilla/testing";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { experimentAnswers } from "./experiment-routes.ts";
+import { experimentRoutes } from "./experiment-routes.ts";
 import type { HtmlPage } from "./http/handler.ts";
 
-const NOTES = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/running-notes.ts");
+const RUNNING_DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/running-notes.ts");
 const LIMIT_MS = 60_000;
-const folder = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
-after(() => rmSync(folder, { recursive: true }));
-const layout = clusterLayout(join(folder, "test"));
-const notes = join(layout.run, "experiments");
-for (const part of ["dist", "examples/chaos", ".reports"]) mkdirSync(join(folder, part), { recursive: true });
-mkdirSync(notes, { recursive: true });
-writeFileSync(join(folder, "examples/chaos/a.yaml"), "kind: Experiment\nmetadata: {name: a}\nspec: {description: Breaks a}\n");
-writeFileSync(join(folder, ".reports/a-1.html"), "<h1>a</h1>");
-/** In place of the command line: an experiment that runs until it is interrupted. */
+const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
+after(() => rmSync(dir, { recursive: true }));
+const layout = clusterLayout(join(dir, "test"));
+const runningDir = join(layout.run, "experiments");
+for (const part of ["dist", "examples/chaos", ".reports"]) mkdirSync(join(dir, part), { recursive: true });
+mkdirSync(runningDir, { recursive: true });
+writeFileSync(join(dir, "examples/chaos/a.yaml"), "kind: Experiment\nmetadata: {name: a}\nspec: {description: Breaks a}\n");
+writeFileSync(join(dir, ".reports/a-1.html"), "<h1>a</h1>");
+/** A fake CLI whose experiment runs until it is interrupted. */
 writeFileSync(
-  join(folder, "dist/cli.mjs"),
+  join(dir, "dist/cli.mjs"),
   `import { writeFileSync } from "node:fs";
-   import { noteRunning } from ${JSON.stringify(NOTES)};
-   const withdraw = noteRunning(${JSON.stringify(notes)}, { experiment: "a", since: "now" });
-   const say = (text) => writeFileSync(${JSON.stringify(join(notes, "last.log"))}, text);
+   import { noteRunning } from ${JSON.stringify(RUNNING_DIR)};
+   const withdraw = noteRunning(${JSON.stringify(runningDir)}, { experiment: "a", since: "now" });
+   const say = (text) => writeFileSync(${JSON.stringify(join(runningDir, "last.log"))}, text);
    const timer = setInterval(() => {}, 1000);
    process.on("SIGINT", () => { say("ABORTED"); withdraw(); clearInterval(timer); });
    say(process.argv.slice(2).join(" "));`,
 );
-const answers = experimentAnswers({
+const routes = experimentRoutes({
   clock: new FakeClock(),
   layout,
-  install: { node: process.execPath, dist: join(folder, "dist"), path: "/usr/bin:/bin" },
+  install: { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" },
   spell: (...words) => words.join(" "),
 });
-const ask = (what: string, body?: unknown, query = "") => answers[what]!(new URLSearchParams(query), body, "");
-const look = async () => (await ask("GET experiment")) as ExperimentRun;
+const call = (what: string, body?: unknown, query = "") => routes[what]!(new URLSearchParams(query), body, "");
+const check = async () => (await call("GET experiment")) as ExperimentRun;
 
-test("an experiment is run by the command line, one at a time, until somebody stops it", async () => {
-  assert.deepEqual(await ask("GET experiments"), [{ file: "a.yaml", name: "a", description: "Breaks a" }]);
-  assert.deepEqual(await look(), { text: "" });
-  assert.deepEqual(await ask("POST experiment", { file: "a.yaml" }), { command: "chaos run examples/chaos/a.yaml", message: "started a" });
-  assert.equal((await look()).running?.experiment, "a");
-  await assert.rejects(ask("POST experiment", { file: "a.yaml" }), /a runs already/);
-  const command = `--name test chaos run ${join(folder, "examples/chaos/a.yaml")}`;
-  await eventually("it says something", async () => (await look()).text === command, LIMIT_MS);
-  await ask("DELETE experiment");
-  await eventually("it has ended", async () => (await look()).running === undefined, LIMIT_MS);
-  assert.equal((await look()).text, "ABORTED");
+test("experiments run through the CLI, one at a time, until they are stopped", async () => {
+  assert.deepEqual(await call("GET experiments"), [{ file: "a.yaml", name: "a", description: "Breaks a" }]);
+  assert.deepEqual(await check(), { text: "" });
+  assert.deepEqual(await call("POST experiment", { file: "a.yaml" }), { command: "chaos run examples/chaos/a.yaml", message: "started a" });
+  assert.equal((await check()).running?.experiment, "a");
+  await assert.rejects(call("POST experiment", { file: "a.yaml" }), /a runs already/);
+  const command = `--name test chaos run ${join(dir, "examples/chaos/a.yaml")}`;
+  await eventually("it says something", async () => (await check()).text === command, LIMIT_MS);
+  await call("DELETE experiment");
+  await eventually("it has ended", async () => (await check()).running === undefined, LIMIT_MS);
+  assert.equal((await check()).text, "ABORTED");
 });
 
-test("only experiments and reports can be named", async () => {
-  await assert.rejects(ask("POST experiment", { file: "../../secret" }), /there is no experiment/);
-  await assert.rejects(ask("POST experiment", { text: "kind: Pod" }), /is no experiment/);
-  await assert.rejects(ask("POST experiment", { text: "kind: Experiment\nmetadata: {name: ../a}" }), /needs a metadata.name/);
+test("requests can only name experiment and report files", async () => {
+  await assert.rejects(call("POST experiment", { file: "../../secret" }), /there is no experiment/);
+  await assert.rejects(call("POST experiment", { text: "kind: Pod" }), /is no experiment/);
+  await assert.rejects(call("POST experiment", { text: "kind: Experiment\nmetadata: {name: ../a}" }), /needs a metadata.name/);
   assert.equal(
-    ((await ask("GET report", undefined, "page=a-1.html")) as HtmlPage).html,
-    readFileSync(join(folder, ".reports/a-1.html"), "utf8"),
+    ((await call("GET report", undefined, "page=a-1.html")) as HtmlPage).html,
+    readFileSync(join(dir, ".reports/a-1.html"), "utf8"),
   );
-  await assert.rejects(ask("GET report", undefined, "page=../dist/cli.mjs"), /there is no report/);
+  await assert.rejects(call("GET report", undefined, "page=../dist/cli.mjs"), /there is no report/);
 });

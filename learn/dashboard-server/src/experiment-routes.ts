@@ -9,11 +9,11 @@ import { signal } from "@flotilla/process/proc.ts";
 import { readRunning } from "@flotilla/process/running-notes.ts";
 import type { ActionReply, ExperimentFile, ExperimentReport, ExperimentRequest, ExperimentRun } from "@flotilla/recording";
 import { parse } from "yaml";
-import { hostEnvironment, ownCommand } from "./cli-wrapper.ts";
-import type { Spell } from "./command-routes.ts";
-import { type Answer, HtmlPage, NotHere } from "./http/handler.ts";
+import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
+import type { FormatCommand } from "./command-routes.ts";
+import { HtmlPage, NotFoundError, type RouteHandler } from "./http/handler.ts";
 
-/** The page shows the end of a longer text. */
+/** Longer logs are truncated to their tail. */
 const TEXT_MAX = 200_000;
 
 type Running = NonNullable<ExperimentRun["running"]>;
@@ -23,24 +23,21 @@ interface ExperimentText {
   spec?: { description?: string };
 }
 
-export interface ExperimentPorts {
+export interface ExperimentDeps {
   clock: Clock;
   layout: Layout;
   install: Install;
-  spell: Spell;
+  spell: FormatCommand;
 }
 
-/**
- * Experiments that break the cluster and judge how it recovers. `flotilla chaos` conducts them, so that the page and the command line do
- * the same, and each shows what the other has started.
- */
-export function experimentAnswers({ clock, layout, install, spell }: ExperimentPorts): Record<string, Answer> {
+/** Routes for chaos experiments. They run `flotilla chaos`, so the dashboard and the CLI behave the same and see each other's runs. */
+export function experimentRoutes({ clock, layout, install, spell: formatCommand }: ExperimentDeps): Record<string, RouteHandler> {
   const examples = join(install.dist, "../examples/chaos");
-  const notes = join(layout.run, "experiments");
-  const running = () => readRunning<Running>(notes);
-  /** An experiment that was just started, and whose process hasn't yet written the file by which `running` finds it. */
+  const runningDir = join(layout.run, "experiments");
+  const running = () => readRunning<Running>(runningDir);
+  /** An experiment that was just spawned and hasn't yet written the record that `running` reads. */
   let starting: Running | undefined;
-  const flotilla = () => ({ command: ownCommand(layout, install), env: hostEnvironment(layout, install) });
+  const flotilla = () => ({ command: cliWrapper(layout, install), env: hostEnvironment(layout, install) });
 
   const fileOf = (request: ExperimentRequest): string => {
     if ("file" in request) {
@@ -49,12 +46,12 @@ export function experimentAnswers({ clock, layout, install, spell }: ExperimentP
       return file;
     }
     const name = readExperiment(String(request.text)).metadata?.name ?? "";
-    // The name becomes that of a file.
+    // The name is used as a file name.
     if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new UsageError("the experiment needs a metadata.name of lower-case letters and digits");
-    const folder = join(layout.state, "experiments");
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, `${name}.yaml`), request.text);
-    return join(folder, `${name}.yaml`);
+    const dir = join(layout.state, "experiments");
+    mkdirSync(dir, { recursive: true });
+    writeFileSync(join(dir, `${name}.yaml`), request.text);
+    return join(dir, `${name}.yaml`);
   };
 
   return {
@@ -69,22 +66,22 @@ export function experimentAnswers({ clock, layout, install, spell }: ExperimentP
       const [first] = running();
       if (first) starting = undefined;
       if (starting) return { running: starting, text: "" };
-      const log = join(notes, "last.log");
+      const log = join(runningDir, "last.log");
       const text = existsSync(log) ? readFileSync(log, "utf8").slice(-TEXT_MAX) : "";
       return { ...(first && { running: { experiment: first.experiment, since: first.since } }), text };
     },
     "POST experiment": async (_query, body): Promise<ActionReply> => {
       const other = running()[0] ?? starting;
-      if (other) throw new UsageError(`the experiment ${other.experiment} runs already`);
+      if (other) throw new UsageError(`the experiment ${other.experiment} is already running`);
       const file = fileOf(body as ExperimentRequest);
       const { command, env } = flotilla();
-      // The experiment goes on if flotillad ends. The next flotillad finds it by the file in `notes`.
+      // The experiment survives flotillad. The next flotillad finds it by its record in `runningDir`.
       const child = spawn(command, ["chaos", "run", file], { env, stdio: "ignore", detached: true });
       await new Promise<void>((resolve, reject) => child.once("spawn", resolve).once("error", reject));
       starting = { experiment: basename(file, ".yaml"), since: rfc3339(clock.now()) };
       child.once("exit", () => (starting = undefined)).unref();
       return {
-        command: spell("chaos", "run", "file" in (body as object) ? `examples/chaos/${basename(file)}` : file),
+        command: formatCommand("chaos", "run", "file" in (body as object) ? `examples/chaos/${basename(file)}` : file),
         message: `started ${basename(file, ".yaml")}`,
       };
     },
@@ -93,7 +90,7 @@ export function experimentAnswers({ clock, layout, install, spell }: ExperimentP
       for (const note of found) signal(note.process, "SIGINT");
       return {
         command: "Ctrl+C",
-        message: found.map(({ experiment }) => `${experiment} heals its faults and ends`).join(", ") || "no experiment runs",
+        message: found.map(({ experiment }) => `${experiment} is healing its faults and exiting`).join(", ") || "no experiment is running",
       };
     },
     "GET reports": async (): Promise<ExperimentReport[]> => {
@@ -104,7 +101,7 @@ export function experimentAnswers({ clock, layout, install, spell }: ExperimentP
     "GET report": async (query) => {
       const page = query.get("page") ?? "";
       const file = join(dirname(layout.state), ".reports", basename(page));
-      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file)) throw new NotHere(`there is no report "${page}"`);
+      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file)) throw new NotFoundError(`there is no report "${page}"`);
       return new HtmlPage(readFileSync(file, "utf8"));
     },
   };
@@ -118,6 +115,6 @@ function readExperiment(text: string): ExperimentText {
   } catch (error) {
     throw new UsageError((error as Error).message.split("\n")[0]!, { cause: error });
   }
-  if (found?.kind !== "Experiment") throw new UsageError("this file is no experiment: it needs kind: Experiment");
+  if (found?.kind !== "Experiment") throw new UsageError("this file is not an experiment: it needs kind: Experiment");
   return found;
 }

@@ -7,14 +7,14 @@ import { after, test } from "node:test";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import { eventually } from "@flotilla/testing";
 import type { WebSocket } from "ws";
-import { followLabs } from "./labs.ts";
+import { connectLabs } from "./labs.ts";
 
 const LIMIT_MS = 60_000;
-const folder = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
-after(() => rmSync(folder, { recursive: true }));
-const ports = {
-  layout: clusterLayout(join(folder, "test")),
-  install: { node: process.execPath, dist: join(folder, "dist"), path: "/usr/bin:/bin" },
+const dir = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
+after(() => rmSync(dir, { recursive: true }));
+const deps = {
+  layout: clusterLayout(join(dir, "test")),
+  install: { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" },
 };
 
 /** The server's end of a WebSocket. */
@@ -32,14 +32,14 @@ class Socket extends EventEmitter {
 }
 
 function connect(language: string, program: string): Socket {
-  mkdirSync(join(folder, "dist"), { recursive: true });
-  writeFileSync(join(folder, "dist/cli.mjs"), program);
+  mkdirSync(join(dir, "dist"), { recursive: true });
+  writeFileSync(join(dir, "dist/cli.mjs"), program);
   const socket = new Socket();
-  followLabs(ports, socket as unknown as WebSocket, new URLSearchParams({ language }));
+  connectLabs(deps, socket as unknown as WebSocket, new URLSearchParams({ language }));
   return socket;
 }
 
-test("a browser and the command exchange lines, until the browser closes the page", async () => {
+test("relays lines between a browser and the command until the socket closes", async () => {
   const echo = `console.log(process.argv.slice(2).join(" ")); process.stdin.on("data", (text) => process.stdout.write(text));`;
   const socket = connect("es", echo);
   socket.emit("message", Buffer.from('{"wish":\n"hint"}'));
@@ -50,7 +50,7 @@ test("a browser and the command exchange lines, until the browser closes the pag
   await eventually("the command has ended", () => socket.closed, LIMIT_MS);
 });
 
-test("the page says why the command has ended", async () => {
+test("reports why the command exited", async () => {
   const socket = connect("en", `console.error("flotilla: no cluster"); process.exit(1);`);
   await eventually("the command has ended", () => socket.closed, LIMIT_MS);
   assert.deepEqual(socket.sent, ['{"problem":"flotilla: no cluster"}']);

@@ -5,7 +5,7 @@ import { linesUntil } from "./log-lines.ts";
 const second = (n: number) => Date.UTC(2026, 0, 1, 0, 0, n);
 const time = (n: number) => new Date(second(n)).toISOString();
 
-test("a log is read as it was at a moment", () => {
+test("reads a log up to a point in time", () => {
   const log = Array.from({ length: 60 }, (_, i) => `${time(i)} stdout F line ${i}\n`).join("");
   assert.deepEqual(linesUntil(log, second(30), 2), [
     { at: second(29), text: "line 29" },
@@ -15,7 +15,7 @@ test("a log is read as it was at a moment", () => {
   assert.deepEqual(linesUntil(log, second(0) - 1, 5), []);
 });
 
-test("lines are readable, whatever has written them", () => {
+test("formats lines of every log format", () => {
   const entry = {
     level: "warn",
     time: time(1),

@@ -1,17 +1,18 @@
 import type { LogLine } from "@flotilla/recording";
 
-/** The container runtime's "<time> <stream> <tag> " in front of a line. */
+/** The CRI log prefix "<time> <stream> <tag> ". */
 const CRI_LINE = /^(\d{4}-\S+) (?:stdout|stderr) [FP] (.*)$/;
 
 /**
- * Returns the last `count` lines that were written until a moment.
- * @param text a log whose lines begin with the container runtime's times, or are JSON with a field `time`, as Docker and the cluster's
- * components write them. Lines without a time belong to the one before
+ * Returns the last `count` lines written up to `until`.
+ * @param text a log in CRI format, or JSON lines with a `time` field as Docker and the cluster's components write them. Lines without a
+ *   time inherit that of the previous line
  */
 export function linesUntil(text: string, until: number, count: number): LogLine[] {
   const lines = text.split("\n").filter((line) => line !== "");
-  // Logs may have a hundred thousand lines, so the last one is found by bisection.
-  let [from, to] = [0, lines.length];
+  // Logs may have a hundred thousand lines, so this is a binary search.
+  let from = 0;
+  let to = lines.length;
   while (from < to) {
     const middle = (from + to) >> 1;
     if (timeAt(lines, middle) <= until) from = middle + 1;
@@ -31,18 +32,18 @@ function timeAt(lines: readonly string[], index: number): number {
   return 0;
 }
 
-/** Returns what somebody wants to read: without times, and with the fields of the components' JSON as name=value. */
+/** Formats a line for display: without timestamps, and with JSON fields as name=value. */
 function textOf(line: string): string {
   const plain = CRI_LINE.exec(line)?.[2] ?? line;
   const entry = fieldsOf(plain);
-  if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd()); // Docker's own form
+  if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd()); // Docker's json-file format
   if (typeof entry?.["msg"] !== "string") return plain;
   const { level, time, component, msg, ...fields } = entry;
   const words = Object.entries(fields).map(([name, value]) => `${name}=${valueText(value)}`);
   return [...(level === "info" ? [] : [`${level}:`]), msg, ...words].join(" ");
 }
 
-/** Errors are written with their stack, which would hide all other lines. */
+/** Errors are logged with their stack, which would crowd out the other lines. */
 function valueText(value: unknown): string {
   const message = (value as { message?: unknown } | null)?.message;
   if (typeof message === "string") return message;

@@ -1,12 +1,12 @@
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import { type ClusterEvent, entriesOf, LiveTable, Recording, type SegmentFiles } from "@flotilla/recording";
 import type { Collector, Sources } from "./collector.ts";
-import { type Follower, FrameStream, type ViewerSocket } from "./http/stream.ts";
-import { Pacer } from "./poller.ts";
+import { type FrameListener, FrameStream, type ViewerSocket } from "./http/stream.ts";
+import { Poller } from "./poller.ts";
 
-/** Changes are collected for this time and sent together. */
+/** Changes are batched for this long. */
 const FRAME_MS = 50;
-/** After one of these, the cluster is observed more closely for a while. */
+/** After one of these events, collectors poll faster for a while. */
 const EVENTFUL = new Set<ClusterEvent["type"]>([
   "fault-started",
   "fault-ended",
@@ -16,55 +16,56 @@ const EVENTFUL = new Set<ClusterEvent["type"]>([
   "role-changed",
 ]);
 
-export interface ObservationPorts {
+export interface ObserverDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   files: (part: "frames" | "objects" | "events") => SegmentFiles;
-  /** By how much the cluster may be looked at more rarely while nothing happens. Its time may pass faster than that of its viewers. */
+  /** Returns a multiplier for poll intervals while nothing happens. Simulated time may pass faster than real time. */
   pace?: () => number;
 }
 
-/** Observes a cluster. Each change goes to the recording and to the browsers that show the page. */
-export class Observation {
+/** Observes a cluster, and sends each change to the recording and to connected browsers. */
+export class Observer {
   readonly live = new LiveTable(() => this.changed());
   readonly recording: Recording;
-  private readonly ports: ObservationPorts;
-  private readonly pacer: Pacer;
+  private readonly ports: ObserverDeps;
+  private readonly pacer: Poller;
   private readonly stream: FrameStream;
   private timer: Timer | undefined;
   private lost = 0;
 
-  /** @param bytesMax how large the recording may get */
-  constructor(ports: ObservationPorts, bytesMax?: number) {
-    const { clock, log, files, pace } = ports;
-    this.ports = ports;
+  /** @param bytesMax the recording's size limit */
+  constructor(deps: ObserverDeps, bytesMax?: number) {
+    const { clock, log, files, pace } = deps;
+    this.ports = deps;
     this.recording = new Recording(files, () => this.live.table, bytesMax);
-    this.pacer = new Pacer(clock, log, pace);
+    this.pacer = new Poller(clock, log, pace);
     this.stream = new FrameStream(clock, this.live);
   }
 
-  /** Sends everything to a browser from now on. */
+  /** Starts streaming to a browser. */
   show(socket: ViewerSocket): void {
     socket.on("close", this.pacer.watch());
     this.stream.add(socket);
   }
 
-  /** Hands everything to a page that runs in this process. Returns a function that ends this. */
-  follow(follower: Follower): () => void {
-    const [leave, end] = [this.pacer.watch(), this.stream.follow(follower)];
+  /** Streams to a dashboard in this process. Returns a function that unsubscribes. */
+  follow(listener: FrameListener): () => void {
+    const unwatch = this.pacer.watch();
+    const unsubscribe = this.stream.follow(listener);
     return () => {
-      leave();
-      end();
+      unwatch();
+      unsubscribe();
     };
   }
 
-  /** Tells that something will happen, so that it is seen from the first moment on. */
+  /** Polls faster because a change is imminent, so that it is observed from the start. */
   stir(): void {
     this.pacer.stir();
   }
 
-  /** @param cluster returns the cluster if it is supposed to run */
+  /** @param cluster returns the cluster, or undefined if it is stopped */
   start<C>(make: (sources: Sources) => readonly Collector<C>[], cluster: () => C | undefined): void {
     const { clock, random, log } = this.ports;
     const sources: Sources = {
@@ -97,17 +98,17 @@ export class Observation {
     this.stream.send(frame);
     this.record(() => this.recording.add(frame));
     const [cluster] = entriesOf(this.live.table, "cluster");
-    // While a cluster starts, it needs all processor time itself.
+    // A cluster that is starting needs all the CPU itself.
     if (cluster?.[1].state === "running" && frame.events.some(({ type }) => EVENTFUL.has(type))) this.pacer.stir();
   }
 
-  /** Writes to the recording. If the disk is full, that part is missing in it, and the page goes on. */
+  /** Writes to the recording. If the disk is full, the recording has a gap and the dashboard keeps working. */
   private record(write: () => void): void {
     try {
       write();
       this.lost = 0;
     } catch (error) {
-      if (this.lost++ === 0) this.ports.log.warn("could not record", { error });
+      if (this.lost++ === 0) this.ports.log.warn("could not write to the recording", { error });
     }
   }
 }

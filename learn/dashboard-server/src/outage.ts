@@ -1,8 +1,8 @@
 /**
- * An attempt without an answer is in vain after this time, or after twice the time of the slowest of the last writes, so that a
- * busy machine isn't taken for a failure.
+ * A pending attempt counts as failed after this time, or after twice the latency of the slowest recent write if that is longer, so that a
+ * busy host isn't mistaken for an outage.
  */
-const PATIENCE_MS = 100;
+const MIN_TIMEOUT_MS = 100;
 const LAST_WRITES = 20;
 
 interface Attempt {
@@ -11,14 +11,14 @@ interface Attempt {
 }
 
 /**
- * Decides from attempts to write when writes stood still. Attempts overlap, since one that hangs says nothing about the next.
- * A standstill lasts from the beginning of the first attempt in vain to the end of the next one that succeeds.
+ * Detects write outages from probe attempts. Attempts overlap, since one that hangs says nothing about the next. An outage lasts from the
+ * start of the first failed attempt to the end of the next successful one.
  */
-export class Standstill {
+export class OutageDetector {
   private readonly attempts = new Set<Attempt>();
   private readonly report: (ok: boolean, at: number) => void;
   private durations_ms: number[] = [];
-  /** When the present standstill began. */
+  /** When the current outage began. */
   since: number | undefined;
 
   constructor(report: (ok: boolean, at: number) => void) {
@@ -36,18 +36,18 @@ export class Standstill {
     };
   }
 
-  /** Notices that writes stand still. */
+  /** Checks whether an outage has begun. */
   look(now: number): void {
     // Before the first success, the cluster may just be starting.
     if (this.since !== undefined || this.durations_ms.length === 0) return;
-    const patience_ms = Math.max(PATIENCE_MS, 2 * Math.max(...this.durations_ms));
-    const vain = [...this.attempts].find(({ begun, hasFailed }) => hasFailed || now - begun > patience_ms);
-    if (!vain) return;
-    this.since = vain.begun;
-    this.report(false, vain.begun);
+    const timeout_ms = Math.max(MIN_TIMEOUT_MS, 2 * Math.max(...this.durations_ms));
+    const failed = [...this.attempts].find(({ begun, hasFailed }) => hasFailed || now - begun > timeout_ms);
+    if (!failed) return;
+    this.since = failed.begun;
+    this.report(false, failed.begun);
   }
 
-  /** Ends the observation. What happens until the next attempt isn't known. */
+  /** Resets the detector. Nothing is known about the time until the next attempt. */
   forget(): void {
     this.attempts.clear();
     this.durations_ms = [];
@@ -56,7 +56,7 @@ export class Standstill {
 
   private succeeded({ begun }: Attempt, now: number): void {
     this.look(now);
-    // Earlier attempts may hang in a server that is frozen. They no longer matter.
+    // Earlier attempts may be stuck in a paused server, and no longer matter.
     this.attempts.clear();
     if (this.since !== undefined) this.report(true, now);
     else this.durations_ms = [...this.durations_ms.slice(1 - LAST_WRITES), now - begun];

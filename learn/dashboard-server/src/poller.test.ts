@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { AnyCluster, Collector } from "./collector.ts";
-import { Pacer } from "./poller.ts";
+import { Poller } from "./poller.ts";
 
 const CLUSTER = {} as AnyCluster; // the collectors of this test don't use it
 
-function counting(idle_ms: number | undefined, look = () => {}) {
+function counting(idle_ms: number | undefined, poll = () => {}) {
   const seen = { looks: 0, rests: 0 };
   const collector: Collector = {
     name: "test",
@@ -15,23 +15,23 @@ function counting(idle_ms: number | undefined, look = () => {}) {
     idle_ms,
     look: () => {
       seen.looks++;
-      return look();
+      return poll();
     },
     rest: () => void seen.rests++,
   };
   return { seen, collector };
 }
 
-test("collectors look often while somebody watches, and rarely or never otherwise", async () => {
+test("collectors poll often while the dashboard is open, and rarely or never otherwise", async () => {
   const clock = new FakeClock();
-  const pacer = new Pacer(clock, silentLogger);
+  const poller = new Poller(clock, silentLogger);
   const [rare, never] = [counting(5000), counting(undefined)];
   const hanging = counting(5000, () => new Promise<void>(() => {}) as never);
-  pacer.start([hanging.collector, rare.collector, never.collector], () => CLUSTER);
+  poller.start([hanging.collector, rare.collector, never.collector], () => CLUSTER);
   await clock.advanceAsync(9000);
   assert.deepEqual([rare.seen.looks, never.seen.looks, hanging.seen.looks], [2, 0, 1]);
 
-  const leave = pacer.watch();
+  const leave = poller.watch();
   await clock.advanceAsync(1000);
   assert.ok(rare.seen.looks >= 11 && never.seen.looks >= 10);
   leave();
@@ -39,42 +39,42 @@ test("collectors look often while somebody watches, and rarely or never otherwis
   assert.deepEqual(never.seen.rests, 1);
   const before = rare.seen.looks;
 
-  pacer.stir();
+  poller.stir();
   await clock.advanceAsync(14_000);
   assert.ok(rare.seen.looks > before + 100, "a fault is observed closely though nobody watches");
   assert.equal(never.seen.rests, 1);
-  const late = never.seen.looks;
-  // Somebody opens the page because of the fault.
-  pacer.watch();
+  const timeouts = never.seen.looks;
+  // The user opens the dashboard because of the fault.
+  poller.watch();
   await clock.advanceAsync(1000);
-  assert.ok(never.seen.looks >= late + 10);
-  pacer.stop();
+  assert.ok(never.seen.looks >= timeouts + 10);
+  poller.stop();
 });
 
-test("nobody looks at a cluster that is stopped", async () => {
+test("a stopped cluster isn't polled", async () => {
   const clock = new FakeClock();
-  const pacer = new Pacer(clock, silentLogger);
+  const poller = new Poller(clock, silentLogger);
   const { seen, collector } = counting(1000);
   let cluster: AnyCluster | undefined = CLUSTER;
-  pacer.start([collector], () => cluster);
+  poller.start([collector], () => cluster);
   await clock.advanceAsync(100);
   cluster = undefined;
   await clock.advanceAsync(10_000);
   assert.deepEqual(seen, { looks: 1, rests: 1 });
-  pacer.stop();
+  poller.stop();
 });
 
-test("a cluster whose time passes quickly is looked at more rarely, but closely after an event", async () => {
+test("a cluster with accelerated time is polled less often, except after an event", async () => {
   const clock = new FakeClock();
-  const pacer = new Pacer(clock, silentLogger, () => 10);
+  const poller = new Poller(clock, silentLogger, () => 10);
   const { seen, collector } = counting(undefined);
-  pacer.watch();
-  pacer.start([collector], () => CLUSTER);
+  poller.watch();
+  poller.start([collector], () => CLUSTER);
   await clock.advanceAsync(10_000);
   assert.ok(seen.looks <= 11, `${seen.looks} looks`);
   const before = seen.looks;
-  pacer.stir();
+  poller.stir();
   await clock.advanceAsync(1000);
   assert.ok(seen.looks >= before + 10);
-  pacer.stop();
+  poller.stop();
 });

@@ -1,28 +1,28 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { Collector } from "./collector.ts";
 
-/** After something has happened, the cluster is observed as closely for this time as if somebody watched. */
+/** For this long after an event, the cluster is polled as if the dashboard were open. */
 const EVENTFUL_MS = 15_000;
-/** Some collectors measure how long a fault lasts. For this time after an event they look even more often. */
-const SUDDEN_MS = 4000;
-/** Pause of collectors that only work while somebody watches the page. It ends as soon as somebody does, so it may be long. */
-const REST_MS = 3_600_000;
+/** For this long after an event, collectors that measure a fault's duration poll even faster. */
+const BURST_MS = 4000;
+/** Sleep time of collectors that only run while the dashboard is open. Opening it wakes them, so this can be long. */
+const SUSPEND_MS = 3_600_000;
 
 /**
- * Lets the collectors look as often as is needed: often while somebody watches the page or something happens, rarely otherwise.
- * Each collector has a loop of its own, so one that hangs doesn't hold up the others.
+ * Runs the collectors: often while the dashboard is open or after an event, and rarely otherwise. Each has its own loop, so one that hangs
+ * doesn't block the others.
  */
-export class Pacer {
+export class Poller {
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly pace: () => number;
   private readonly stopped = new AbortController();
   private watchers = 0;
   private stirred_ms = Number.NEGATIVE_INFINITY;
-  /** Aborts when the collectors shall look more often from now on, which ends their pauses. */
+  /** Aborted to wake the collectors when they should poll faster. */
   private calm = new AbortController();
 
-  /** @param pace by how much the periods are longer while nothing happens, because nobody could see so many looks */
+  /** @param pace returns a multiplier for poll intervals while nothing happens, for when viewers couldn't follow that many updates */
   constructor(clock: Clock, log: Logger, pace = () => 1) {
     this.clock = clock;
     this.log = log;
@@ -34,29 +34,29 @@ export class Pacer {
   }
 
   get isEventful(): boolean {
-    return this.clock.monotonic() - this.stirred_ms < SUDDEN_MS;
+    return this.clock.monotonic() - this.stirred_ms < BURST_MS;
   }
 
-  /** Returns a function that must be called when this watcher leaves. */
+  /** Registers a viewer. Returns a function that unregisters it. */
   watch(): () => void {
     this.watchers++;
     if (this.watchers === 1) this.hurry();
     return () => void this.watchers--;
   }
 
-  /** By how much pauses are longer at present. What follows from an event is always measured exactly. */
+  /** The current multiplier for poll intervals. It is 1 right after an event, so that its effects are measured exactly. */
   get slowness(): number {
     return this.isEventful ? 1 : this.pace();
   }
 
-  /** Tells that something has happened in the cluster. */
+  /** Polls faster for a while, because something has happened in the cluster. */
   stir(): void {
-    const isCalm = !this.isWatched || this.slowness > 1;
+    const wasIdle = !this.isWatched || this.slowness > 1;
     this.stirred_ms = this.clock.monotonic();
-    if (isCalm) this.hurry();
+    if (wasIdle) this.hurry();
   }
 
-  /** @param cluster returns the cluster if it is supposed to run */
+  /** @param cluster returns the cluster, or undefined if it is stopped */
   start<C>(collectors: readonly Collector<C>[], cluster: () => C | undefined): void {
     for (const collector of collectors) void this.run(collector, cluster);
   }
@@ -72,24 +72,24 @@ export class Pacer {
   }
 
   private async run<C>(collector: Collector<C>, cluster: () => C | undefined): Promise<void> {
-    let rests = true;
+    let isSuspended = true;
     while (!this.stopped.signal.aborted) {
       const { watched_ms, idle_ms } = collector;
-      const isClose = idle_ms === undefined ? this.watchers > 0 : this.isWatched;
-      const period_ms = isClose ? watched_ms : idle_ms;
+      const isActive = idle_ms === undefined ? this.watchers > 0 : this.isWatched;
+      const period_ms = isActive ? watched_ms : idle_ms;
       const running = cluster();
       if (period_ms !== undefined && running) {
-        rests = false;
+        isSuspended = false;
         try {
           await collector.look(running);
         } catch (error) {
-          this.log.debug("could not look", { collector: collector.name, why: (error as Error).message });
+          this.log.debug("poll failed", { collector: collector.name, why: (error as Error).message });
         }
-      } else if (!rests) {
-        rests = true;
+      } else if (!isSuspended) {
+        isSuspended = true;
         collector.rest?.();
       }
-      await sleep(this.clock, period_ms === undefined ? REST_MS : period_ms * this.slowness, this.calm.signal);
+      await sleep(this.clock, period_ms === undefined ? SUSPEND_MS : period_ms * this.slowness, this.calm.signal);
     }
     collector.close?.();
   }

@@ -1,23 +1,23 @@
 import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type Excerpt, type LiveTable, type Recording, traceOf } from "@flotilla/recording";
-import { type Answer, HtmlPage, NotHere } from "./http/handler.ts";
+import { HtmlPage, NotFoundError, type RouteHandler } from "./http/handler.ts";
 
-export interface AnswerPorts {
+export interface RecordingRouteDeps {
   clock: Clock;
   live: LiveTable;
   recording: Recording;
-  /** Puts a part of the recording into a page that needs no server. Returns it as HTML. */
+  /** Embeds an excerpt of the recording in a standalone page. Returns the HTML. */
   save(excerpt: Excerpt): Promise<string>;
   /** Returns the name of the cluster. */
   cluster(): string;
 }
 
-/** A file with more of the past than this would be slow to make and to open. */
+/** A longer export would be slow to create and to open. */
 const FILE_MS_MAX = 3_600_000;
 
-/** What the page reads of the present and the past. */
-export function pageAnswers({ clock, live, recording, save, cluster }: AnswerPorts): Record<string, Answer> {
+/** Routes that read the current state and the recording. */
+export function recordingRoutes({ clock, live, recording, save, cluster }: RecordingRouteDeps): Record<string, RouteHandler> {
   const time = (query: URLSearchParams, name: string, otherwise: number): number => {
     const text = query.get(name);
     const value = text === null ? otherwise : Number(text);
@@ -30,19 +30,19 @@ export function pageAnswers({ clock, live, recording, save, cluster }: AnswerPor
     "GET object": async (query) => {
       const key = query.get("key") ?? "";
       const object = await recording.object(key, time(query, "at", clock.now()));
-      if (object === undefined) throw new NotHere(`no ${key} is recorded at this time`);
+      if (object === undefined) throw new NotFoundError(`no ${key} is recorded at this time`);
       return object;
     },
     "GET trace": async (query) => {
       const id = query.get("request") ?? "";
       const trace = await traceOf(recording, id, clock.now());
-      if (!trace) throw new NotHere(`no request with the audit ID ${id} is recorded`);
+      if (!trace) throw new NotFoundError(`no request with the audit ID ${id} is recorded`);
       return trace;
     },
     "GET file": async (query) => {
       const to = Math.min(time(query, "to", clock.now()), clock.now());
       const from = time(query, "from", to - FILE_MS_MAX);
-      if (to - from > FILE_MS_MAX) throw new UsageError("a file has at most one hour");
+      if (to - from > FILE_MS_MAX) throw new UsageError("an export covers at most one hour");
       const name = `${cluster()}-${new Date(to).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
       return new HtmlPage(await save(await recording.excerpt(from, to)), name);
     },

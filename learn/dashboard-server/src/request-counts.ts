@@ -1,4 +1,4 @@
-/** What an API server has counted since its start. */
+/** An API server's request counts since it started. */
 export interface RequestCounts {
   reads: number;
   writes: number;
@@ -7,7 +7,7 @@ export interface RequestCounts {
   watches: number;
 }
 
-/** A value of one of the metrics that are added up. */
+/** A sample of one of the summed metrics. */
 export interface Counter {
   metric: string;
   verb: string;
@@ -17,19 +17,19 @@ export interface Counter {
 
 const READS = new Set(["GET", "LIST"]);
 const OPEN = "apiserver_longrunning_requests";
-/** The metrics that are added up. */
+/** The metrics that are summed. */
 export const COUNTED = ["apiserver_request_total", OPEN] as const;
 const LINE = new RegExp(`^(${COUNTED.join("|")})\\{(.*)\\} (\\d+)$`, "gm");
 
-/** Reads the counters on an API server's page /metrics. */
-export function* countersOn(metrics: string): Generator<Counter> {
+/** Parses the counters from an API server's /metrics. */
+export function* parseCounters(metrics: string): Generator<Counter> {
   for (const [, metric, labels, value] of metrics.matchAll(LINE)) {
     const label = (name: string) => new RegExp(`(?:^|,)${name}="([^"]*)"`).exec(labels!)?.[1] ?? "";
     yield { metric: metric!, verb: label("verb"), code: label("code"), value: Number(value) };
   }
 }
 
-/** Adds up the counters of an API server. Ended watches don't count as requests. */
+/** Sums an API server's counters. Closed watches don't count as requests. */
 export function requestCounts(counters: Iterable<Counter>): RequestCounts {
   const counts = { reads: 0, writes: 0, errors: 0, watches: 0 };
   for (const { metric, verb, code, value } of counters) {

@@ -8,21 +8,21 @@ import type { SegmentFiles } from "@flotilla/recording";
 
 const FILE = /^(\d+)\.jsonl(\.gz)?$/;
 
-/** The files of one part of a recording: `<start>.jsonl` while lines are added, then `<start>.jsonl.gz`. */
-export function segmentFiles(folder: string): SegmentFiles {
+/** The segment files of one stream of a recording: `<start>.jsonl` while it is appended to, then `<start>.jsonl.gz`. */
+export function segmentFiles(dir: string): SegmentFiles {
   try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mkdirSync(dir, { recursive: true, mode: 0o700 });
   } catch {
-    // The disk is full. flotillad works without a recording, and says so when it can't be written.
+    // The disk is full. flotillad works without a recording, and logs when writes fail.
   }
-  const plain = (start: number) => join(folder, `${start}.jsonl`);
+  const plain = (start: number) => join(dir, `${start}.jsonl`);
   const packed = (start: number) => `${plain(start)}.gz`;
   return {
     list() {
       const sizes = new Map<number, number>();
-      for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+      for (const name of existsSync(dir) ? readdirSync(dir) : []) {
         const start = FILE.exec(name)?.[1];
-        if (start) sizes.set(Number(start), statSync(join(folder, name)).size);
+        if (start) sizes.set(Number(start), statSync(join(dir, name)).size);
       }
       return [...sizes].map(([start, bytes]) => ({ start, bytes }));
     },
@@ -31,7 +31,7 @@ export function segmentFiles(folder: string): SegmentFiles {
       const text = await readFile(plain(start)).catch(undefinedIfMissing);
       if (!text) return statSync(packed(start)).size;
       const small = await promisify(gzip)(text);
-      // The complete file replaces the plain one in one step. If flotillad dies in between, both exist with the same contents.
+      // The compressed file is renamed into place atomically. If flotillad crashes before the removal, both exist with the same contents.
       await writeFile(`${packed(start)}.new`, small, { mode: 0o600 });
       await rename(`${packed(start)}.new`, packed(start));
       await rm(plain(start));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { requestEvent } from "./audit.ts";
-import { countersOn, requestCounts } from "./request-counts.ts";
+import { parseCounters, requestCounts } from "./request-counts.ts";
 import { Tail } from "./tail.ts";
 
 const LINE = {
@@ -19,7 +19,7 @@ const LINE = {
   stageTimestamp: "2026-12-20T02:00:00.127000Z",
 };
 
-test("a line of the audit log becomes a request, unless it only reads or comes from the cluster itself", () => {
+test("an audit log line becomes a request event, unless it is a read or comes from a component", () => {
   const event = (more: object) => requestEvent(JSON.stringify({ ...LINE, ...more }), "cp2");
   assert.deepEqual(event({}), {
     type: "request",
@@ -39,7 +39,7 @@ test("a line of the audit log becomes a request, unless it only reads or comes f
     assert.equal(event(other), undefined);
 });
 
-test("the counters of an API server are added up without ended watches", () => {
+test("an API server's counters are summed without closed watches", () => {
   const metrics = `# HELP apiserver_request_total Counter
 apiserver_request_total{verb="GET",resource="pods",code="200"} 3
 apiserver_request_total{verb="LIST",resource="pods",code="503"} 2
@@ -48,12 +48,12 @@ apiserver_request_total{verb="WATCH",resource="pods",code="200"} 50
 apiserver_longrunning_requests{verb="WATCH",resource="pods"} 7
 apiserver_longrunning_requests{verb="WATCH",resource="nodes"} 1
 `;
-  assert.deepEqual(requestCounts(countersOn(metrics)), { reads: 5, writes: 4, errors: 2, watches: 8 });
+  assert.deepEqual(requestCounts(parseCounters(metrics)), { reads: 5, writes: 4, errors: 2, watches: 8 });
 });
 
-test("the lines of a log are read once, also when a new file takes its place", () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-tail-"));
-  const path = join(folder, "audit.log");
+test("log lines are read exactly once, also across rotation", () => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-tail-"));
+  const path = join(dir, "audit.log");
   try {
     appendFileSync(path, "old\n");
     const log = new Tail(path, false);
@@ -71,6 +71,6 @@ test("the lines of a log are read once, also when a new file takes its place", (
     assert.deepEqual(log.read(), ["next"]);
     log.close();
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });

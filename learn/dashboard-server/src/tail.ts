@@ -2,14 +2,14 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 
 const READ_BYTES_MAX = 1024 * 1024;
 
-/** Reads the lines that are added to a log file from now on, also after the file was replaced by a new one. */
+/** Follows a log file, also across rotation. */
 export class Tail {
   private readonly path: string;
   private fd: number | undefined;
   private at = 0;
   private rest = "";
 
-  /** @param fromStart whether to begin with the lines that are there already */
+  /** @param fromStart whether to include the existing lines */
   constructor(path: string, fromStart: boolean) {
     this.path = path;
     this.open();
@@ -22,7 +22,7 @@ export class Tail {
     if (this.fd === undefined) return [];
     const { size, ino } = fstatSync(this.fd);
     if (size < this.at) {
-      // The program has removed a line that a full disk had cut short.
+      // The writer truncated a partial line left by a full disk.
       this.at = size;
       this.rest = "";
     }
@@ -35,7 +35,7 @@ export class Tail {
     this.at += readSync(this.fd, bytes, 0, length, this.at);
     const lines = (this.rest + bytes.toString("latin1")).split("\n");
     this.rest = lines.pop()!;
-    // Characters of several bytes may be cut at the end of what was read, so bytes become text one line at a time.
+    // A read may end inside a multibyte character, so only complete lines are decoded.
     return lines.map((line) => Buffer.from(line, "latin1").toString("utf8"));
   }
 
@@ -50,7 +50,7 @@ export class Tail {
     try {
       this.fd = openSync(this.path, "r");
     } catch {
-      // Usually the program hasn't written anything yet. Whatever the reason, the next read tries again.
+      // Usually the file doesn't exist yet. The next read retries in any case.
     }
   }
 }

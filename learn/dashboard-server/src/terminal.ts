@@ -8,10 +8,10 @@ import type { EnterReply } from "@flotilla/rpc/control";
 import type { WebSocket } from "ws";
 import { hostEnvironment } from "./cli-wrapper.ts";
 
-/** A browser that hasn't read this much is slow. The program in the terminal then waits. */
+/** Backpressure limit. Above it, the terminal's output is paused. */
 const UNREAD_BYTES_MAX = 1024 * 1024;
 const SIZE_MAX = 1000;
-/** The best shell that the image has. */
+/** Prefers bash if the image has it. */
 const POD_SHELL = "command -v bash >/dev/null && exec bash; exec sh";
 
 interface Command {
@@ -20,18 +20,18 @@ interface Command {
   env: Record<string, string>;
 }
 
-export interface TerminalPorts {
+export interface TerminalDeps {
   clock: Clock;
   daemon: { enter(node: string): EnterReply };
   layout: Layout;
   install: Install;
 }
 
-/** Connects a browser with a shell of the user who started the cluster: on this host, in a machine, or in a pod. */
-export function openTerminal(ports: TerminalPorts, socket: WebSocket, query: URLSearchParams): void {
+/** Connects a browser to a shell on the host, on a node or in a pod, as the user who started the cluster. */
+export function openTerminal(deps: TerminalDeps, socket: WebSocket, query: URLSearchParams): void {
   let child: ChildProcess;
   try {
-    const { argv, cwd, env } = commandOf(ports, query);
+    const { argv, cwd, env } = commandOf(deps, query);
     const [program, ...args] = inTerminal(argv);
     child = spawn(program!, args, { cwd, env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" }, stdio: "pipe" });
   } catch (error) {
@@ -40,7 +40,7 @@ export function openTerminal(ports: TerminalPorts, socket: WebSocket, query: URL
   }
   const resize = (columns: number, rows: number) => {
     const isSize = [columns, rows].every((value) => Number.isInteger(value) && value > 0 && value <= SIZE_MAX);
-    if (isSize && child.pid) void resizeTerminal(ports.clock, child.pid, columns, rows);
+    if (isSize && child.pid) void resizeTerminal(deps.clock, child.pid, columns, rows);
   };
   const show = (data: Buffer) => {
     socket.send(data, () => socket.bufferedAmount <= UNREAD_BYTES_MAX && child.stdout?.resume());
@@ -48,7 +48,7 @@ export function openTerminal(ports: TerminalPorts, socket: WebSocket, query: URL
   };
   child.stdout?.on("data", show);
   child.stderr?.on("data", show);
-  child.stdin?.on("error", () => {}); // the shell has ended
+  child.stdin?.on("error", () => {}); // the shell has exited
   child.on("error", (error) => show(Buffer.from(`${error.message}\r\n`)));
   child.on("close", () => socket.close());
   socket.on("close", () => child.kill("SIGHUP"));
@@ -64,12 +64,12 @@ function parseSize(text: string): { columns: number; rows: number } | undefined 
   try {
     return JSON.parse(text) as { columns: number; rows: number };
   } catch {
-    return undefined; // not from our page
+    return undefined; // not sent by our dashboard
   }
 }
 
-/** @throws UsageError if the machine doesn't exist or doesn't run */
-function commandOf({ daemon, layout, install }: TerminalPorts, query: URLSearchParams): Command {
+/** @throws UsageError if the node doesn't exist or isn't running */
+function commandOf({ daemon, layout, install }: TerminalDeps, query: URLSearchParams): Command {
   const { homedir, shell } = userInfo();
   const host = hostEnvironment(layout, install);
   const [machine, pod, container] = ["machine", "pod", "container"].map((name) => query.get(name));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Asked, planChange } from "./change.ts";
+import { type ChangeRequest, planChange } from "./change.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
 import { type ClusterSpec, machinesOf, plainMachines } from "./spec.ts";
@@ -17,10 +17,10 @@ const SPEC: ClusterSpec = {
   flags: { "kube-apiserver": { v: "2" } },
 };
 
-const change = (asked: Partial<Asked>) => planChange(SPEC, { flags: [], ...asked });
+const change = (request: Partial<ChangeRequest>) => planChange(SPEC, { flags: [], ...request });
 
-/** Asked for, refused, workers afterwards, leaving. */
-const COUNTS: [Partial<Asked>, string[], string, string][] = [
+/** Request, rejections, resulting workers, nodes to remove. */
+const COUNTS: [Partial<ChangeRequest>, string[], string, string][] = [
   [{}, [], "worker1 worker2", ""],
   [{ workers: 4 }, [], "worker1 worker2 worker3 worker4", ""],
   [{ workers: 1 }, [], "worker1 worker2", "worker2"],
@@ -35,9 +35,9 @@ const COUNTS: [Partial<Asked>, string[], string, string][] = [
     "",
   ],
 ];
-for (const [asked, refused, workers, leaving] of COUNTS) {
-  test(`a second up with ${JSON.stringify(asked)}`, () => {
-    const plan = change(asked);
+for (const [request, refused, workers, leaving] of COUNTS) {
+  test(`a second up with ${JSON.stringify(request)}`, () => {
+    const plan = change(request);
     assert.deepEqual(plan.refused, refused);
     const names = machinesOf(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
     assert.equal(names.join(" "), workers);
@@ -45,7 +45,7 @@ for (const [asked, refused, workers, leaving] of COUNTS) {
   });
 }
 
-test("flags stay until they are given anew or taken back", () => {
+test("flags persist until they are overridden or unset", () => {
   assert.deepEqual(change({ workers: 3 }).flagged, []);
   const given = change({ flags: [{ component: "kube-apiserver", name: "max-requests-inflight", value: "9" }] });
   assert.deepEqual(given.spec.flags["kube-apiserver"], { v: "2", "max-requests-inflight": "9" });
@@ -56,7 +56,7 @@ test("flags stay until they are given anew or taken back", () => {
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
-test("a file is the whole truth: nodes are matched by name, and flags that are gone from it go", () => {
+test("a file is authoritative: nodes are matched by name, and flags missing from it are removed", () => {
   const nodes = ["cp1", "cp2", "cp3"].map((name) => `- {role: control-plane, name: ${name}}\n`).join("");
   const file = parseClusterFile(
     `${HEAD}nodes:\n${nodes}- {role: worker, name: worker2, kubeletFlags: {max-pods: 9}}\n- {role: worker, name: big}\n`,

@@ -4,8 +4,8 @@ import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flag
 import { familiesOf } from "./network.ts";
 import { type CloudSpec, type ClusterSpec, controlPlanesOf, type MachineSpec, type Runtime, withMachine, workersOf } from "./spec.ts";
 
-/** What a `flotilla up` asks for. A field is undefined if the command line and the cluster file don't mention it. */
-export interface Asked {
+/** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
+export interface ChangeRequest {
   file?: ClusterFile;
   controlPlanes?: number;
   workers?: number;
@@ -22,15 +22,15 @@ export interface Asked {
 export interface FlagChange {
   component: ComponentName;
   name: string;
-  /** Undefined removes the user's value: the component gets the cluster's own value again, if there is one. */
+  /** Undefined removes the user's value and restores the cluster's default, if any. */
   value: string | undefined;
 }
 
 export interface Change {
-  /** Still contains the machines in `leaving`, because they are drained and removed one after another. */
+  /** Still contains the nodes in `leaving`, because they are drained and removed one at a time. */
   spec: ClusterSpec;
   leaving: string[];
-  /** Components whose flags have changed and that must be restarted therefore. */
+  /** Components that must be restarted because their flags changed. */
   flagged: ComponentName[];
   refused: string[];
 }
@@ -45,23 +45,23 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 }
 
 /**
- * Plans how a `flotilla up` changes a cluster that exists. Workers, flags and failover may change. Everything else stays
- * as it was decided first, and `refused` explains each attempt to change it. Pure.
+ * Plans the update of an existing cluster by `flotilla up`. Workers, flags and failover may change. Everything else is immutable, and
+ * `refused` explains each attempt to change it. Pure.
  */
-export function planChange(before: ClusterSpec, asked: Asked): Change {
-  const { file } = asked;
+export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
+  const { file } = request;
   const refused: string[] = [];
   const fixed = (what: string, was: unknown, want: unknown) => {
     if (want !== undefined && was !== want) refused.push(`${what} is ${was} and cannot become ${want}`);
   };
-  fixed("--control-planes", controlPlanesOf(before).length, asked.controlPlanes);
-  fixed("--runtime", before.runtime, asked.runtime);
+  fixed("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
+  fixed("--runtime", before.runtime, request.runtime);
   fixed("runtime", before.runtime, file?.runtime);
-  fixed("--etcd-program", before.etcd?.program ?? "not set", asked.etcdProgram);
-  if (before.federation && asked.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
-  if (asked.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
+  fixed("--etcd-program", before.etcd?.program ?? "not set", request.etcdProgram);
+  if (before.federation && request.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
+  if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
-  fixed("--cloud", zones(before.cloud), asked.cloud && zones(asked.cloud));
+  fixed("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
   const families = familiesOf(before.network);
   fixed("networking.ipFamily", families.length > 1 ? "dual" : families[0]!.toLowerCase(), file?.network.ipFamily);
   for (const field of ["podSubnet", "serviceSubnet"] as const) {
@@ -69,20 +69,20 @@ export function planChange(before: ClusterSpec, asked: Asked): Change {
     if (before.network.ipv6) fixed(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
   }
   const named = file?.machines ? matchMachines(before, file.machines, refused) : { machines: before.machines, leaving: [] };
-  const isResized = asked.workers !== undefined && !before.federation;
-  const { machines, leaving } = isResized ? resize(before.machines, asked.workers!) : named;
+  const isResized = request.workers !== undefined && !before.federation;
+  const { machines, leaving } = isResized ? resize(before.machines, request.workers!) : named;
   const spec: ClusterSpec = {
     ...before,
     machines,
-    failover: asked.failover ?? file?.failover ?? before.failover,
-    servicesPort: asked.servicesPort ?? before.servicesPort,
-    flags: changeFlags(file?.flags ?? before.flags, asked.flags),
+    failover: request.failover ?? file?.failover ?? before.failover,
+    servicesPort: request.servicesPort ?? before.servicesPort,
+    flags: changeFlags(file?.flags ?? before.flags, request.flags),
   };
   const flagged = COMPONENT_NAMES.filter((name) => !isDeepStrictEqual(before.flags[name] ?? {}, spec.flags[name] ?? {}));
   return { spec, leaving, flagged, refused };
 }
 
-/** Adds workers until there are `workers` of them, or names the last ones as leaving if there are more. */
+/** Adds workers until there are `workers`, or marks the last ones as leaving if there are more. */
 export function resize(machines: readonly MachineSpec[], workers: number): { machines: MachineSpec[]; leaving: string[] } {
   const present = machines.filter(({ role, madeByCloud }) => role === "worker" && !madeByCloud);
   let grown = [...machines];
@@ -90,14 +90,15 @@ export function resize(machines: readonly MachineSpec[], workers: number): { mac
   return { machines: grown, leaving: present.slice(workers).map(({ name }) => name) };
 }
 
-/** Gives the existing machines the settings of the file's nodes with the same names. Their addresses stay the same. */
+/** Applies the file's node settings to existing nodes, matched by name. Their addresses don't change. */
 function matchMachines(
   before: ClusterSpec,
   wanted: readonly MachineSpec[],
   refused: string[],
 ): { machines: MachineSpec[]; leaving: string[] } {
   const names = (list: readonly MachineSpec[]) => list.map(({ name }) => name).join(", ");
-  const [planes, wantedPlanes] = [controlPlanesOf(before), wanted.filter(({ role }) => role === "control-plane")];
+  const planes = controlPlanesOf(before);
+  const wantedPlanes = wanted.filter(({ role }) => role === "control-plane");
   if (names(planes) !== names(wantedPlanes)) {
     refused.push(`nodes: the control planes are ${names(planes)} and cannot become ${names(wantedPlanes)}`);
   }

@@ -29,7 +29,7 @@ check("a cluster with IPv6 only gets ranges of IPv6, and IPv4 between its machin
   podSubnet: "fd00:10:244::/56",
   serviceSubnet: "fd00:10:96::/112",
 });
-test("clusters with IPv6 and clusters with both families avoid each other's ranges", () => {
+test("the CIDRs of IPv6 and dual-stack clusters don't overlap", () => {
   const ipv6 = chooseNetwork({ ipFamily: "ipv6" }, []);
   const dual = chooseNetwork({ ipFamily: "dual" }, allRangesOf(ipv6));
   assert.deepEqual([dual.podSubnet, dual.ipv6!.podSubnet], ["10.245.0.0/16", "fd00:10:245::/56"]);

@@ -8,18 +8,18 @@ import { type ClusterSpec, plainMachines, withMachine } from "./spec.ts";
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
-test("a cloud is completed with defaults", () => {
+test("applies cloud defaults", () => {
   assert.deepEqual(cloudOf({}), { region: "eu-1", zones: ["eu-1a", "eu-1b", "eu-1c"], nodeGroups: ["pool=0:5:small"] });
   const { cloud } = parseClusterFile(`${HEAD}cloud: {zones: [berlin, madrid], nodeGroups: [{name: big, max: 2, type: large}]}`, "/");
   assert.deepEqual(cloud, { region: "region-1", zones: ["berlin", "madrid"], nodeGroups: ["big=0:2:large"] });
 });
 
-test("zones need different names", () => {
+test("zone names must be unique", () => {
   assert.throws(() => cloudOf({ zones: ["a", "a"] }), /"a" is not a valid zone name/);
   assert.throws(() => cloudOf({ zones: ["A"] }), /"A" is not a valid zone name/);
 });
 
-test("a cluster can't move into another cloud, and machines of the cloud don't count as workers", () => {
+test("a cluster's cloud is immutable, and cloud-created nodes don't count as workers", () => {
   const spec: ClusterSpec = {
     ...{ name: "a", runtime: "process", failover: "default", apiPort: 6443, loadBalancer: "172.30.0.1", dockerEndpoint: "" },
     ...{ network: DEFAULT_NETWORK, flags: {}, cloud: cloudOf({}) },

@@ -4,20 +4,23 @@ import { type CloudSpec, type ClusterSpec, SpecError } from "./spec.ts";
 const DEFAULT_ZONES = ["eu-1a", "eu-1b", "eu-1c"];
 const DEFAULT_GROUPS = ["pool=0:5:small"];
 
-/** The port of the cloud's HTTP API, and that of its gRPC interface for cluster-autoscaler. Pods reach both at the machines' gateway. */
+/** The ports of the cloud's HTTP API and of its gRPC API for cluster-autoscaler. Pods reach both at the nodes' gateway. */
 export const CLOUD_PORTS = { api: 8770, autoscaler: 8771 };
 
-/** The address (host:port) of the cloud's API for machines and pods. */
+/** The address (host:port) of the cloud API for nodes and pods. */
 export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string => `${gatewayOf(network, "IPv4")}:${CLOUD_PORTS.api}`;
 
-/** What a cluster file says about the cloud. */
+/** The `cloud` field of a cluster file. */
 export interface CloudDoc {
   region?: string;
   zones?: string[];
   nodeGroups?: { name: string; min?: number; max: number; type?: string }[];
 }
 
-/** Completes the description of a cloud with defaults. The region of zones such as eu-1a is eu-1. @throws SpecError */
+/**
+ * Applies defaults to a cloud spec. The region of zones such as eu-1a is eu-1.
+ * @throws SpecError
+ */
 export function cloudOf({ region, zones = DEFAULT_ZONES, nodeGroups }: Partial<CloudSpec>): CloudSpec {
   const wrong = zones.find((zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i);
   if (wrong !== undefined) throw new SpecError(`--cloud: "${wrong}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`);

@@ -5,7 +5,7 @@ import { withFlags } from "./flags.ts";
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
-test("a file is completed: names, addresses, host paths, flags as text, gates for every component but the store", () => {
+test("a file is defaulted: names, addresses, host paths, flags as strings, feature gates for every component but etcd", () => {
   const file = parseClusterFile(
     `${HEAD}
 name: dev
@@ -39,7 +39,7 @@ nodes:
   assert.equal(file.flags.etcd, undefined);
 });
 
-test("the ranges of a cluster with IPv6 only can be chosen", () => {
+test("the CIDRs of an IPv6-only cluster can be set", () => {
   const { network } = parseClusterFile(`${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:1::/56"}`, "/");
   assert.deepEqual(network, { ipFamily: "ipv6", podSubnet: "fd00:1::/56" });
 });
@@ -79,7 +79,7 @@ for (const [text, message] of FAULTS) {
   });
 }
 
-test("the user's flags replace the cluster's; node labels and admission plug-ins are joined", () => {
+test("the user's flags override the cluster's; node labels and admission plugins are appended", () => {
   const args = ["--v=0", "--node-labels=role=", "--etcd-servers=https://a:1,https://b:1", "--enable-admission-plugins=NodeRestriction"];
   const first = { v: "4", "node-labels": "a=b", "enable-admission-plugins": "AlwaysPullImages" };
   assert.deepEqual(withFlags(args, first, { v: "5", new: "" }), [

@@ -58,13 +58,13 @@ interface ClusterDoc {
 const WHAT = "the cluster file";
 
 /**
- * Reads a cluster file; relative host paths begin at `folder`.
- * @throws SpecError with every fault, each with the path of its field
+ * Parses a cluster file. Relative host paths are resolved against `dir`.
+ * @throws SpecError listing every invalid field with its path
  */
-export function parseClusterFile(text: string, folder: string, exists: (path: string) => boolean = existsSync): ClusterFile {
+export function parseClusterFile(text: string, dir: string, exists: (path: string) => boolean = existsSync): ClusterFile {
   try {
     const errors = new FieldErrors();
-    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, WHAT), { folder, exists }, errors);
+    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, WHAT), { folder: dir, exists }, errors);
     if (!errors.empty) throw new ConfigFileError(WHAT, errors);
     return file;
   } catch (error) {
@@ -72,7 +72,7 @@ export function parseClusterFile(text: string, folder: string, exists: (path: st
   }
 }
 
-/** What must be known of the host to check the paths in a cluster file. */
+/** The host file system, for validating the paths in a cluster file. */
 interface Host {
   folder: string;
   exists: (path: string) => boolean;
@@ -94,10 +94,10 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
   };
 }
 
-/** The number of bits for addresses that each range needs: every node gets a /24 for its pods, or a /64 of IPv6. */
+/** The host bits that each CIDR needs: every node gets a /24 for its pods, or a /64 for IPv6. */
 const BITS = { IPv4: { podSubnet: 8, serviceSubnet: 4 }, IPv6: { podSubnet: 72, serviceSubnet: 4 } } as const;
 
-/** Reads the ranges. In a dual-stack cluster, a field may have one of each IP family, separated by a comma, as in kind. */
+/** Parses the CIDRs. In a dual-stack cluster, a field may have one per IP family, separated by a comma, as in kind. */
 function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>, errors: FieldErrors): GivenNetwork {
   const given: GivenNetwork = { ...(ipFamily ? { ipFamily } : {}) };
   for (const field of ["serviceSubnet", "podSubnet"] as const) {
@@ -134,7 +134,7 @@ function flagsOf({ flags = {}, featureGates }: ClusterDoc, errors: FieldErrors):
   return withGates(Object.fromEntries(given), featureGates ?? {});
 }
 
-/** Gives the feature gates to every component except the store, which has no such flag. */
+/** Sets the feature gates on every component except etcd, which has no such flag. */
 export function withGates(flags: ComponentFlags, gates: Record<string, boolean>): ComponentFlags {
   const value = Object.entries(gates).map(([name, on]) => `${name}=${on}`);
   if (value.length === 0) return flags;
@@ -167,7 +167,7 @@ function machinesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors
     return { role: node.role, more: settingsOf(node, path, host, errors) };
   });
   if (!nodes.some(({ role }) => role === "control-plane")) errors.required("nodes", "one must have the role control-plane");
-  // Names for nodes without one must differ from all names in the file, including those of nodes further down.
+  // Generated names must differ from all names in the file, including those of later nodes.
   const ordered = [...described.filter(({ role }) => role === "control-plane"), ...described.filter(({ role }) => role === "worker")];
   const machines: MachineSpec[] = [];
   for (const { role, more } of ordered) {

@@ -13,7 +13,7 @@ for (const file of globSync(join(ROOT, "examples/clusters/**/*.yaml"))) {
   test(`${file.slice(ROOT.length + 1)} is a cluster file`, () => assert.ok(parseClusterFile(text, dirname(file)).machines));
 }
 
-test("every field is explained", () => {
+test("every field is documented", () => {
   const page = readFileSync(join(ROOT, "docs/guides/configuration.md"), "utf8");
   const { nodes, networking, flags, ...others } = CLUSTER_SCHEMA["properties"];
   const fields = [others, nodes.items.properties, networking.properties, flags.properties].flatMap((properties) => Object.keys(properties));

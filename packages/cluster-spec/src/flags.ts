@@ -9,12 +9,12 @@ interface Component {
   option: string;
   /** The field below `flags` in a cluster file that sets flags of this component. */
   field: string;
-  /** Flags that users can't set because the cluster itself must, each with the reason that an error message gives. */
+  /** Flags that the cluster manages and users can't set, each with the reason for the error message. */
   owned: Record<string, string>;
 }
 
 const ADDRESS = "the cluster assigns each node's address and ports";
-const FOLDER = "the cluster keeps each node's files in its own directory";
+const DIRECTORY = "the cluster keeps each node's files in its own directory";
 const SUBNET = "set networking.serviceSubnet or networking.podSubnet in a cluster file instead";
 const ACCESS = "the cluster generates its own certificates";
 
@@ -27,7 +27,7 @@ export const COMPONENTS: Record<ComponentName, Component> = {
     owned: {
       ...owned(ADDRESS, "name", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "initial-advertise-peer-urls"),
       ...owned(ADDRESS, "initial-cluster", "initial-cluster-state", "initial-cluster-token", "listen-metrics-urls"),
-      ...owned(FOLDER, "data-dir"),
+      ...owned(DIRECTORY, "data-dir"),
     },
   },
   "kube-apiserver": {
@@ -50,7 +50,7 @@ export const COMPONENTS: Record<ComponentName, Component> = {
     field: "kubelet",
     owned: {
       ...owned(ADDRESS, "hostname-override", "node-ip", "port", "container-runtime-endpoint"),
-      ...owned(FOLDER, "root-dir", "pod-manifest-path", "pod-logs-dir", "cni-conf-dir"),
+      ...owned(DIRECTORY, "root-dir", "pod-manifest-path", "pod-logs-dir", "cni-conf-dir"),
       ...owned(ACCESS, "kubeconfig"),
       ...owned("set extraMounts of a node in a cluster file instead", "host-path-mounts"),
     },
@@ -68,20 +68,20 @@ export const COMPONENTS: Record<ComponentName, Component> = {
 
 export const COMPONENT_NAMES = Object.keys(COMPONENTS) as ComponentName[];
 
-/** Flags with a list as value: the user's list is added to the cluster's own. Values of other flags are replaced. */
-const JOINED = new Set(["node-labels", "enable-admission-plugins"]);
+/** List-valued flags, for which the user's list is appended to the cluster's. Other flags are overridden. */
+const APPENDED = new Set(["node-labels", "enable-admission-plugins"]);
 
-/** Adds the user's flags to `args`, or puts them in place of flags with the same name. Each argument has the form --name=value. */
+/** Adds the user's flags to `args`, overriding flags with the same name. Each argument has the form --name=value. */
 export function withFlags(args: readonly string[], ...given: (FlagValues | undefined)[]): string[] {
   const flags = new Map(args.map((arg) => [arg.slice(2, arg.indexOf("=")), arg.slice(arg.indexOf("=") + 1)]));
   for (const [name, value] of given.flatMap((values) => Object.entries(values ?? {}))) {
     const before = flags.get(name);
-    flags.set(name, JOINED.has(name) && before ? `${before},${value}` : value);
+    flags.set(name, APPENDED.has(name) && before ? `${before},${value}` : value);
   }
   return [...flags].map(([name, value]) => `--${name}=${value}`);
 }
 
-/** Runs a component so that it only checks its flags. Resolves to its error message, or to undefined if the flags are right. */
+/** Runs a component only to validate its flags. Resolves to its error message, or to undefined if they are valid. */
 export type FlagCheck = (component: ComponentName, flags: FlagValues) => Promise<string | undefined>;
 
 /** Resolves to the reason why a component can't have these flags, or to undefined if it can. */

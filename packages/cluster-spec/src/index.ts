@@ -1,11 +1,11 @@
 /** The desired state of a cluster (start with `spec.ts`), and the paths of its files and binaries. */
-export { type Asked, changeFlags, planChange, resize } from "./change.ts";
+export { type ChangeRequest, changeFlags, planChange, resize } from "./change.ts";
 export { chooseNetwork } from "./choose-network.ts";
 export { CLOUD_PORTS, cloudAddress, cloudOf } from "./cloud.ts";
 export { parseClusterFile } from "./cluster-file.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
-export { bundleOf, componentEnv, foldersOf, type Install, nodeCommand, programOf } from "./install.ts";
-export { clusterLayout, type Layout, type MachineLayout, machineFolders } from "./layout.ts";
+export { bundleOf, componentEnv, type Install, installDirsOf, nodeCommand, programOf } from "./install.ts";
+export { clusterLayout, type Layout, type MachineLayout, machineDirs } from "./layout.ts";
 export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
 export {
   addressesOf,

@@ -4,22 +4,22 @@ import { dirname, join } from "node:path";
 export interface Install {
   /** The node binary that runs components. */
   node: string;
-  /** The folder of the bundles, `<component>.mjs`. */
+  /** The directory with the bundles, `<component>.mjs`. */
   dist: string;
-  /** For the programs components call: ip, nsenter, CNI plug-ins. */
+  /** The PATH for binaries that components run: ip, nsenter, CNI plugins. */
   path: string;
 }
 
-/** The folders with Node and the programs. Components that only see a part of the file system need at least these. */
-export const foldersOf = (install: Install): string[] => [...new Set([dirname(install.node), install.dist])];
+/** The directories with Node.js and the bundles. Components with a restricted file system need at least these. */
+export const installDirsOf = (install: Install): string[] => [...new Set([dirname(install.node), install.dist])];
 
 export const VERSION_TAG = "v0.1.0";
 
 /**
- * Old-generation heap limits, in MiB: small enough that many processes fit, with room above what was seen in use.
+ * Old-generation heap limits in MiB: small enough for many processes to fit, with headroom above observed usage.
  *
- * The API server's limit is higher, because V8 then lets its heap grow further between two collections of garbage. Under load, that
- * saves about a fifth of its processor time (see docs/results/api-performance.md).
+ * The API server's limit is higher, because V8 then lets its heap grow further between garbage collections. Under load, that saves about a
+ * fifth of its CPU time (see docs/results/api-performance.md).
  */
 const HEAP_MB: Record<string, number> = {
   cloud: 128,
@@ -50,11 +50,10 @@ const SEMI_SPACE_MB: Record<string, number> = { "kube-apiserver": 16 };
 const SEMI_SPACE_MB_DEFAULT = 4;
 
 /**
- * Components that rarely or never connect to a server with a certificate of a public authority. Others load Node's list of these
- * authorities when they start, which takes 20 ms of processor time and 2 MB each. These use OpenSSL's list, the machine's, when
- * they need one.
+ * Components that rarely or never connect to a server with a certificate from a public CA. They load the system's CA bundle on demand. The
+ * others load Node's bundled CAs at startup, which costs 20 ms of CPU and 2 MB each.
  */
-const TRUSTS_MACHINE = new Set([
+const USES_SYSTEM_CAS = new Set([
   "cloud",
   "cloud-controller-manager",
   "cloud-disk",
@@ -70,7 +69,7 @@ const TRUSTS_MACHINE = new Set([
   "watchdog",
 ]);
 
-/** The files of components whose bundles have other names. */
+/** Bundle names that differ from the component's name. */
 const BUNDLE: Record<string, string> = {
   "kube-apiserver": "apiserver",
   "kube-scheduler": "scheduler",
@@ -81,39 +80,39 @@ const BUNDLE: Record<string, string> = {
 
 export const bundleOf = (component: string): string => BUNDLE[component] ?? component;
 
-/** `node … <dist>/<component>.mjs`: few helper threads and small young generations, since dozens of these share one machine. */
+/** `node … <dist>/<component>.mjs`, with few helper threads and a small young generation, since dozens of these share one host. */
 export function nodeCommand(install: Install, component: string): string[] {
   const bundle = bundleOf(component);
   return [
     install.node,
-    // From the beginning it has room for what a component creates at its start. With less, that would be copied three times.
+    // Large enough for a component's startup allocations, which would otherwise be copied three times.
     "--min-semi-space-size=1",
     `--max-semi-space-size=${SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT}`,
     `--max-old-space-size=${HEAP_MB[component] ?? HEAP_MB[bundle] ?? 256}`,
     "--v8-pool-size=1",
-    ...(TRUSTS_MACHINE.has(component) ? ["--use-openssl-ca"] : []),
+    ...(USES_SYSTEM_CAS.has(component) ? ["--use-openssl-ca"] : []),
     join(install.dist, `${bundle}.mjs`),
   ];
 }
 
 /**
- * Settings of glibc's malloc. With a heap for each thread, all components together would need 60 MB more.
+ * glibc malloc settings. With one arena per thread, the components would need 60 MB more in total.
  *
- * The store keeps its values in large pieces. By default glibc moves such pieces into its heap once the first was given
- * back, where the small ones among them hold them: 40 MB of 200 under load.
+ * etcd keeps its values in large chunks. By default glibc raises its mmap threshold once the first chunk is freed, and later ones go on the
+ * heap, where small allocations pin them: 40 of 200 MB under load.
  */
 const MALLOC = { MALLOC_ARENA_MAX: "2" };
-const STORE_MALLOC = { ...MALLOC, MALLOC_MMAP_THRESHOLD_: "131072", MALLOC_TRIM_THRESHOLD_: "262144" };
+const ETCD_MALLOC = { ...MALLOC, MALLOC_MMAP_THRESHOLD_: "131072", MALLOC_TRIM_THRESHOLD_: "262144" };
 
 export function componentEnv(install: Install, component = ""): Record<string, string> {
   return {
-    ...(component === "etcd" ? STORE_MALLOC : MALLOC),
+    ...(component === "etcd" ? ETCD_MALLOC : MALLOC),
     PATH: install.path,
     NODE_COMPILE_CACHE: join(install.dist, ".compile-cache"),
     UV_THREADPOOL_SIZE: "2",
   };
 }
 
-/** Start of the command line of a component: our own program, or upstream's etcd if the cluster has that. */
+/** Returns the start of a component's command line: our bundle, or upstream etcd if the cluster uses it. */
 export const programOf = (component: string, install: Install, { etcd }: { etcd?: { program: string } }): string[] =>
   component === "etcd" && etcd ? [etcd.program] : nodeCommand(install, component);

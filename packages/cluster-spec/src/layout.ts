@@ -4,10 +4,7 @@ import { basename, dirname, join } from "node:path";
 /** Paths of everything that belongs to one cluster; docs/design/interfaces.md explains them under "Files". */
 export interface Layout {
   state: string;
-  /**
-   * Tells the cluster apart from all others of this host. Its name isn't enough for that, because FLOTILLA_HOME can differ between
-   * users and shells.
-   */
+  /** Unique per cluster on this host. The name isn't, because FLOTILLA_HOME can differ between users and shells. */
   id: string;
   /** Name of the cgroup that contains all containers of the cluster, in every cgroup hierarchy. */
   cgroup: string;
@@ -15,19 +12,19 @@ export interface Layout {
   controlSocket: string;
   forwardSocket: string;
   dnsSocket: string;
-  /** The machines' resolv.conf(5), for pods with the dnsPolicy Default. */
+  /** The nodes' resolv.conf(5), for pods with dnsPolicy Default. */
   resolvConf: string;
-  /** Socket on which the relay takes the rules for Services of type LoadBalancer. */
+  /** Socket on which the relay receives the rules for LoadBalancer Services. */
   servicesSocket: string;
-  /** Folder with the records and the volumes of the pretended cloud. */
+  /** Directory with the records and volumes of the simulated cloud. */
   cloud: string;
-  /** Socket through which machines connect to registries, which their own network can't reach. */
+  /** Socket through which nodes connect to registries, which their own network can't reach. */
   registrySocket: string;
-  /** Socket of the registry from which the machines' containerds get all images. */
+  /** Socket of the registry mirror from which containerd on each node pulls images. */
   mirrorSocket: string;
-  /** Pulled images, shared by all clusters whose folders lie side by side. */
+  /** Pulled images, shared by all clusters in the same parent directory. */
   imageStore: string;
-  /** Folder with the places for containers that start at the same time, shared by all machines of all clusters. */
+  /** Directory with the slots that limit concurrent container starts, shared by all nodes of all clusters. */
   starts: string;
   /** File in which the user sets mirrors and certificates of registries. */
   registriesFile: string;
@@ -56,10 +53,9 @@ export interface MachineLayout {
 }
 
 /**
- * Returns the folder with the places for starting containers. It doesn't depend on FLOTILLA_HOME, since all clusters of a host share its
- * processors.
+ * Returns the directory with the container start slots. It doesn't depend on FLOTILLA_HOME, since all clusters on a host share its CPUs.
  */
-function hostStarts(): string {
+function startSlotsDir(): string {
   const uid = process.getuid?.() ?? 0;
   return uid === 0 ? "/run/flotilla/starts" : `/tmp/flotilla-${uid}/starts`;
 }
@@ -81,7 +77,7 @@ export function clusterLayout(state: string): Layout {
     registrySocket: join(run, "registry.sock"),
     mirrorSocket: join(run, "mirror.sock"),
     imageStore: join(dirname(state), ".images"),
-    starts: hostStarts(),
+    starts: startSlotsDir(),
     registriesFile: join(dirname(state), "registries.yaml"),
     run,
     namespaces: join(run, "ns"),
@@ -111,7 +107,7 @@ function machineLayout(root: string): MachineLayout {
   };
 }
 
-export function machineFolders(layout: MachineLayout): string[] {
+export function machineDirs(layout: MachineLayout): string[] {
   const { manifests, pki, cniConf, etcdData, kubelet, cri, podLogs, run } = layout;
   return [manifests, join(pki, "etcd"), cniConf, etcdData, join(kubelet, "pki"), cri, podLogs, run];
 }

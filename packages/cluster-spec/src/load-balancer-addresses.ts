@@ -7,7 +7,7 @@ function rangesOf(network: Network): [first: string, last: string][] {
   return first!.map((address, i) => [address, last![i]!]);
 }
 
-/** The addresses of the machines' subnet that Services of type LoadBalancer get. The relay answers at them. */
+/** The addresses in the node subnet for LoadBalancer Services. The relay listens on them. */
 export const loadBalancerAddresses = (network: Network): string[] =>
   rangesOf(network).flatMap((range) => {
     const [first, last] = range.map((address) => parseIp(address)!);
@@ -15,16 +15,16 @@ export const loadBalancerAddresses = (network: Network): string[] =>
     return Array.from({ length: Number(last!.value - value) + 1 }, (_, i) => formatIp({ bits, value: value + BigInt(i) }));
   });
 
-/** The same addresses in the form that the controller manager's flag has. */
+/** The same addresses in the format of the controller manager's flag. */
 export const loadBalancerRanges = (network: Network): string =>
   rangesOf(network)
     .map((range) => range.join("-"))
     .join(",");
 
 /**
- * Commands for `ip -batch` that make the addresses local to this network namespace, so that a program can listen on them. A route is
- * enough for IPv4. For IPv6, the kernel only answers machines that look for an address if a network card has it. Addresses with a
- * preferred lifetime of 0 are never used for outgoing connections.
+ * Commands for `ip -batch` that make the addresses local to this network namespace, so that a process can listen on them. A route is enough
+ * for IPv4. For IPv6, the kernel only responds to neighbor solicitations if an interface has the address. Addresses with a preferred
+ * lifetime of 0 are never used as source addresses.
  */
 export const localAddressCommands = (network: Network, device: string): string[] =>
   loadBalancerAddresses(network).map((address) =>

@@ -5,7 +5,7 @@ import { COMPONENTS } from "./flags.ts";
 const text = { type: "string", minLength: 1 };
 const port = { type: "integer", minimum: 1, maximum: 65535 };
 
-/** Flags of a component by name. Their values may have any type, since people write 4, true and "4" in YAML. */
+/** A component's flags by name. Values may have any type, since users write 4, true and "4" in YAML. */
 const flags: JsonSchema = { type: "object", additionalProperties: {} };
 
 // The kubelet gets the mounts in one flag of the form path=hostPath,path=hostPath, so neither path may contain a comma.

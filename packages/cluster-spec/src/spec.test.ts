@@ -15,7 +15,7 @@ const SPEC: ClusterSpec = {
   flags: {},
 };
 
-test("machines have names and addresses in order; a new one takes what is free", () => {
+test("nodes get sequential names and addresses; a new one takes the first free ones", () => {
   assert.deepEqual(
     machinesOf(SPEC).map((m) => `${m.name} ${m.role} ${m.address}`),
     [
@@ -30,13 +30,13 @@ test("machines have names and addresses in order; a new one takes what is free",
   assert.deepEqual(withMachine(without, "worker").at(-1), { name: "worker1", role: "worker", address: "172.30.0.21" });
 });
 
-test("the cluster's own services have fixed places in the service range", () => {
+test("system Services have fixed offsets in the Service CIDR", () => {
   assert.deepEqual([apiServiceAddress(SPEC), dnsAddress(SPEC)], ["10.96.0.1", "10.96.0.10"]);
   const other = { ...SPEC, network: { ...DEFAULT_NETWORK, serviceSubnet: "192.168.255.240/28" } };
   assert.deepEqual([apiServiceAddress(other), dnsAddress(other)], ["192.168.255.241", "192.168.255.250"]);
 });
 
-test("Kubernetes shows machines at the addresses of the cluster's IP families", () => {
+test("node addresses follow the cluster's IP families", () => {
   const [machine] = SPEC.machines;
   const ipv6 = { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" };
   const addresses = (network: Network) => addressesOf(network, machine!.address);
@@ -45,7 +45,7 @@ test("Kubernetes shows machines at the addresses of the cluster's IP families", 
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ...ipv6 }), ["fd00:172:30::11"]);
 });
 
-test("a cluster that an older version made is read", () => {
+test("reads a spec written by an older version", () => {
   const { machines: _, network: __, flags: ___, ...old } = SPEC;
   assert.deepEqual(readSpec({ ...old, controlPlanes: 3, workers: 2 }), SPEC);
   assert.equal(readSpec(SPEC), SPEC);

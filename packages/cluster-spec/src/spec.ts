@@ -7,39 +7,39 @@ export type Runtime = "docker" | "process" | "containerd";
 /** Describes a cluster. The first `flotilla up` creates it, later ones may change it, and it is stored in `<state>/cluster.json`. */
 export interface ClusterSpec {
   name: string;
-  /** Control planes first; workers in the order in which they joined. */
+  /** Control plane nodes first, then workers in the order in which they joined. */
   machines: MachineSpec[];
   /** Runs pods that name no RuntimeClass. The control plane's own components are always plain processes. */
   runtime: Runtime;
   failover: "default" | "fast";
   /** Port of 127.0.0.1 on which the host reaches the API servers. */
   apiPort: number;
-  /** Port of 127.0.0.1 that leads to all Services and Ingresses. Undefined until one was found to be free. */
+  /** Port of the Service proxy on 127.0.0.1. Undefined until a free one is found. */
   servicesPort?: number;
-  /** Address under which machines reach the load balancer of the API servers. */
+  /** The address at which nodes reach the API servers' load balancer. */
   loadBalancer: string;
   dockerEndpoint: string;
   network: Network;
   /** The user's flags for components. They take precedence over the flags that the cluster itself sets. */
   flags: ComponentFlags;
-  /** Undefined if the cluster has our own store. */
+  /** Undefined if the cluster uses Flotilla's etcd. */
   etcd?: UpstreamEtcd;
-  /** The pretended cloud whose instances are the machines. Undefined if there is none. */
+  /** The simulated cloud whose instances are the nodes, if any. */
   cloud?: CloudSpec;
   /** Set if the cluster runs no pods itself, and distributes its objects to the clusters that have joined it. */
   federation?: true;
-  /** Set if each machine is a host of its own, which `flotilla init` or `flotilla join` has made a node. */
+  /** Set for a multi-host cluster, whose nodes were set up by `flotilla init` or `flotilla join`. */
   onHosts?: {
-    /** The address (host:port) that stays when control planes come and go. Empty: there is none, so no further one can join. */
+    /** Stable address (host:port) of the control plane. If empty, no other control plane node can join. */
     controlPlaneEndpoint: string;
     /** Whether packets between the pods of different hosts are encrypted. */
     encryptPodNetwork?: boolean;
   };
 }
 
-/** Upstream's etcd, which runs in place of our own store. */
+/** An upstream etcd binary that replaces Flotilla's. */
 export interface UpstreamEtcd {
-  /** Path of the program on this machine. */
+  /** Path of the binary on the host. */
   program: string;
   version: string;
 }
@@ -47,7 +47,7 @@ export interface UpstreamEtcd {
 export interface CloudSpec {
   region: string;
   zones: string[];
-  /** Groups of instances that an autoscaler can change, as the cloud's flag has them: "pool=0:5:small". */
+  /** Node groups for the autoscaler, in the format of the cloud's flag: "pool=0:5:small". */
   nodeGroups: string[];
 }
 
@@ -56,22 +56,22 @@ export type Role = "control-plane" | "worker";
 export interface MachineSpec {
   name: string;
   role: Role;
-  /** Its IPv4 address between the machines. `addressesOf` returns those that its node has in the cluster. */
+  /** Its IPv4 address in the node subnet. `addressesOf` returns the Node's addresses. */
   address: string;
   /** Labels that the kubelet registers its node with, in addition to the label for the role. */
   labels?: Record<string, string>;
-  /** Taints of the form key=value:Effect, in place of the taints that the role brings. */
+  /** Taints of the form key=value:Effect, which replace the role's default taints. */
   taints?: string[];
-  /** Folders and files of the host. The keys are the paths under which pods on this machine see them. */
+  /** Host files and directories, keyed by the path at which pods on this node see them. */
   mounts?: Record<string, string>;
   ports?: PortMapping[];
-  /** Set if the cloud has made this machine. Then only the cloud removes it, and `flotilla up --workers` doesn't count it. */
+  /** Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers` doesn't count it. */
   madeByCloud?: true;
-  /** Flags for this machine's kubelet only. They take precedence over `ClusterSpec.flags.kubelet`. */
+  /** Flags for this node's kubelet only. They take precedence over `ClusterSpec.flags.kubelet`. */
   kubeletFlags?: Record<string, string>;
 }
 
-/** Forwards a port of the host to a port of a machine. */
+/** Forwards a host port to a port on a node. */
 export interface PortMapping {
   hostPort: number;
   listenAddress: string;
@@ -83,7 +83,7 @@ export class SpecError extends Error {
 }
 
 const CONTROL_PLANES_MAX = 7;
-/** Workers have the addresses .21 to .199 of the machine subnet. */
+/** Workers have the addresses .21 to .199 of the node subnet. */
 const WORKERS_MAX = 179;
 
 /** @throws SpecError that names the wrong flag and the values it allows */
@@ -111,7 +111,7 @@ export const DNS_DOMAIN = "cluster.local";
 export const apiServiceAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 1);
 export const dnsAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 10);
 
-/** The address at which Kubernetes shows a machine. */
+/** The node's primary InternalIP. */
 export const nodeAddress = (spec: ClusterSpec, machine: MachineSpec): string => addressesOf(spec.network, machine.address)[0]!;
 
 const FIRST: Record<Role, { prefix: string; octet: number }> = {
@@ -119,7 +119,7 @@ const FIRST: Record<Role, { prefix: string; octet: number }> = {
   worker: { prefix: "worker", octet: 21 },
 };
 
-/** Adds a machine. It gets the first free address of the others' subnet and, unless `more` names it, the first free name. */
+/** Adds a node with the first free address in the others' subnet and, unless `more` has one, the first free name. */
 export function withMachine(machines: readonly MachineSpec[], role: Role, more: Partial<MachineSpec> = {}): MachineSpec[] {
   const { prefix, octet } = FIRST[role];
   const subnet = subnetOf(machines.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.machineSubnet);
@@ -133,14 +133,17 @@ export function withMachine(machines: readonly MachineSpec[], role: Role, more: 
   return [...machines, { ...more, name, role, address: free((n) => `${subnet}${n}`, octet) }];
 }
 
-/** The part that all addresses of a /24 share: "172.30.0." */
+/** The prefix of a /24: "172.30.0." */
 const subnetOf = (address: string): string => address.slice(0, address.lastIndexOf(".") + 1);
 
-/** Moves machines to another subnet. They keep the last parts of their addresses. */
+/** Moves nodes to another subnet, keeping the last octet of their addresses. */
 export const inSubnet = (machines: readonly MachineSpec[], subnet: string): MachineSpec[] =>
   machines.map((machine) => ({ ...machine, address: subnetOf(subnet) + machine.address.slice(subnetOf(machine.address).length) }));
 
-/** Machines without settings of their own, named cp1, cp2 … and worker1, worker2 … @throws SpecError */
+/**
+ * Returns nodes with default settings, named cp1, cp2 … and worker1, worker2 …
+ * @throws SpecError
+ */
 export function plainMachines(controlPlanes: number, workers: number): MachineSpec[] {
   checkCounts(controlPlanes, workers);
   const roles: Role[] = [...Array<Role>(controlPlanes).fill("control-plane"), ...Array<Role>(workers).fill("worker")];
@@ -152,20 +155,21 @@ export const controlPlanesOf = (spec: Pick<ClusterSpec, "machines">): MachineSpe
   spec.machines.filter(({ role }) => role === "control-plane");
 export const workersOf = (spec: ClusterSpec): MachineSpec[] => spec.machines.filter(({ role }) => role === "worker");
 
-/** Counts the machines, for people: "3 control plane nodes and 1 worker (process runtime)". */
+/** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
-  const [planes, workers] = [controlPlanesOf(spec).length, workersOf(spec).length];
+  const planes = controlPlanesOf(spec).length;
+  const workers = workersOf(spec).length;
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
 
-/** The format of `cluster.json` before machines had settings of their own: it only counted them. */
+/** The legacy format of `cluster.json`, which had only node counts. */
 interface OldSpec extends Omit<ClusterSpec, "machines" | "network" | "flags"> {
   controlPlanes: number;
   workers: number;
 }
 
-/** Reads a spec from the state folder and converts it if an older version wrote it. */
+/** Converts a stored spec from an older format if necessary. */
 export function readSpec(stored: ClusterSpec | OldSpec): ClusterSpec {
   if ("machines" in stored)
     return stored.network.machineSubnet ? stored : { ...stored, network: { ...DEFAULT_NETWORK, ...stored.network } };

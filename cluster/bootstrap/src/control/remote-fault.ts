@@ -24,8 +24,8 @@ export class RemoteFault implements InjectedFault {
   private program: HostProcess | undefined;
   since_ms: number | undefined;
 
-  constructor(ports: RemoteFault["ports"], faultCommand: FaultCommand) {
-    this.ports = ports;
+  constructor(deps: RemoteFault["ports"], faultCommand: FaultCommand) {
+    this.ports = deps;
     this.holding = faultCommand;
   }
 
@@ -76,8 +76,8 @@ export class RemoteFault implements InjectedFault {
 export class RemoteFaultGroup implements InjectedFault {
   private readonly faults: readonly { host: string; fault: RemoteFault }[];
 
-  constructor(ports: { clock: Clock; hosts: Hosts }, faultCommands: readonly FaultCommand[]) {
-    this.faults = faultCommands.map((faultCommand) => ({ host: faultCommand.host, fault: new RemoteFault(ports, faultCommand) }));
+  constructor(deps: { clock: Clock; hosts: Hosts }, faultCommands: readonly FaultCommand[]) {
+    this.faults = faultCommands.map((faultCommand) => ({ host: faultCommand.host, fault: new RemoteFault(deps, faultCommand) }));
   }
 
   /** When the last of them became active. */

@@ -29,7 +29,7 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
  * @param openDashboard starts the dashboard server
  */
 export async function startControlServer(
-  ports: BasePorts,
+  deps: BasePorts,
   socket: string,
   self: string,
   openDashboard: (actor: HostActor) => Promise<DashboardHandle>,
@@ -39,13 +39,13 @@ export async function startControlServer(
   rmSync(join(CLUSTER, "admin.conf"), { force: true });
   symlinkSync(ADMIN, join(CLUSTER, "admin.conf"));
   const access = loadKubeconfig(ADMIN, readFile);
-  const api = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla" });
+  const api = createClient({ ...deps, readFile }, { ...access, userAgent: "flotilla" });
   const hosts = new Hosts(api, access, self);
-  const view = new ClusterView(ports, api, hosts);
+  const view = new ClusterView(deps, api, hosts);
   const faults = new FaultLeases({
-    ...ports,
+    ...deps,
     pinTarget: (fault) => pinTarget(fault, view.find),
-    prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: ports.clock, hosts }, await view.hold(id, kind)),
+    prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: deps.clock, hosts }, await view.hold(id, kind)),
     // All faults end when this process exits, so there is nothing to persist.
     save: () => {},
   });

@@ -20,10 +20,10 @@ function fakeActor(done: string[]) {
   const api = new FakeApiClient(systemClock);
   for (const [at, name] of ["berlin", "madrid"].entries())
     api.seed(Nodes, { metadata: { name }, status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] } } as never);
-  const ports = { clock: systemClock, random: seededRandom(1), log: silentLogger };
+  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const effect = async () => ({ struck: 3, text: "3 packets lost" });
   const leases = new FaultLeases({
-    ...ports,
+    ...deps,
     prepare: async () => ({
       apply: async () => void done.push("struck"),
       heal: async () => void done.push("healed"),
@@ -45,14 +45,14 @@ function fakeActor(done: string[]) {
       atMs: 1,
     }),
   } as unknown as HostActor;
-  return { desk: actor, ports };
+  return { desk: actor, ports: deps };
 }
 
 test("the multi-host dashboard shows hosts, injects network faults and reads logs", async (t) => {
   const state = mkdtempSync(join(tmpdir(), "flotilla-host-page-"));
   const done: string[] = [];
-  const { desk: actor, ports } = fakeActor(done);
-  const dashboard = await openHostDashboard(ports, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, actor);
+  const { desk: actor, ports: deps } = fakeActor(done);
+  const dashboard = await openHostDashboard(deps, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, actor);
   t.after(async () => {
     await actor.leases.healAll();
     dashboard.close();

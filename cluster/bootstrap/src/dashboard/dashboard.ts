@@ -3,12 +3,12 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import {
   apiCollectors,
   assetsOf,
-  type LivePageOptions,
-  type LivePagePorts,
+  type DashboardDeps,
+  type DashboardOptions,
+  DashboardServer,
   members,
   openTerminal,
-  PageFrame,
-  sharedAnswers,
+  sharedRoutes,
 } from "@flotilla/dashboard-server";
 import { entriesOf } from "@flotilla/recording";
 import type { Channel } from "@flotilla/rpc";
@@ -28,13 +28,13 @@ const unsupported = (what: string) => async () => {
  * @param layout the paths of the cluster's state directory
  */
 export async function openHostDashboard(
-  ports: LivePagePorts,
+  deps: DashboardDeps,
   layout: Layout,
   install: Install,
   actor: HostActor,
-  options: LivePageOptions = {},
+  options: DashboardOptions = {},
 ): Promise<DashboardHandle> {
-  const server = new PageFrame(layout.state, ports, options);
+  const server = new DashboardServer(layout.state, deps, options);
   const { observation } = server;
   const { live } = observation;
   const cluster = new MultiHostCluster(actor.api);
@@ -42,15 +42,15 @@ export async function openHostDashboard(
   const channels = new Map<string, Channel>();
   const store = async (machine: string): Promise<Channel> => {
     const { address = "" } = cluster.spec.machines.find(({ name }) => name === machine) ?? {};
-    const channel = channels.get(address) ?? etcdChannel(ports.clock, address);
+    const channel = channels.get(address) ?? etcdChannel(deps.clock, address);
     channels.set(address, channel);
     return channel;
   };
   await server.open<MultiHostCluster>({
     assets: assetsOf(install),
     answers: {
-      ...sharedAnswers({
-        ...{ clock: ports.clock, layout, install, observation },
+      ...sharedRoutes({
+        ...{ clock: deps.clock, layout, install, observation },
         // Commands on the hosts need no --name.
         cluster: () => "flotilla",
         backend: {
@@ -68,7 +68,7 @@ export async function openHostDashboard(
         socket.send(JSON.stringify({ problem: "Labs need a cluster of `flotilla up`. Lab 32 is about hosts: flotilla lab start 32" }));
         socket.close();
       },
-      terminal: (socket, query) => openTerminal({ clock: ports.clock, daemon: { enter }, layout, install }, socket, query),
+      terminal: (socket, query) => openTerminal({ clock: deps.clock, daemon: { enter }, layout, install }, socket, query),
     },
     collectors: (sources) => [componentCollector(sources), members({ ...sources, faults: { store } }), ...apiCollectors(sources, leases)],
     cluster: () => cluster,

@@ -1,6 +1,6 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { linesUntil } from "@flotilla/dashboard-server";
-import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import { type Hosts, inHostMountNamespace } from "../control/index.ts";
 
 const LINES = 200;
@@ -25,14 +25,14 @@ export function logFiles(key: string, container = "*"): string {
 }
 
 /** Reads logs on the hosts themselves. @param machineOf returns the host of a pod */
-export function hostLogs(hosts: Hosts, machineOf: (pod: string) => string | undefined): Record<"GET logs" | "GET lines", Answer> {
+export function hostLogs(hosts: Hosts, machineOf: (pod: string) => string | undefined): Record<"GET logs" | "GET lines", RouteHandler> {
   const read = async (query: URLSearchParams, until: number) => {
     const key = query.get("key") ?? "";
     const files = logFiles(key, query.get("container") ?? undefined);
     const host = key.startsWith("process/") ? key.split("/")[1] : machineOf(key);
-    if (!host) throw new NotHere(`${key} is on no host`);
+    if (!host) throw new NotFoundError(`${key} is on no host`);
     const text = await hosts.run(host, inHostMountNamespace(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
-      throw new NotHere(`${key} has no log that can be read now: ${(error as Error).message}`, { cause: error });
+      throw new NotFoundError(`${key} has no log that can be read now: ${(error as Error).message}`, { cause: error });
     });
     return linesUntil(text, until, LINES);
   };

@@ -36,24 +36,24 @@ export const isMember = (): boolean => existsSync(MEMBER);
  * Runs `init` or `join` in this pod. All pods start concurrently: the first control plane node creates the cluster, and the others wait for
  * it. If the first one has lost its disk, the others already have a cluster, and it joins that.
  */
-export async function firstStart(ports: HostDeps, layout: HostLayout, machine: PodNode): Promise<void> {
+export async function firstStart(deps: HostDeps, layout: HostLayout, machine: PodNode): Promise<void> {
   const { name: nodeName, address, place: ordinal, endpoint, token, certificateKey, certificateNames } = machine;
   const isControlPlane = ordinal.role === "control-plane";
   const isFirst = isControlPlane && ordinal.number === 0;
   // Others may have joined since an interrupted `init`, so it resumes with the existing files.
   const isResuming = existsSync(FOUNDER);
-  if (isResuming || (isFirst && !(await clusterExists(ports.clock, machine.otherControlPlanes)))) {
+  if (isResuming || (isFirst && !(await clusterExists(deps.clock, machine.otherControlPlanes)))) {
     replaceFile(FOUNDER, "");
-    await init(ports, {
+    await init(deps, {
       ...{ nodeName, address, certificateNames, token, certificateKey },
       ...{ podSubnet: machine.podSubnet, serviceSubnet: machine.serviceSubnet, controlPlaneEndpoint: endpoint },
       ...{ tokenTtl_ms: 0, skipTokenPrint: true, uploadCerts: "permanent", encryptPodNetwork: false },
       ignored: isResuming ? ["all"] : [],
     });
-    ports.terminal.say("\nThis node created the cluster. The others join automatically.");
+    deps.terminal.say("\nThis node created the cluster. The others join automatically.");
   } else {
     await removeLeftovers(layout);
-    await join(ports, {
+    await join(deps, {
       ...{ nodeName, address, endpoint, discoveryToken: token, bootstrapToken: token, hashes: [] },
       ...{ discoveryLimit_ms: JOIN_MS, behindNat: false },
       controlPlane: isControlPlane ? { certificateKey, certificateNames } : undefined,

@@ -34,14 +34,14 @@ export function readJoinCredentials(dir: string): JoinCredentials {
  * installation may reuse the data of an earlier one, and some tools regenerate the Secret each time.
  * @returns a function that stops the sync
  */
-export function syncJoinCredentials(ports: HostDeps, read: () => JoinCredentials): () => void {
-  const { clock, log } = ports;
+export function syncJoinCredentials(deps: HostDeps, read: () => JoinCredentials): () => void {
+  const { clock, log } = deps;
   let accepted = "";
   let timer: Timer | undefined;
   const sync = async () => {
     const credentials = read();
     if (JSON.stringify(credentials) === accepted) return;
-    await accept(ports, credentials);
+    await accept(deps, credentials);
     accepted = JSON.stringify(credentials);
   };
   const repeat = async () => {
@@ -53,11 +53,11 @@ export function syncJoinCredentials(ports: HostDeps, read: () => JoinCredentials
   return () => timer?.cancel();
 }
 
-async function accept(ports: HostDeps, { token, certificateKey }: JoinCredentials): Promise<void> {
-  const client = clientOf(ports, "admin.conf");
+async function accept(deps: HostDeps, { token, certificateKey }: JoinCredentials): Promise<void> {
+  const client = clientOf(deps, "admin.conf");
   try {
-    await putAll(client, ports.clock, [tokenSecret({ token, ttl_ms: 0, description: DESCRIPTION }, ports.clock.now())]);
-    await uploadCertificates(ports, client, certificateKey, false);
+    await putAll(client, deps.clock, [tokenSecret({ token, ttl_ms: 0, description: DESCRIPTION }, deps.clock.now())]);
+    await uploadCertificates(deps, client, certificateKey, false);
     const description = Buffer.from(DESCRIPTION).toString("base64");
     for (const { metadata, data } of await listTokens(client)) {
       if (data?.["description"] !== description || metadata.name === secretName(token.id)) continue;

@@ -51,8 +51,8 @@ export class NodeNetwork {
   others: readonly Peer[] = [];
   private timer: Timer | undefined;
 
-  constructor(ports: NodeNetwork["ports"], addresses: NodeNetwork["addresses"]) {
-    this.ports = ports;
+  constructor(deps: NodeNetwork["ports"], addresses: NodeNetwork["addresses"]) {
+    this.ports = deps;
     this.addresses = addresses;
   }
 

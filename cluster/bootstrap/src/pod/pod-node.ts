@@ -1,7 +1,7 @@
 import { Resolver } from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
-import type { LivePageOptions } from "@flotilla/dashboard-server";
+import type { DashboardOptions } from "@flotilla/dashboard-server";
 import type { Component, FlagSpecs, Flags } from "@flotilla/process";
 import type { HostDeps } from "../dependencies.ts";
 import { hostLayout } from "../layout.ts";
@@ -42,16 +42,16 @@ export const POD_FLAGS = {
  * Runs a node in this pod. The first start joins the cluster, and later ones reuse the data on its volumes. Deleting the pod is like a
  * power failure of the node.
  */
-export async function startPodNode(ports: HostDeps, flags: Flags<typeof POD_FLAGS>): Promise<Component> {
+export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS>): Promise<Component> {
   const name = hostname();
   const ordinal = parseOrdinal(name);
   if (!ordinal) throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
   const layout = hostLayout(name);
   const range = flags["machine-cidr"];
   const address = addressOf(range, ordinal);
-  const network = await startNetwork(ports, flags, { name, range, address });
+  const network = await startNetwork(deps, flags, { name, range, address });
   const running: Component[] = [];
-  const supervise = () => void running.push(createSupervisor(layout, name, ports, dashboardOptions(flags)));
+  const supervise = () => void running.push(createSupervisor(layout, name, deps, dashboardOptions(flags)));
   const machine = {
     ...{ name, address, place: ordinal, ...readJoinCredentials(flags["join-dir"]) },
     ...{ endpoint: flags.endpoint, podSubnet: flags["pod-cidr"], serviceSubnet: flags["service-cidr"] },
@@ -59,13 +59,13 @@ export async function startPodNode(ports: HostDeps, flags: Flags<typeof POD_FLAG
     otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ lasting: stable }) => stable),
   };
   if (isMember()) {
-    await renewCredentials(ports, layout, machine);
+    await renewCredentials(deps, layout, machine);
     // The pod may have a newer image than last time.
-    await installNode(layout, ports.dist);
+    await installNode(layout, deps.dist);
     supervise();
-  } else await firstStart({ ...ports, keep: supervise }, layout, machine);
+  } else await firstStart({ ...deps, keep: supervise }, layout, machine);
   const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
-  const stopSync = isFirst ? syncJoinCredentials(ports, () => readJoinCredentials(flags["join-dir"])) : () => {};
+  const stopSync = isFirst ? syncJoinCredentials(deps, () => readJoinCredentials(flags["join-dir"])) : () => {};
   return {
     async stop() {
       stopSync();
@@ -75,7 +75,7 @@ export async function startPodNode(ports: HostDeps, flags: Flags<typeof POD_FLAG
   };
 }
 
-function dashboardOptions(flags: Flags<typeof POD_FLAGS>): LivePageOptions {
+function dashboardOptions(flags: Flags<typeof POD_FLAGS>): DashboardOptions {
   const { "page-port": port, "page-url": url, "page-token-file": tokenFile } = flags;
   const token = tokenFile ? readFileSync(tokenFile, "utf8").trim() : "";
   // The dashboard's Service targets the pod IP.
@@ -83,16 +83,16 @@ function dashboardOptions(flags: Flags<typeof POD_FLAGS>): LivePageOptions {
 }
 
 async function startNetwork(
-  ports: HostDeps,
+  deps: HostDeps,
   flags: Flags<typeof POD_FLAGS>,
   { name, range, address }: { name: string; range: string; address: string },
 ): Promise<NodeNetwork> {
   const dns = new Resolver();
-  const egress = await egressRoute(ports.path);
+  const egress = await egressRoute(deps.path);
   checkOuterConflicts({ machines: range, pods: flags["pod-cidr"], services: flags["service-cidr"] }, [egress.prefsrc, ...dns.getServers()]);
   const service = `${flags["machines-service"]}.${namespaceDomain(readFileSync("/etc/resolv.conf", "utf8"))}`;
   const find = () => findPeers(dns, service, PORT_NAME, range, name);
-  const network = new NodeNetwork({ ...ports, find }, { range, own: { lasting: address, pod: egress.prefsrc } });
+  const network = new NodeNetwork({ ...deps, find }, { range, own: { lasting: address, pod: egress.prefsrc } });
   await network.start(egress);
   return network;
 }

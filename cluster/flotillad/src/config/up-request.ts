@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import {
-  type Asked,
+  type ChangeRequest,
   type ClusterSpec,
   COMPONENT_NAMES,
   COMPONENTS,
@@ -29,14 +29,14 @@ const DEFAULT_COUNT = 3;
 const DEFAULT_API_PORT = 6443;
 
 /** Merges the flags and the cluster file of a `flotilla up` request. @throws SpecError */
-export function parseUpRequest(config: ClusterConfig): Asked {
+export function parseUpRequest(config: ClusterConfig): ChangeRequest {
   const file = config.configFile ? parseClusterFile(config.configFile, config.folder || "/") : undefined;
   return {
     file,
     controlPlanes: config.controlPlanes || undefined,
     workers: config.workers < 0 ? undefined : config.workers,
-    runtime: (config.runtime || undefined) as Asked["runtime"],
-    failover: (config.failover || undefined) as Asked["failover"],
+    runtime: (config.runtime || undefined) as ChangeRequest["runtime"],
+    failover: (config.failover || undefined) as ChangeRequest["failover"],
     apiPort: config.apiPort || file?.apiPort,
     servicesPort: config.servicesPort || file?.servicesPort,
     etcdProgram: config.etcdProgram || file?.etcdProgram,
@@ -56,7 +56,7 @@ export function parseUpRequest(config: ClusterConfig): Asked {
  */
 export function initialSpec(
   config: Pick<ClusterConfig, "name" | "dockerEndpoint">,
-  requested: Asked,
+  requested: ChangeRequest,
   runtime: ClusterSpec["runtime"],
   taken: readonly string[] = [],
 ): ClusterSpec {
@@ -87,7 +87,7 @@ export function initialSpec(
 }
 
 /** The numbers of control planes and workers. A federation has one control plane by default. */
-const countsOf = ({ controlPlanes, workers, federation }: Asked): [number, number] =>
+const countsOf = ({ controlPlanes, workers, federation }: ChangeRequest): [number, number] =>
   federation ? [controlPlanes ?? 1, workers ?? 0] : [controlPlanes ?? DEFAULT_COUNT, workers ?? DEFAULT_COUNT];
 
 /**

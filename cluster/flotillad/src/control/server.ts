@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import type { Layout } from "@flotilla/cluster-spec";
-import type { LivePageOptions } from "@flotilla/dashboard-server";
+import type { DashboardOptions } from "@flotilla/dashboard-server";
 import type { Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
@@ -14,7 +14,7 @@ export interface Flotillad extends Component {
 }
 
 /** Resumes the cluster in the state directory, if there is one, and serves its control API and dashboard. */
-export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOptions?: LivePageOptions): Promise<Flotillad> {
+export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOptions?: DashboardOptions): Promise<Flotillad> {
   rmSync(layout.controlSocket, { force: true }); // left behind by a flotillad that crashed
   const daemon = new Daemon(layout, deps);
   const dashboard = new Dashboard(layout, daemon, deps.install, deps, dashboardOptions);

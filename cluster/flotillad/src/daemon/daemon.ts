@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Backoff, Mutex, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type Asked, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withMachine } from "@flotilla/cluster-spec";
+import { type ChangeRequest, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withMachine } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ClusterConfig, type EnterReply, type KubeconfigReply, Progress_State } from "@flotilla/rpc/control";
@@ -250,7 +250,7 @@ export class Daemon {
     await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, leaving);
   }
 
-  private async create(config: ClusterConfig, requested: Asked, steps: Steps): Promise<string[]> {
+  private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
     const wanted = requested.runtime ?? requested.file?.runtime;
     const problem = wanted === "containerd" && containerdProblem(this.deps.install.path, process.getuid?.() === 0);
     if (problem) throw new UsageError(`--runtime containerd: ${problem}`);
@@ -276,7 +276,7 @@ export class Daemon {
   }
 
   /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
-  private async change(cluster: Cluster, requested: Asked, waitTimeout_ms: number, steps: Steps): Promise<string[]> {
+  private async change(cluster: Cluster, requested: ChangeRequest, waitTimeout_ms: number, steps: Steps): Promise<string[]> {
     const { spec, leaving, flagged, refused } = planChange(cluster.spec, requested);
     const edited = controlPlanesOf(cluster.spec).flatMap(({ name }) => {
       const paths = this.layout.machine(name);

@@ -2,13 +2,13 @@ import type { Install, Layout } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import {
   assetsOf,
-  followLabs,
-  type LivePageOptions,
-  type LivePagePorts,
+  connectLabs,
+  type DashboardContent,
+  type DashboardDeps,
+  type DashboardOptions,
+  DashboardServer,
   openTerminal,
-  type PageContent,
-  PageFrame,
-  sharedAnswers,
+  sharedRoutes,
 } from "@flotilla/dashboard-server";
 import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
 import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
@@ -19,13 +19,13 @@ import { logHandlers } from "./logs.ts";
 
 /** A cluster's dashboard. flotillad serves it, not the API server, because it must work while everything else is down. */
 export class Dashboard {
-  private readonly frame: PageFrame;
+  private readonly frame: DashboardServer;
   private readonly actor: Actor;
-  private readonly content: PageContent<ReturnType<DashboardDaemon["cluster"]>>;
+  private readonly content: DashboardContent<ReturnType<DashboardDaemon["cluster"]>>;
 
-  constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: LivePagePorts, options: LivePageOptions = {}) {
+  constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: DashboardDeps, options: DashboardOptions = {}) {
     const { clock } = deps;
-    this.frame = new PageFrame(layout.state, deps, options);
+    this.frame = new DashboardServer(layout.state, deps, options);
     const { observation } = this.frame;
     const { live, recording } = observation;
     this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observation.stir() });
@@ -41,11 +41,11 @@ export class Dashboard {
     this.content = {
       assets: assetsOf(install),
       answers: {
-        ...sharedAnswers({ clock, layout, install, observation, backend, cluster: () => daemon.cluster().spec.name }),
+        ...sharedRoutes({ clock, layout, install, observation, backend, cluster: () => daemon.cluster().spec.name }),
         ...logHandlers(daemon, live),
       },
       sockets: {
-        labs: (socket, query) => followLabs({ layout, install }, socket, query),
+        labs: (socket, query) => connectLabs({ layout, install }, socket, query),
         terminal: (socket, query) => openTerminal({ clock, daemon, layout, install }, socket, query),
       },
       collectors: (sources) => COLLECTORS.map((make) => make({ ...sources, faults })),

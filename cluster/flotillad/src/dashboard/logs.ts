@@ -2,7 +2,7 @@ import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, stat
 import { join } from "node:path";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { linesUntil } from "@flotilla/dashboard-server";
-import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { Key, LiveTable } from "@flotilla/recording";
 import { CRI_PREFIX } from "@flotilla/supervisor";
 import type { DashboardDaemon } from "./daemon.ts";
@@ -14,13 +14,13 @@ const READ_BYTES_MAX = 1024 * 1024;
 const PAST_BYTES_MAX = 12 * 1024 * 1024;
 
 /** Serves the last log lines of a process or pod. Logs are files on this host, so no API server is needed. */
-export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", Answer> {
+export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", RouteHandler> {
   const fileOf = (query: URLSearchParams): string => {
     const key = query.get("key") ?? "";
     const [type, first = "", second = ""] = key.split("/");
     const file =
       type === "process" ? daemon.cluster().machine(first)?.logFile(second) : podLog(daemon, live, first, second, query.get("container"));
-    if (!file || !existsSync(file)) throw new NotHere(`${key} has not written a log yet`);
+    if (!file || !existsSync(file)) throw new NotFoundError(`${key} has not written a log yet`);
     return file;
   };
   return {

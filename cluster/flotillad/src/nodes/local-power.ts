@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { type Clock, type Logger, parseDuration } from "@flotilla/base";
-import { machineFolders } from "@flotilla/cluster-spec";
+import { machineDirs } from "@flotilla/cluster-spec";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { cgroupProcesses, nodeProcesses, type Supervised, type SystemContainers, terminateProcess } from "@flotilla/supervisor";
 import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
@@ -44,7 +44,7 @@ export class LocalPower implements Power {
   async start(): Promise<void> {
     if (this.up) return;
     this.touched = true;
-    for (const dir of machineFolders(this.paths)) mkdirSync(dir, { recursive: true });
+    for (const dir of machineDirs(this.paths)) mkdirSync(dir, { recursive: true });
     this.up = true;
     await shareMounts(this.paths.kubelet, this.deps.log);
     if (!this.up) return; // it was powered off in the meantime

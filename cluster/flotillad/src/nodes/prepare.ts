@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterSpec, cloudAddress, type MachineLayout, type MachineSpec, machineFolders } from "@flotilla/cluster-spec";
+import { type ClusterSpec, cloudAddress, type MachineLayout, type MachineSpec, machineDirs } from "@flotilla/cluster-spec";
 import {
   AUDIT_POLICY,
   auditPolicyFile,
@@ -43,7 +43,7 @@ export interface Prepared {
 export function prepareMachine(preparation: Preparation): Prepared {
   const prepared: Prepared = { kept: [], written: [] };
   const { spec, machine, layout, authorities, env, restore, installDirs } = preparation;
-  for (const dir of machineFolders(layout)) mkdirSync(dir, { recursive: true });
+  for (const dir of machineDirs(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, machine, layout, authorities, env });
   if (machine.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, foldersOf, type Install, type MachineSpec, machinesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, type Install, installDirsOf, type MachineSpec, machinesOf } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
@@ -68,7 +68,7 @@ export class NodeProvisioner {
       spec,
       machine: this.find(name),
       layout,
-      installDirs: foldersOf(install),
+      installDirs: installDirsOf(install),
       authorities,
       env,
       restore,

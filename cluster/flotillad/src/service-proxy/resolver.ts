@@ -10,9 +10,9 @@ import {
   mainPort,
   type PortOfService,
   portForward,
+  type ServiceRef,
   serviceHosts,
   tcpPorts,
-  type WantedService,
 } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { endpointsOf } from "../access/index.ts";
@@ -45,7 +45,7 @@ export class Resolver {
   }
 
   /** @param secure whether the client uses TLS @throws ProxyError */
-  async service(wanted: WantedService, secure: boolean): Promise<Backend> {
+  async service(wanted: ServiceRef, secure: boolean): Promise<Backend> {
     const service = await this.find(wanted);
     const all = tcpPorts(service);
     const ports = all.filter(({ port }) => wanted.port === undefined || port === wanted.port);
@@ -135,7 +135,7 @@ export class Resolver {
   }
 
   /** @throws ProxyError */
-  async find({ namespace, name }: WantedService): Promise<Service> {
+  async find({ namespace, name }: ServiceRef): Promise<Service> {
     const load = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
     const service = await this.cache.get(`service ${namespace}/${name}`, load, isNotFound).catch((error) => {
       if (!isNotFound(error)) return noApi();

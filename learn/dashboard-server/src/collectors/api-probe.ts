@@ -14,15 +14,16 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
     async look(cluster) {
       const begun = clock.now();
       const read = (signal: AbortSignal) => cluster.apiClient().get(Services, "kubernetes", { namespace: "default", signal });
-      const answers = await withTimeout(clock, TIMEOUT_MS, read).then(
+      const succeeded = await withTimeout(clock, TIMEOUT_MS, read).then(
         () => true,
         () => false,
       );
-      if (answers) unknown.delete("objects");
+      if (succeeded) unknown.delete("objects");
       else unknown.add("objects");
       // A cluster that is being started isn't a failure.
-      if (ok !== undefined && ok !== answers) live.report({ type: "probe", at: answers ? clock.now() : begun, probe: "api", ok: answers });
-      if (answers || ok !== undefined) ok = answers;
+      if (ok !== undefined && ok !== succeeded)
+        live.report({ type: "probe", at: succeeded ? clock.now() : begun, probe: "api", ok: succeeded });
+      if (succeeded || ok !== undefined) ok = succeeded;
     },
   };
 }

@@ -2,16 +2,16 @@ import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 /** Collects the overall cluster state, including which sections are unavailable. */
 export function clusterState({ live, unknown }: Sources): Collector<AnyCluster> {
-  let answered = false;
+  let hasResponded = false;
   return {
     name: "cluster",
     watched_ms: 200,
     idle_ms: 5000,
     look({ spec, state, servicesPort }) {
-      answered ||= !unknown.has("objects");
+      hasResponded ||= !unknown.has("objects");
       live.set(`cluster/${spec.name}`, {
         name: spec.name,
-        state: state.wanted === "stopped" ? "stopped" : answered ? "running" : "starting",
+        state: state.wanted === "stopped" ? "stopped" : hasResponded ? "running" : "starting",
         server: `https://127.0.0.1:${spec.apiPort}`,
         failover: spec.failover,
         servicesPort: servicesPort?.port,

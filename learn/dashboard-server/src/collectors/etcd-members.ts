@@ -3,11 +3,11 @@ import { entriesOf, type Key, type MemberEntry } from "@flotilla/recording";
 import { type Channel, Code, RpcError } from "@flotilla/rpc";
 import { MemberService, type RoleReply } from "@flotilla/rpc/control/member";
 import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/etcd";
-import { type Collector, type Sources, Turns } from "../collector.ts";
+import { type Collector, PerTargetRunner, type Sources } from "../collector.ts";
 
 const TIMEOUT_MS = 1000;
 /** A member on a busy host may time out once. One whose process has exited is detected immediately. */
-const LATE_MAX = 1;
+const TIMEOUTS_MAX = 1;
 const ROLES = new Set(["leader", "candidate", "follower"]);
 
 /** Connects to etcd members by node name. */
@@ -18,19 +18,19 @@ export interface MemberAccess {
   member?: (machine: string) => Promise<Channel>;
 }
 
-interface StoreCluster {
+interface EtcdCluster {
   spec: Pick<ClusterSpec, "machines" | "etcd">;
 }
 
 /** Collects the etcd members, each over its own connection. Members keep a history of their role changes. */
-export function members({ clock, live, faults, unknown, since_ms }: Sources & { faults: MemberAccess }): Collector<StoreCluster> {
-  const turns = new Turns();
+export function members({ clock, live, faults, unknown, since_ms }: Sources & { faults: MemberAccess }): Collector<EtcdCluster> {
+  const runner = new PerTargetRunner();
   const seen_ms = new Map<string, number>();
   /** Consecutive timeouts per member. */
-  const late = new Map<string, number>();
+  const timeouts = new Map<string, number>();
 
   /** Upstream etcd keeps no history of role changes, so a change is reported when it is observed. */
-  const askUpstream = async (machine: string) => {
+  const pollUpstream = async (machine: string) => {
     const key: Key<"member"> = `member/${machine}`;
     const channel = await faults.store(machine);
     const entry = entryOfStatus(await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }));
@@ -40,7 +40,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
   };
 
-  const askOurs = async (machine: string, { member }: Required<MemberAccess>) => {
+  const pollFlotillaMember = async (machine: string, { member }: Required<MemberAccess>) => {
     const key: Key<"member"> = `member/${machine}`;
     const channel = await member(machine);
     const reply = await channel.call(MemberService.getRole, {}, { timeout_ms: TIMEOUT_MS });
@@ -50,14 +50,14 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     if (fresh.length > 0) seen_ms.set(machine, fresh.at(-1)!.atMs);
   };
 
-  const ask = async (machine: string, isUpstream: boolean) => {
+  const pollMember = async (machine: string, isUpstream: boolean) => {
     const key: Key<"member"> = `member/${machine}`;
     try {
-      await (isUpstream || !faults.member ? askUpstream(machine) : askOurs(machine, faults as Required<MemberAccess>));
-      late.delete(machine);
+      await (isUpstream || !faults.member ? pollUpstream(machine) : pollFlotillaMember(machine, faults as Required<MemberAccess>));
+      timeouts.delete(machine);
     } catch (error) {
-      late.set(machine, (late.get(machine) ?? 0) + 1);
-      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && late.get(machine)! <= LATE_MAX) return;
+      timeouts.set(machine, (timeouts.get(machine) ?? 0) + 1);
+      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && timeouts.get(machine)! <= TIMEOUTS_MAX) return;
       const before = live.get(key);
       if (before) live.set(key, { ...before, role: "unreachable" });
     }
@@ -72,7 +72,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     idle_ms: 5000,
     look({ spec }) {
       const machines = controlPlanesOf(spec).map(({ name }) => name);
-      for (const machine of machines) turns.run(machine, () => ask(machine, spec.etcd !== undefined));
+      for (const machine of machines) runner.run(machine, () => pollMember(machine, spec.etcd !== undefined));
       for (const [key] of [...entriesOf(live.table, "member")]) if (!machines.includes(key.slice("member/".length))) live.delete(key);
     },
   };

@@ -48,9 +48,9 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
       return { action: stateOf(state), targets: [`machine/${machine}`] };
     }
     case "store":
-      return { action: storeAction(kind.value.faults), targets: [`member/${kind.value.machine}`] };
+      return { action: etcdAction(kind.value.faults), targets: [`member/${kind.value.machine}`] };
     case "network":
-      return { action: networkAction(kind.value), ...placesOf(kind.value) };
+      return { action: networkAction(kind.value), ...networkTargets(kind.value) };
     case "http":
     case "dns":
       return { action: kind.$case, targets: podAt(kind.value.pod) };
@@ -66,7 +66,7 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
     case "cloud":
       return { action: kind.value.kind === CloudFault_Kind.THROTTLED ? "throttled cloud" : "volumes that can't be detached", targets: [] };
     case "restart":
-      return { action: "restarts without back-off", targets: [`machine/${kind.value.machine}`] };
+      return { action: "restarts without backoff", targets: [`machine/${kind.value.machine}`] };
   }
 }
 
@@ -81,7 +81,7 @@ function networkAction({ lossPermille, rateBytes, delayMs, packets }: NetworkFau
   return parts.filter(Boolean).join(", ");
 }
 
-function placesOf({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets" | "flows"> {
+function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets" | "flows"> {
   const names = new Set(flows.flatMap(({ from, to }) => [from, to]).filter((name) => name !== ""));
   const machines = [...names].map((name): Key => `machine/${name}`);
   const pods = new Set(podFlows.flatMap(({ pod }) => podAt(pod)));
@@ -89,9 +89,9 @@ function placesOf({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets"
 }
 
 /** Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the target. */
-const podAt = (place: PodPlace | undefined): Key[] => (place ? [`machine/${place.machine}`] : []);
+const podAt = (pod: PodPlace | undefined): Key[] => (pod ? [`machine/${pod.machine}`] : []);
 
-function storeAction(faults: FaultSet | undefined): string {
+function etcdAction(faults: FaultSet | undefined): string {
   const { disk, network, clock } = faults ?? {};
   const parts = [
     disk?.full && "disk full",

@@ -17,7 +17,7 @@ export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluste
     watched_ms: 1000,
     idle_ms: 15_000,
     async look(cluster) {
-      const ask = async (component: (typeof COMPONENTS)[number], signal: AbortSignal) => {
+      const pollLease = async (component: (typeof COMPONENTS)[number], signal: AbortSignal) => {
         const { spec } = await cluster.apiClient().get(Leases, component, { namespace: "kube-system", signal });
         const key: Key<"leader"> = `leader/${component}`;
         const holder = spec?.holderIdentity;
@@ -29,7 +29,7 @@ export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluste
         if (holders.get(component) !== holder && at > since_ms) live.report({ type: "leader-changed", at, component, machine });
         holders.set(component, holder);
       };
-      await withTimeout(clock, TIMEOUT_MS, (signal) => Promise.all(COMPONENTS.map((component) => ask(component, signal))));
+      await withTimeout(clock, TIMEOUT_MS, (signal) => Promise.all(COMPONENTS.map((component) => pollLease(component, signal))));
     },
   };
 }

@@ -28,20 +28,20 @@ test("during a write outage, probes back off, never overlap on one object, and m
     isEventful: () => true,
   } as unknown as Sources;
   const probe = writeProbe(sources);
-  const look = async (for_ms: number) => {
+  const poll = async (for_ms: number) => {
     for (let passed = 0; passed < for_ms; passed += probe.watched_ms) {
       await probe.look({ apiClient: () => client as unknown as ApiClient } as AnyCluster);
       await clock.advanceAsync(probe.watched_ms);
     }
   };
-  await look(1000);
+  await poll(1000);
   assert.deepEqual([written, reports.length], [20, 0]);
   isDown = true;
   written = 0;
-  await look(DOWN_MS);
+  await poll(DOWN_MS);
   assert.ok(written < 70, `${written} writes were tried`);
   isDown = false;
-  await look(DOWN_MS / 5);
+  await poll(DOWN_MS / 5);
   assert.deepEqual(
     reports.map(({ ok }) => ok),
     [false, true],
@@ -72,22 +72,22 @@ test("the end of an outage is recorded even if the dashboard is closed", async (
   };
   const cluster = { apiClient: () => client } as unknown as AnyCluster;
   const probe = writeProbe(sources);
-  const look = async () => {
+  const poll = async () => {
     await probe.look(cluster);
     await clock.advanceAsync(1000);
   };
 
-  await look();
+  await poll();
   state.works = false;
-  for (let i = 0; i < 3; i++) await look();
+  for (let i = 0; i < 3; i++) await poll();
   assert.deepEqual(reports, [false]);
   state.watched = false;
-  await look();
+  await poll();
   state.works = true;
-  await look();
+  await poll();
   assert.deepEqual(reports, [false, true]);
 
   const { writes } = state;
-  await look();
+  await poll();
   assert.equal(state.writes, writes, "it goes on writing though nobody watches");
 });

@@ -2,13 +2,13 @@ import { isNotFound, Leases } from "@flotilla/api";
 import { rfc3339Micro, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
-import { Standstill } from "../outage.ts";
+import { OutageDetector } from "../outage.ts";
 
 const NAMESPACE = "kube-system";
 const TIMEOUT_MS = 2000;
-const CALM_MS = 500;
+const NORMAL_INTERVAL_MS = 500;
 /** During an outage, the interval between writes is this fraction of its duration so far. */
-const PAUSE_PART = 1 / 10;
+const BACKOFF_FRACTION = 1 / 10;
 /** Maximum writes in flight, so that the probe doesn't add significant load. */
 const PENDING_MAX = 20;
 
@@ -25,7 +25,7 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
   let begun_ms = Number.NEGATIVE_INFINITY;
   /** All Leases written so far, and whether a write to them is in flight. */
   const leases = new Map<string, boolean>();
-  const writes = new Standstill((ok, at) => live.report({ type: "probe", at, probe: "writes", ok }));
+  const writes = new OutageDetector((ok, at) => live.report({ type: "probe", at, probe: "writes", ok }));
 
   const write = async (api: ApiClient, name: string, signal: AbortSignal) => {
     const renewTime = rfc3339Micro(clock.now());
@@ -40,11 +40,11 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
     for (let n = 1; n <= PENDING_MAX; n++) if (!leases.get(`flotilla-page-${n}`)) return `flotilla-page-${n}`;
     return undefined;
   };
-  const pause_ms = () => {
-    if (writes.since !== undefined) return (clock.now() - writes.since) * PAUSE_PART;
-    return isEventful() ? 0 : CALM_MS;
+  const interval_ms = () => {
+    if (writes.since !== undefined) return (clock.now() - writes.since) * BACKOFF_FRACTION;
+    return isEventful() ? 0 : NORMAL_INTERVAL_MS;
   };
-  const rest = () => {
+  const suspend = () => {
     writes.forget();
     for (const name of leases.keys()) client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // best-effort cleanup
     leases.clear();
@@ -56,11 +56,11 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
     idle_ms: 2000,
     look(cluster) {
       // The recording must contain the end of an outage. Otherwise the dashboard would show writes as unavailable from then on.
-      if (!isWatched() && writes.since === undefined) return rest();
+      if (!isWatched() && writes.since === undefined) return suspend();
       client = cluster.apiClient();
       writes.look(clock.now());
       const lease = freeLease();
-      if (!lease || clock.monotonic() - begun_ms < pause_ms()) return;
+      if (!lease || clock.monotonic() - begun_ms < interval_ms()) return;
       begun_ms = clock.monotonic();
       leases.set(lease, true);
       const attempt = writes.begin(clock.now());
@@ -72,6 +72,6 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
         )
         .finally(() => leases.set(lease, false));
     },
-    rest,
+    rest: suspend,
   };
 }

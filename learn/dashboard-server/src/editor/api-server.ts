@@ -4,37 +4,37 @@ import { discoverKinds, type ServedKind } from "@flotilla/client/rest/discovery.
 import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
 import { query, resourcePath } from "@flotilla/client/rest/paths.ts";
 
-/** Requests that this client makes are shown on the time axis, unlike those of flotillad itself. */
+/** This client's requests appear on the timeline, unlike those of flotillad itself. */
 const CLIENT = "live-page";
 
-/** The API server over REST, with the rights of the cluster's administrator. All methods throw ApiError. */
+/** A REST client with cluster admin permissions. All methods throw ApiError. */
 export interface ApiServer {
   kinds(): Promise<ServedKind[]>;
-  get<R = KubeObject>(type: ResourceType<unknown>, at: Place, options?: Options): Promise<R>;
-  /** Replaces an object, if it still has the resourceVersion that the new one names. */
+  get<R = KubeObject>(type: ResourceType<unknown>, at: ObjectRef, options?: Options): Promise<R>;
+  /** Updates an object, with its resourceVersion as the precondition. */
   replace(type: ResourceType<unknown>, object: KubeObject): Promise<KubeObject>;
-  /** Does what `kubectl apply --server-side` does. An object without a name is created, with a name of its generateName. */
+  /** Like `kubectl apply --server-side`. An object without a name is created using its generateName. */
   apply(type: ResourceType<unknown>, object: KubeObject): Promise<KubeObject>;
 }
-interface Place {
+interface ObjectRef {
   namespace?: string;
   name?: string;
 }
 interface Options {
   accept?: string;
   limit?: number;
-  /** "0" takes any version. The API server then answers from its cache, even if the store has no leader. */
+  /** "0" accepts any version. The API server then responds from its watch cache, even if etcd has no leader. */
   resourceVersion?: "0";
 }
 
-/** @param token the administrator's, if their connection has no certificate */
+/** @param token the admin's bearer token, if the connection has no client certificate */
 export function apiServerOver(http: HttpPort, token?: string): ApiServer {
-  const ports: RestPorts = { http, userAgent: CLIENT, tokens: { current: () => token, refused() {} } };
-  const call = <R>(request: RestCall) => callRest<R>(ports, request);
-  // The same names as kubectl's, so that somebody may go on with kubectl without conflicts.
+  const deps: RestPorts = { http, userAgent: CLIENT, tokens: { current: () => token, refused() {} } };
+  const call = <R>(request: RestCall) => callRest<R>(deps, request);
+  // Uses kubectl's field manager names, so that users can continue with kubectl without conflicts.
   const strict = (fieldManager: string) => query({ fieldManager, fieldValidation: "Strict" });
   return {
-    kinds: () => discoverKinds(ports),
+    kinds: () => discoverKinds(deps),
     get: (type, { namespace, name }, { accept, ...options } = {}) =>
       call({ method: "GET", path: resourcePath(type, namespace, name) + query(options), ...(accept ? { accept } : {}) }),
     replace: (type, object) => {

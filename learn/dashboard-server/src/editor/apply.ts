@@ -3,15 +3,15 @@ import type { ApiServer } from "./api-server.ts";
 import { resourceOf, typeOf } from "./kinds.ts";
 
 /**
- * Makes objects, or changes those that exist already, one after the other. An object that is refused doesn't stop the others, as with
- * kubectl. The whole text can then be sent again.
- * @returns what happened @throws ApiError about all that were refused
+ * Applies objects in order. As with kubectl, a rejected object doesn't stop the others, and the request can be retried.
+ * @returns a summary
+ * @throws ApiError covering all rejected objects
  */
 export async function apply(api: ApiServer, objects: readonly KubeObject[]): Promise<string> {
   const served = await api.kinds();
   const types = objects.map((object) => typeOf(object, served));
   const done: string[] = [];
-  const refused: ApiError[] = [];
+  const rejected: ApiError[] = [];
   for (const [at, object] of objects.entries()) {
     const type = types[at]!;
     const namespace = type.namespaced ? (object.metadata?.namespace ?? "default") : undefined;
@@ -20,11 +20,11 @@ export async function apply(api: ApiServer, objects: readonly KubeObject[]): Pro
       done.push(`${resourceOf({ ...type, resource: type.kind.toLowerCase() })}/${metadata.name} applied`);
     } catch (error) {
       if (!isApiError(error)) throw error;
-      refused.push(error);
+      rejected.push(error);
     }
   }
-  const [first] = refused;
+  const [first] = rejected;
   if (!first) return done.join(", ");
   if (objects.length === 1) throw first;
-  throw apiError(first.reason ?? "InternalError", [...refused.map(({ message }) => message), ...done].join("\n"));
+  throw apiError(first.reason ?? "InternalError", [...rejected.map(({ message }) => message), ...done].join("\n"));
 }

@@ -3,7 +3,7 @@ import { loadKubeconfig } from "@flotilla/client";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import { type ApiServer, apiServerOver } from "./api-server.ts";
 
-/** Connects for the time of some work. The administrator has a certificate and no token. */
+/** Runs `work` with a temporary connection. The admin authenticates with a client certificate. */
 export async function withApiServer<T>(kubeconfig: string, work: (api: ApiServer) => Promise<T>): Promise<T> {
   const config = loadKubeconfig(kubeconfig, (path) => readFileSync(path, "utf8"));
   const http = createNodeHttp(config.server, config.tls);

@@ -4,7 +4,7 @@ import { apiError, type KubeObject } from "@flotilla/api";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import type { ApiServer } from "./api-server.ts";
 import { apply } from "./apply.ts";
-import { ChangedMeanwhile, edit } from "./edit.ts";
+import { EditConflictError, edit } from "./edit.ts";
 
 const served = (group: string, resource: string, kind: string, namespaced = true): ServedKind => {
   return {
@@ -53,7 +53,7 @@ class FakeApi implements ApiServer {
   };
 }
 
-test("an edited object replaces the old one, and the same command is told", async () => {
+test("an edit updates the object and returns the equivalent command", async () => {
   const api = new FakeApi(deployment(1, "5"));
   assert.deepEqual(await edit(api, deployment(1, "5"), deployment(3, "5")), {
     command: "kubectl edit deployments.apps web -n default",
@@ -62,33 +62,33 @@ test("an edited object replaces the old one, and the same command is told", asyn
   assert.equal(api.object.spec.replicas, 3);
 });
 
-test("a status that has changed meanwhile is no conflict, and stays as it is", async () => {
+test("a concurrent status update isn't a conflict, and is preserved", async () => {
   const api = new FakeApi(deployment(1, "7"));
   await edit(api, deployment(1, "5"), deployment(3, "5"));
   assert.deepEqual([api.object.spec.replicas, api.object.status.replicas], [3, 7]);
 });
 
-test("what somebody else has changed is told, and merged with the user's changes", async () => {
+test("concurrent changes are reported and merged with the user's", async () => {
   const theirs = deployment(1, "7", { labels: { team: "b" } });
   theirs.spec.paused = true;
   const api = new FakeApi(theirs);
-  const refused = await edit(api, deployment(1, "5"), deployment(3, "5")).catch((error) => error);
-  assert.ok(refused instanceof ChangedMeanwhile);
-  assert.deepEqual(refused.causes, [
+  const rejected = await edit(api, deployment(1, "5"), deployment(3, "5")).catch((error) => error);
+  assert.ok(rejected instanceof EditConflictError);
+  assert.deepEqual(rejected.causes, [
     { field: "metadata.labels.team", message: '"b"' },
     { field: "spec.paused", message: "true" },
   ]);
   assert.equal(api.object.spec.replicas, 1);
-  await edit(api, theirs, refused.merged);
+  await edit(api, theirs, rejected.merged);
   assert.deepEqual(api.object.spec, { replicas: 3, paused: true });
 });
 
-test("an object can't become another one", async () => {
+test("an edit can't change an object's identity", async () => {
   const other = deployment(1, "5", { name: "other" });
   await assert.rejects(edit(new FakeApi(deployment(1, "5")), deployment(1, "5"), other), /can't be changed/);
 });
 
-test("objects that are refused don't stop the others", async () => {
+test("rejected objects don't stop the others", async () => {
   const api = new FakeApi(undefined);
   const configMap = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
   const node = { apiVersion: "v1", kind: "Node", metadata: { name: "n" } };

@@ -6,13 +6,13 @@ import type { Problem } from "@flotilla/recording";
 import type { ApiServer } from "./api-server.ts";
 import { resourceOf, typeOf } from "./kinds.ts";
 
-/** How often the object may change its status between our reading and writing. */
+/** Maximum attempts when concurrent status updates cause conflicts. */
 const ATTEMPTS = 5;
 
-/** Somebody else has changed the object since the user began to edit it. */
-export class ChangedMeanwhile extends Error {
-  override name = "ChangedMeanwhile";
-  /** The fields that the other person or program has changed. */
+/** The object was modified since the user began editing it. */
+export class EditConflictError extends Error {
+  override name = "EditConflictError";
+  /** The fields that were modified concurrently. */
   readonly causes: NonNullable<Problem["causes"]>;
   readonly theirs: KubeObject;
   /** `theirs` with the user's changes merged into it. */
@@ -27,10 +27,9 @@ export class ChangedMeanwhile extends Error {
 }
 
 /**
- * Replaces an object by what the user has made of it. Controllers write the status all the time, so a change of nothing else is no
- * conflict.
- * @returns the command that does the same, and what happened
- * @throws ApiError, ChangedMeanwhile, UsageError
+ * Updates an object with the user's edits. Controllers update the status constantly, so a status-only change isn't a conflict.
+ * @returns the equivalent command and a summary
+ * @throws ApiError, EditConflictError, UsageError
  */
 export async function edit(api: ApiServer, before: KubeObject, after: KubeObject): Promise<{ command: string; message: string }> {
   const identity = ({ apiVersion, kind, metadata }: KubeObject) => [apiVersion, kind, metadata?.namespace, metadata?.name];
@@ -52,27 +51,27 @@ export async function edit(api: ApiServer, before: KubeObject, after: KubeObject
       const merged = applyMergePatch(current, createMergePatch(before, after)) as KubeObject;
       const others = changesOf(before, current);
       if (others.length > 0 || attempt === ATTEMPTS)
-        throw new ChangedMeanwhile((error as ApiError).message, others, current, merged, { cause: error });
+        throw new EditConflictError((error as ApiError).message, others, current, merged, { cause: error });
       wanted = merged;
     }
   }
 }
 
-/** Leaves out metadata.managedFields, as kubectl does. */
+/** Omits metadata.managedFields, as kubectl does. */
 export function withoutManagers(object: KubeObject): KubeObject {
   const { managedFields: _, ...metadata } = object.metadata;
   return { ...object, metadata };
 }
 
-/** Fields that the cluster itself writes. */
-const OWN = /^(status|metadata\.(resourceVersion|generation|uid|creationTimestamp))(\.|$)/;
+/** Server-managed fields. */
+const SERVER_MANAGED = /^(status|metadata\.(resourceVersion|generation|uid|creationTimestamp))(\.|$)/;
 
 /** Returns the fields in which two versions of an object differ, each with its new value. */
 function changesOf(before: KubeObject, after: KubeObject): { field: string; message: string }[] {
   const walk = (patch: object, path: string): { field: string; message: string }[] =>
     Object.entries(patch).flatMap(([key, value]) => {
       const field = path ? `${path}.${key}` : key;
-      if (OWN.test(field)) return [];
+      if (SERVER_MANAGED.test(field)) return [];
       if (value !== null && typeof value === "object" && !Array.isArray(value)) return walk(value, field);
       return [{ field, message: value === null ? "-" : JSON.stringify(value) }];
     });

@@ -7,7 +7,7 @@ const nameOf = (type: ResourceType<unknown>): string => `${apiVersionOf(type)}/$
 /** "deployments.apps", as kubectl writes it. */
 export const resourceOf = ({ resource, group }: ResourceType<unknown>): string => [resource, group].filter(Boolean).join(".");
 
-/** The kinds whose objects can be listed, each in the version that its group prefers. */
+/** Returns the listable kinds, each in its group's preferred version. */
 export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
   const kinds = new Map<string, ObjectKind>();
   for (const type of served) {
@@ -18,7 +18,10 @@ export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
   return [...kinds.values()].sort((a, b) => (a.kind < b.kind ? -1 : 1));
 }
 
-/** Reads "apps/v1/deployments". @throws UsageError */
+/**
+ * Parses "apps/v1/deployments".
+ * @throws UsageError
+ */
 export function typeNamed(text: string): ResourceType<unknown> {
   const [resource, version, group = "", ...rest] = text.split("/").reverse();
   const isName = (part: string) => /^[a-z0-9.-]+$/.test(part);
@@ -27,7 +30,10 @@ export function typeNamed(text: string): ResourceType<unknown> {
   return { group, version, resource, kind: "", namespaced: true };
 }
 
-/** Returns the resource of an object, as its apiVersion and kind say. @throws UsageError with kubectl's message if there is none */
+/**
+ * Maps an object's apiVersion and kind to its resource.
+ * @throws UsageError with kubectl's message if there is none
+ */
 export function typeOf({ apiVersion, kind }: KubeObject, served: readonly ServedKind[]): ResourceType<unknown> {
   const found = served.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion && type.verbs.includes("get"));
   if (!found) throw new UsageError(`no matches for kind "${kind}" in version "${apiVersion}"`);

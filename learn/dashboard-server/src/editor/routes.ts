@@ -1,10 +1,10 @@
 import { isApiError, type KubeObject, type Table } from "@flotilla/api";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionReply, EditRequest, ObjectList, Outcome, Problem } from "@flotilla/recording";
-import type { Answer } from "../http/handler.ts";
+import type { RouteHandler } from "../http/handler.ts";
 import type { ApiServer } from "./api-server.ts";
 import { apply } from "./apply.ts";
-import { ChangedMeanwhile, edit, withoutManagers } from "./edit.ts";
+import { EditConflictError, edit, withoutManagers } from "./edit.ts";
 import { listedKinds, typeNamed } from "./kinds.ts";
 import { withoutValues } from "./secrets.ts";
 import { readYaml, writeYaml } from "./yaml-text.ts";
@@ -12,9 +12,12 @@ import { readYaml, writeYaml } from "./yaml-text.ts";
 const AS_TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 const ROWS_MAX = 500;
 
-/** Any object of the cluster, to list, read, edit and make. The API server answers, so its rules and errors apply. @param connect connects for the time of some work */
-export function editorAnswers(connect: <T>(work: (api: ApiServer) => Promise<T>) => Promise<T>): Record<string, Answer> {
-  const ask = async <T>(work: (api: ApiServer) => Promise<T>): Promise<Outcome<T>> => {
+/**
+ * Routes that list, get, edit and create any object. They call the API server, so its validation and errors apply.
+ * @param connect runs `work` with a temporary connection
+ */
+export function editorRoutes(connect: <T>(work: (api: ApiServer) => Promise<T>) => Promise<T>): Record<string, RouteHandler> {
+  const respond = async <T>(work: (api: ApiServer) => Promise<T>): Promise<Outcome<T>> => {
     try {
       return { done: await connect(work) };
     } catch (error) {
@@ -22,25 +25,25 @@ export function editorAnswers(connect: <T>(work: (api: ApiServer) => Promise<T>)
     }
   };
   return {
-    "GET kinds": () => ask(async (api) => listedKinds(await api.kinds())),
+    "GET kinds": () => respond(async (api) => listedKinds(await api.kinds())),
     "GET list": (query) =>
-      ask(async (api) => {
+      respond(async (api) => {
         const at = { namespace: query.get("namespace") ?? undefined };
         return listOf(await api.get<Table>(typeNamed(query.get("type") ?? ""), at, { accept: AS_TABLE, limit: ROWS_MAX }));
       }),
     "GET yaml": (query) =>
-      ask(async (api) => {
+      respond(async (api) => {
         const name = query.get("name");
-        if (!name) throw new UsageError("say which object: name=NAME");
+        if (!name) throw new UsageError("name is required: name=NAME");
         const object = await api.get(typeNamed(query.get("type") ?? ""), { namespace: query.get("namespace") ?? undefined, name });
         return writeYaml(withoutManagers(query.get("values") === "true" ? object : withoutValues(object)));
       }),
     "POST edit": (_query, body) => {
       const { before, text } = body as EditRequest;
-      return ask(async (api): Promise<ActionReply> => edit(api, onlyOne(before), onlyOne(text)));
+      return respond(async (api): Promise<ActionReply> => edit(api, onlyOne(before), onlyOne(text)));
     },
     "POST apply": (_query, body) =>
-      ask(async (api): Promise<ActionReply> => {
+      respond(async (api): Promise<ActionReply> => {
         const message = await apply(api, readYaml(String((body as { text: string }).text)));
         return { command: "kubectl apply --server-side -f FILE", message };
       }),
@@ -66,10 +69,10 @@ function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
   };
 }
 
-/** @throws the error if neither the user nor the API server is the reason for it */
+/** @throws the error unless it is a user error or comes from the API server */
 function problemOf(error: unknown): Problem {
   if (error instanceof UsageError) return { message: error.message };
-  if (error instanceof ChangedMeanwhile) {
+  if (error instanceof EditConflictError) {
     const { message, causes, theirs, merged } = error;
     return { message, causes, merged: { before: writeYaml(theirs), text: writeYaml(merged) } };
   }

@@ -3,13 +3,16 @@ import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { parseAllDocuments, stringify } from "yaml";
 
-/** Reads one or more objects. A List stands for its items. @throws UsageError that says in which line a mistake is */
+/**
+ * Parses one or more objects, flattening Lists.
+ * @throws UsageError with the line of a syntax error
+ */
 export function readYaml(text: string): KubeObject[] {
   const documents = parseAllDocuments(text, KUBERNETES_YAML);
   const objects: KubeObject[] = [];
   for (const document of documents) {
-    const [mistake] = document.errors;
-    if (mistake) throw new UsageError(mistake.message.split("\n")[0]!.replace(/:$/, ""));
+    const [syntaxError] = document.errors;
+    if (syntaxError) throw new UsageError(syntaxError.message.split("\n")[0]!.replace(/:$/, ""));
     const found = document.toJS({ maxAliasCount: 1000 }) as (KubeObject & { items?: KubeObject[] }) | null;
     if (found === null) continue;
     if (typeof found !== "object" || !found.apiVersion || !found.kind) throw new UsageError("each document needs apiVersion and kind");
@@ -19,7 +22,7 @@ export function readYaml(text: string): KubeObject[] {
   return objects;
 }
 
-/** Writes an object, and begins with what identifies it. */
+/** Serializes an object with its identifying fields first. */
 export function writeYaml({ apiVersion, kind, metadata, ...rest }: KubeObject): string {
   const { name, namespace, ...others } = metadata;
   const head = { apiVersion, kind, metadata: { name, ...(namespace && { namespace }), ...others } };

@@ -11,15 +11,19 @@ const TYPES: Record<string, string> = {
   json: "application/json",
   woff2: "font/woff2",
 };
-/** Compressed forms that the build writes beside each file, the smallest first. */
+/** Precompressed variants that the build writes next to each file, smallest first. */
 const ENCODINGS = [
   { name: "br", ending: ".br" },
   { name: "gzip", ending: ".gz" },
 ];
-const NOT_BUILT = "The page is missing in this build; make it with: npm run build\n";
+const NOT_BUILT = "The dashboard is missing from this build; build it with: npm run build\n";
 
-/** Sends a file of the page's bundle. @param name "index.html" or "assets/…" @returns false if there is no such file */
-export async function sendAsset(folder: string, name: string, request: IncomingMessage, response: ServerResponse): Promise<boolean> {
+/**
+ * Sends a file of the dashboard's bundle.
+ * @param name "index.html" or "assets/…"
+ * @returns false if there is no such file
+ */
+export async function sendAsset(dir: string, name: string, request: IncomingMessage, response: ServerResponse): Promise<boolean> {
   if (!/^(index\.html|assets\/[\w-]+(\.[\w-]+)*)$/.test(name)) return false;
   const accepted = String(request.headers["accept-encoding"] ?? "").split(/\s*,\s*/);
   const headers: Record<string, string> = {
@@ -28,8 +32,11 @@ export async function sendAsset(folder: string, name: string, request: IncomingM
     "cache-control": name === "index.html" ? "no-cache" : "private, max-age=31536000, immutable",
     vary: "accept-encoding",
   };
-  for (const { name: encoding, ending } of [...ENCODINGS.filter((one) => accepted.includes(one.name)), { name: "", ending: "" }]) {
-    const body = await readFile(join(folder, name + ending)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"));
+  for (const { name: encoding, ending: extension } of [
+    ...ENCODINGS.filter((one) => accepted.includes(one.name)),
+    { name: "", ending: "" },
+  ]) {
+    const body = await readFile(join(dir, name + extension)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"));
     if (!body) continue;
     response
       .writeHead(200, encoding ? { ...headers, "content-encoding": encoding } : headers)

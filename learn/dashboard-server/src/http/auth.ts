@@ -1,92 +1,94 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 
-/** Names under which the page may be asked for. A page on another name, whose DNS server says 127.0.0.1, gets nothing. */
+/** Allowed Host headers. Other names are rejected to prevent DNS rebinding. */
 const HOSTS = new Set(["127.0.0.1", "localhost"]);
 const COOKIE = "flotilla";
 const TICKETS_MAX = 10;
-const HINT = "print the link that opens this page with: flotilla open --print\n";
+const HINT = "print the dashboard's link with: flotilla open --print\n";
 
-export interface Refusal {
+export interface Rejection {
   code: 401 | 403;
   message: string;
 }
 
 /**
- * Decides who may use the page. Whoever may use it has a shell on this host, so only the link with the token opens it. The cookie
- * and the secret path are derived from the token. docs/design/chaos-and-dashboard.md explains why there is a secret path.
+ * Authenticates dashboard requests. The dashboard grants a shell on this host, so it requires the link with the token. The cookie and the
+ * secret path are derived from the token. docs/design/chaos-and-dashboard.md explains why there is a secret path.
  */
-export class Access {
-  /** The path below which everything is, such as "/x8Jk…/". */
+export class Authenticator {
+  /** The secret path prefix of all routes, such as "/x8Jk…/". */
   readonly path: string;
   private readonly token: string;
   private readonly session: string;
-  /** Tokens that work only once. */
+  /** Single-use tokens. */
   private tickets: string[] = [];
   private readonly outer: URL | undefined;
 
-  /** @param outerOrigin where browsers find the page through a proxy, such as "https://cluster.example.com" */
-  constructor(token: string, outerOrigin?: string) {
+  /** @param externalOrigin the origin behind a proxy, such as "https://cluster.example.com" */
+  constructor(token: string, externalOrigin?: string) {
     const derive = (what: string) => createHmac("sha256", token).update(what).digest("base64url");
     this.token = token;
-    this.outer = outerOrigin === undefined ? undefined : new URL(outerOrigin);
+    this.outer = externalOrigin === undefined ? undefined : new URL(externalOrigin);
     this.path = `/${derive("path").slice(0, 22)}/`;
     this.session = derive("cookie");
   }
 
-  /** Lets this token in once. */
+  /** Registers a single-use token. */
   admitOnce(ticket: string): void {
     this.tickets = [...this.tickets.slice(1 - TICKETS_MAX), ticket];
   }
 
-  /** Returns the headers that let a browser in, if this is the request of the link with the token. */
+  /** Returns the response headers that log a browser in, if the request has a valid token. */
   enter(request: IncomingMessage): Record<string, string> | undefined {
     const { path, query } = splitTarget(request);
     const given = query.get("token") ?? "";
-    const ticket = this.tickets.find((one) => isSame(given, one));
-    if (path !== "/" || !(ticket || isSame(given, this.token))) return undefined;
+    const ticket = this.tickets.find((one) => constantTimeEqual(given, one));
+    if (path !== "/" || !(ticket || constantTimeEqual(given, this.token))) return undefined;
     this.tickets = this.tickets.filter((one) => one !== ticket);
     return {
       location: this.path,
-      // If the link was on another web site, browsers wouldn't send the new cookie after an ordinary redirect.
+      // If the link was on another site, browsers wouldn't send the SameSite cookie after an HTTP redirect.
       refresh: `0; url=${this.path}`,
       "set-cookie": `${COOKIE}=${this.session}; Path=${this.path}; HttpOnly; SameSite=Strict`,
     };
   }
 
-  /** Returns why a request gets nothing, or undefined if it may go on. */
-  refusal(request: IncomingMessage): Refusal | undefined {
-    const foreign = this.foreign(request);
-    if (foreign) return foreign;
+  /** Returns why a request is rejected, or undefined if it is allowed. */
+  refusal(request: IncomingMessage): Rejection | undefined {
+    const crossSite = this.foreign(request);
+    if (crossSite) return crossSite;
     const given = new RegExp(`(?:^|; )${COOKIE}=([^;]*)`).exec(request.headers.cookie ?? "")?.[1] ?? "";
     const isInside = request.url?.startsWith(this.path) ?? false;
-    return isInside && isSame(given, this.session) ? undefined : { code: 401, message: `You need the link with the token: ${HINT}` };
+    return isInside && constantTimeEqual(given, this.session)
+      ? undefined
+      : { code: 401, message: `You need the link with the token: ${HINT}` };
   }
 
-  /** Refuses what other web sites ask for in the name of the user. */
-  foreign({ headers, method }: IncomingMessage): Refusal | undefined {
+  /** Rejects cross-site requests and unknown Host headers. */
+  foreign({ headers, method }: IncomingMessage): Rejection | undefined {
     const host = headers.host ?? "";
-    const isOuter = host === this.outer?.host;
-    if (!isOuter && !HOSTS.has(host.replace(/:\d+$/, ""))) {
+    const isExternal = host === this.outer?.host;
+    if (!isExternal && !HOSTS.has(host.replace(/:\d+$/, ""))) {
       const names = ["127.0.0.1", "localhost", ...(this.outer ? [this.outer.host] : [])].join(", ");
-      return { code: 403, message: `This page only answers at these names: ${names}\n` };
+      return { code: 403, message: `The dashboard is only served at these hostnames: ${names}\n` };
     }
     const isRead = (method === "GET" || method === "HEAD") && headers.upgrade === undefined;
-    // A proxy that ends TLS passes requests on by plain HTTP.
-    const own = isOuter ? this.outer.origin : `http://${host}`;
-    if (headers.origin === undefined ? isRead : headers.origin === own) return undefined;
-    return { code: 403, message: "Other web sites may not use this page\n" };
+    // A proxy that terminates TLS forwards requests over plain HTTP.
+    const expectedOrigin = isExternal ? this.outer.origin : `http://${host}`;
+    if (headers.origin === undefined ? isRead : headers.origin === expectedOrigin) return undefined;
+    return { code: 403, message: "Cross-origin requests are not allowed\n" };
   }
 }
 
-/** Splits the address that a request asks for. Unlike URL, it never throws, whatever a stranger sends. */
+/** Splits a request target into path and query. Unlike URL, it never throws on untrusted input. */
 export function splitTarget({ url = "/" }: IncomingMessage): { path: string; query: URLSearchParams } {
   const mark = url.indexOf("?");
   return mark < 0 ? { path: url, query: new URLSearchParams() } : { path: url.slice(0, mark), query: new URLSearchParams(url.slice(mark)) };
 }
 
-/** Compares in a time that doesn't tell how much of the text is right. */
-function isSame(a: string, b: string): boolean {
+/** Compares in constant time. */
+function constantTimeEqual(a: string, b: string): boolean {
   const hash = (text: string) => createHmac("sha256", "compare").update(text).digest();
   return timingSafeEqual(hash(a), hash(b));
 }

@@ -1,4 +1,4 @@
-/** An HTML page. The browser runs no script in it. With a name, the browser saves it as a file of this name instead of showing it. */
+/** An HTML response in which scripts are blocked. With a name, the browser downloads it as a file. */
 export class HtmlPage {
   readonly html: string;
   readonly name: string | undefined;
@@ -18,10 +18,13 @@ export class HtmlPage {
   }
 }
 
-/** Answers the query of a request. Text and HTML pages are sent as they are, and everything else as JSON. @throws UsageError, NotHere */
-export type Answer = (query: URLSearchParams, body: unknown, rest: string) => Promise<unknown>;
+/**
+ * Handles a request. Strings and HtmlPages are sent as they are, and everything else as JSON.
+ * @throws UsageError, NotFoundError
+ */
+export type RouteHandler = (query: URLSearchParams, body: unknown, rest: string) => Promise<unknown>;
 
-/** What the page asked for doesn't exist. */
-export class NotHere extends Error {
-  override name = "NotHere";
+/** The requested resource doesn't exist (404). */
+export class NotFoundError extends Error {
+  override name = "NotFoundError";
 }

@@ -9,20 +9,20 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { type Frame, LiveTable } from "@flotilla/recording";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { WebSocket } from "ws";
-import { Access } from "./auth.ts";
-import { PageServer } from "./server.ts";
+import { Authenticator } from "./auth.ts";
+import { HttpServer } from "./server.ts";
 import { FrameStream } from "./stream.ts";
 
 const TOKEN = "the-token";
-const folder = mkdtempSync(join(tmpdir(), "flotilla-page-"));
-const access = new Access(TOKEN);
+const dir = mkdtempSync(join(tmpdir(), "flotilla-page-"));
+const access = new Authenticator(TOKEN);
 const clock = new FakeClock();
 const live = new LiveTable(() => {});
 const stream = new FrameStream(clock, live);
-const server = new PageServer(
+const server = new HttpServer(
   {
     access,
-    assets: folder,
+    assets: dir,
     answers: {
       "GET table": async (query) => ({ at: query.get("at") }),
       "POST act": async (_query, body) => {
@@ -37,15 +37,15 @@ let port = 0;
 
 before(async () => {
   port = await server.listen(17_070);
-  mkdirSync(join(folder, "assets"));
-  writeFileSync(join(folder, "index.html"), "<p>plain</p>");
-  writeFileSync(join(folder, "assets/a-1.js"), "plain");
-  writeFileSync(join(folder, "assets/a-1.js.br"), "small");
-  writeFileSync(join(folder, "secret"), "secret");
+  mkdirSync(join(dir, "assets"));
+  writeFileSync(join(dir, "index.html"), "<p>plain</p>");
+  writeFileSync(join(dir, "assets/a-1.js"), "plain");
+  writeFileSync(join(dir, "assets/a-1.js.br"), "small");
+  writeFileSync(join(dir, "secret"), "secret");
 });
 after(() => {
   server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 interface Reply {
@@ -54,7 +54,7 @@ interface Reply {
   body: string;
 }
 /** fetch() can't set the headers Host and Origin. */
-function ask(path: string, headers: http.OutgoingHttpHeaders = {}, method = "GET", body = ""): Promise<Reply> {
+function send(path: string, headers: http.OutgoingHttpHeaders = {}, method = "GET", body = ""): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const request = http.request({ host: "127.0.0.1", port, path, method, headers, agent: false }, async (response) => {
       const chunks = await response.toArray();
@@ -65,28 +65,28 @@ function ask(path: string, headers: http.OutgoingHttpHeaders = {}, method = "GET
   });
 }
 async function cookie(): Promise<string> {
-  const { headers } = await ask(`/?token=${TOKEN}`);
+  const { headers } = await send(`/?token=${TOKEN}`);
   return headers["set-cookie"]![0]!.split(";")[0]!;
 }
 
-test("the link with the token sets a cookie for a secret path and leads there", async () => {
-  const { code, headers } = await ask(`/?token=${TOKEN}`);
+test("the link with the token sets a cookie for a secret path and redirects there", async () => {
+  const { code, headers } = await send(`/?token=${TOKEN}`);
   assert.equal(code, 200);
   assert.equal(headers["refresh"], `0; url=${access.path}`);
   assert.equal(headers.location, access.path);
   assert.match(headers["set-cookie"]![0]!, new RegExp(`^flotilla=[\\w-]{43}; Path=${access.path}; HttpOnly; SameSite=Strict$`));
   assert.match(String(headers["content-security-policy"]), /default-src 'none'.*frame-ancestors 'none'/);
-  const page = await ask(access.path, { cookie: await cookie() });
+  const page = await send(access.path, { cookie: await cookie() });
   assert.deepEqual([page.code, page.body], [200, "<p>plain</p>"]);
 });
 
-test("a ticket opens the page only once", async () => {
+test("a ticket works only once", async () => {
   access.admitOnce("ticket");
-  assert.equal((await ask("/?token=ticket")).code, 200);
-  assert.equal((await ask("/?token=ticket")).code, 401);
+  assert.equal((await send("/?token=ticket")).code, 200);
+  assert.equal((await send("/?token=ticket")).code, 401);
 });
 
-test("nobody gets anything without the token, from other sites, or by another name of this host", async () => {
+test("rejects requests without the token, from other origins, or for another host name", async () => {
   const mine = { cookie: await cookie() };
   const own = `http://127.0.0.1:${port}`;
   const table: [number, string, http.OutgoingHttpHeaders, string?][] = [
@@ -109,12 +109,12 @@ test("nobody gets anything without the token, from other sites, or by another na
     [400, `${access.path}act`, { ...mine, origin: own }, "POST"],
   ];
   for (const [code, path, headers, method] of table) {
-    assert.equal((await ask(path, headers, method, "{}")).code, code, `${method ?? "GET"} ${path} ${JSON.stringify(headers)}`);
+    assert.equal((await send(path, headers, method, "{}")).code, code, `${method ?? "GET"} ${path} ${JSON.stringify(headers)}`);
   }
 });
 
-test("a proxy can lead to the page at one more name", () => {
-  const behindProxy = new Access(TOKEN, "https://cluster.example.com");
+test("a proxy's external host name is also allowed", () => {
+  const behindProxy = new Authenticator(TOKEN, "https://cluster.example.com");
   const codeFor = (headers: http.IncomingHttpHeaders, method = "POST") =>
     behindProxy.foreign({ headers, method } as http.IncomingMessage)?.code;
   const host = "cluster.example.com";
@@ -126,21 +126,21 @@ test("a proxy can lead to the page at one more name", () => {
   assert.equal(codeFor({ host: "evil.example" }, "GET"), 403);
 });
 
-test("files of the bundle are sent compressed, and no others", async () => {
+test("serves bundle files compressed, and no other files", async () => {
   const mine = { cookie: await cookie() };
-  const small = await ask(`${access.path}assets/a-1.js`, { ...mine, "accept-encoding": "gzip, br" });
+  const small = await send(`${access.path}assets/a-1.js`, { ...mine, "accept-encoding": "gzip, br" });
   assert.deepEqual([small.body, small.headers["content-encoding"]], ["small", "br"]);
-  assert.equal((await ask(`${access.path}assets/a-1.js`, mine)).body, "plain");
+  assert.equal((await send(`${access.path}assets/a-1.js`, mine)).body, "plain");
   for (const name of ["secret", "assets/../secret", "assets/%2e%2e/secret", "assets/none.js"])
-    assert.equal((await ask(access.path + name, mine)).code, 404, name);
+    assert.equal((await send(access.path + name, mine)).code, 404, name);
 });
 
-test("an error of an answer has a message for the user", async () => {
-  const reply = await ask(`${access.path}act`, { cookie: await cookie(), origin: `http://127.0.0.1:${port}` }, "POST", '{"a":1}');
+test("a handler's error response has a message for the user", async () => {
+  const reply = await send(`${access.path}act`, { cookie: await cookie(), origin: `http://127.0.0.1:${port}` }, "POST", '{"a":1}');
   assert.deepEqual([reply.code, JSON.parse(reply.body)], [400, { message: 'no {"a":1}' }]);
 });
 
-test("a WebSocket gets the whole table first, and others are refused", async () => {
+test("a WebSocket gets the full table first, and unauthorized ones are rejected", async () => {
   const url = `ws://127.0.0.1:${port}${access.path}stream`;
   const refused = async (headers: Record<string, string>) => {
     const socket = new WebSocket(url, { headers });

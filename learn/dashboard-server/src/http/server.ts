@@ -5,11 +5,11 @@ import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
 import { listenOnFreePort } from "@flotilla/process/free-port.ts";
 import { type WebSocket, WebSocketServer } from "ws";
 import { sendAsset } from "./assets.ts";
-import { type Access, splitTarget } from "./auth.ts";
-import { type Answer, HtmlPage, NotHere } from "./handler.ts";
+import { type Authenticator, splitTarget } from "./auth.ts";
+import { HtmlPage, NotFoundError, type RouteHandler } from "./handler.ts";
 
 const BODY_BYTES_MAX = 1024 * 1024;
-/** The largest message of a browser: text that is pasted into a terminal. */
+/** Limits WebSocket messages. The largest ones are text pasted into a terminal. */
 const MESSAGE_BYTES_MAX = 1024 * 1024;
 
 const SECURITY = {
@@ -24,19 +24,19 @@ const SECURITY = {
   "x-frame-options": "DENY",
 };
 
-export interface PageParts {
-  access: Access;
-  /** Folder of the page's bundle. */
+export interface HttpServerConfig {
+  access: Authenticator;
+  /** The directory with the dashboard's bundle. */
   assets: string;
-  /** By method and first part of the path: "GET history", "DELETE faults". */
-  answers: Record<string, Answer>;
-  /** By path. */
+  /** Handlers by method and first path segment: "GET history", "DELETE faults". */
+  answers: Record<string, RouteHandler>;
+  /** WebSocket handlers by path. */
   sockets: Record<string, (socket: WebSocket, query: URLSearchParams) => void>;
 }
 
-/** Serves the live page on this host. `Access` checks every request before anything else happens. */
-export class PageServer {
-  private readonly parts: PageParts;
+/** The dashboard's HTTP server. `Authenticator` checks every request first. */
+export class HttpServer {
+  private readonly parts: HttpServerConfig;
   private readonly log: Logger;
   private readonly host: string;
   private readonly server: Server;
@@ -48,9 +48,9 @@ export class PageServer {
     maxPayload: MESSAGE_BYTES_MAX,
   });
 
-  constructor(parts: PageParts, log: Logger, host = "127.0.0.1") {
+  constructor(config: HttpServerConfig, log: Logger, host = "127.0.0.1") {
     this.host = host;
-    this.parts = parts;
+    this.parts = config;
     this.log = log;
     this.server = createServer((request, response) => {
       this.serve(request, response).catch((error) => this.fail(response, error));
@@ -59,7 +59,7 @@ export class PageServer {
     this.server.on("upgrade", (request, socket, head) => this.upgrade(request, socket, head));
   }
 
-  /** Listens on the first free port from `wanted` on, and returns it. */
+  /** Listens on the first free port starting at `wanted`, and returns it. */
   listen(wanted: number): Promise<number> {
     return listenOnFreePort(this.server, this.host, wanted);
   }
@@ -72,22 +72,22 @@ export class PageServer {
 
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     for (const [name, value] of Object.entries(SECURITY)) response.setHeader(name, value);
-    const { access, assets, answers } = this.parts;
-    const foreign = access.foreign(request);
-    const entrance = foreign ? undefined : access.enter(request);
-    if (entrance) return void response.writeHead(200, entrance).end();
-    // Browsers ask for this icon as soon as they have opened the link, when they have no cookie yet.
-    if (!foreign && request.url === "/favicon.ico") return void response.writeHead(204).end();
-    const refusal = foreign ?? access.refusal(request);
-    if (refusal) return text(response, refusal.code, refusal.message);
+    const { access, assets, answers: routes } = this.parts;
+    const crossSite = access.foreign(request);
+    const loginHeaders = crossSite ? undefined : access.enter(request);
+    if (loginHeaders) return void response.writeHead(200, loginHeaders).end();
+    // Browsers request this icon right after opening the link, before they have the cookie.
+    if (!crossSite && request.url === "/favicon.ico") return void response.writeHead(204).end();
+    const rejection = crossSite ?? access.refusal(request);
+    if (rejection) return text(response, rejection.code, rejection.message);
     this.connections.markAuthenticated(request.socket);
 
     const { method = "GET" } = request;
     const { path, query } = this.target(request);
     const [first = "", ...rest] = path.split("/");
-    const answer = answers[`${method} ${first}`];
-    if (answer) {
-      const found = await answer(query, method === "POST" ? await readJson(request) : undefined, rest.join("/"));
+    const handler = routes[`${method} ${first}`];
+    if (handler) {
+      const found = await handler(query, method === "POST" ? await readJson(request) : undefined, rest.join("/"));
       response.setHeader("cache-control", "no-store");
       if (typeof found === "string") return text(response, 200, found);
       if (found instanceof HtmlPage) return void response.writeHead(200, found.headers()).end(found.html);
@@ -96,16 +96,16 @@ export class PageServer {
     }
     const isRead = method === "GET" || method === "HEAD";
     if (isRead && (await sendAsset(assets, path || "index.html", request, response))) return;
-    throw new NotHere(`there is no ${method} /${path}`);
+    throw new NotFoundError(`there is no ${method} /${path}`);
   }
 
   private upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on("error", () => {});
-    const refusal = this.parts.access.refusal(request);
+    const rejection = this.parts.access.refusal(request);
     const { path, query } = this.target(request);
     const accept = this.parts.sockets[path];
-    if (refusal || !accept) {
-      const [code, message] = refusal ? [refusal.code, refusal.message] : [404, "there is no such WebSocket\n"];
+    if (rejection || !accept) {
+      const [code, message] = rejection ? [rejection.code, rejection.message] : [404, "there is no such WebSocket\n"];
       return void socket.end(
         `HTTP/1.1 ${code} Refused\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(message)}\r\n\r\n${message}`,
       );
@@ -124,8 +124,8 @@ export class PageServer {
   }
 
   private fail(response: ServerResponse, error: unknown): void {
-    const code = error instanceof NotHere || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
-    if (code === 500) this.log.warn("could not answer the live page", { error });
+    const code = error instanceof NotFoundError || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
+    if (code === 500) this.log.warn("dashboard request failed", { error });
     if (response.headersSent) return void response.destroy();
     response.writeHead(code, { "content-type": "application/json" }).end(JSON.stringify({ message: (error as Error).message }));
   }

@@ -1,10 +1,10 @@
 import type { Clock } from "@flotilla/base";
 import type { Frame, LiveTable } from "@flotilla/recording";
 
-/** A browser that hasn't read this much is slow. It gets no frames until it has caught up, and then the whole table. */
+/** Backpressure limit. A browser with more unread data gets no frames until it has caught up, and then the full table. */
 const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
 
-/** What the stream needs of a WebSocket. */
+/** The subset of WebSocket that the stream uses. */
 export interface ViewerSocket {
   readonly bufferedAmount: number;
   send(text: string, done: (error?: Error) => void): void;
@@ -16,15 +16,15 @@ interface Viewer {
   isBehind: boolean;
 }
 
-/** Takes frames as they are, in the same process. */
-export type Follower = (frame: Frame) => void;
+/** Receives frames in-process, without serialization. */
+export type FrameListener = (frame: Frame) => void;
 
-/** Sends each frame to all browsers that show the page. */
+/** Broadcasts frames to all connected browsers. */
 export class FrameStream {
   private readonly clock: Clock;
   private readonly live: LiveTable;
   private readonly viewers = new Set<Viewer>();
-  private readonly followers = new Set<Follower>();
+  private readonly followers = new Set<FrameListener>();
 
   constructor(clock: Clock, live: LiveTable) {
     this.clock = clock;
@@ -38,15 +38,15 @@ export class FrameStream {
     this.write(viewer, this.whole());
   }
 
-  /** Calls a function with the whole table, and then with each frame. Returns a function that ends this. */
-  follow(follower: Follower): () => void {
-    follower(this.live.full(this.clock.now()));
-    this.followers.add(follower);
-    return () => void this.followers.delete(follower);
+  /** Calls `listener` with the full table and then with each frame. Returns a function that unsubscribes. */
+  follow(listener: FrameListener): () => void {
+    listener(this.live.full(this.clock.now()));
+    this.followers.add(listener);
+    return () => void this.followers.delete(listener);
   }
 
   send(frame: Frame): void {
-    for (const follower of this.followers) follower(frame);
+    for (const listener of this.followers) listener(frame);
     if (this.viewers.size === 0) return;
     const text = JSON.stringify(frame);
     for (const viewer of this.viewers) {

@@ -2,19 +2,19 @@ import { isConditionTrue, type Node as KubeNode, Nodes } from "@flotilla/api";
 import type { Sources } from "../collector.ts";
 import type { ObjectView } from "./view.ts";
 
-/** The conditions of nodes. The collector of processes adds them to the entries of machines. */
+/** Tracks node conditions. The process collector merges them into the machine entries. */
 export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
   return {
     type: Nodes,
     keyOf: ({ metadata: { name } }) => `machine/${name}`,
-    set({ metadata, spec, status }, at, isOld) {
+    set({ metadata, spec, status }, at, isInitial) {
       const name = metadata.name!;
       const ready = isConditionTrue(status?.conditions, "Ready");
       const before = nodes.get(name);
       const address = status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
       const { unschedulable: _, ...rest } = before ?? {};
       nodes.set(name, { ...rest, address, ready, ...(spec?.unschedulable ? { unschedulable: true } : {}) });
-      if (isOld || ready === (before?.ready ?? false)) return;
+      if (isInitial || ready === (before?.ready ?? false)) return;
       live.report({ type: "machine-changed", at, machine: `machine/${name}`, state: ready ? "ready" : "not-ready" });
     },
     delete: (_, name) => void nodes.delete(name),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
-import { factsOf, type PodFacts, podEvents } from "./pods.ts";
+import { type PodState, podEvents, podState } from "./pods.ts";
 
 const pod = (status: object = {}, nodeName?: string): Pod =>
   ({
@@ -14,7 +14,7 @@ const pod = (status: object = {}, nodeName?: string): Pod =>
     },
     spec: { nodeName, containers: [{ name: "web" }] },
     status: { phase: "Pending", ...status },
-  }) as unknown as Pod; // only the fields that the entry is made of
+  }) as unknown as Pod; // only the fields that the entry uses
 
 const running = (containerID: string, more: object = {}) => ({
   name: "web",
@@ -29,10 +29,10 @@ const ended = (containerID: string, exitCode: number) => ({
 });
 const READY = [{ type: "Ready", status: "True" }];
 
-test("the events of a pod follow from its states", () => {
-  let before: PodFacts | undefined;
+test("pod events are derived from state changes", () => {
+  let before: PodState | undefined;
   const next = (state: Pod) => {
-    const facts = factsOf(state, 0);
+    const facts = podState(state, 0);
     const events = podEvents("pod/default/web-5f4-x", before, facts, 5);
     before = facts;
     return events.map(({ type, at, pod, ...rest }: any) => [type, ...Object.values(rest)].join(" "));
@@ -44,7 +44,7 @@ test("the events of a pod follow from its states", () => {
     "pod-ready",
   ]);
   assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [running("a")], conditions: READY }, "worker1")), []);
-  // The kubelet may report the end and the next start together.
+  // The kubelet may report an exit and the next start in one update.
   const again = running("b", { restartCount: 1, lastState: ended("a", 137) });
   assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [again], conditions: READY }, "worker1")), [
     "container-exited web 137 Error",

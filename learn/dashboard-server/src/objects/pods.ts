@@ -4,29 +4,29 @@ import type { ClusterEvent, Key, PodEntry } from "@flotilla/recording";
 import type { Sources } from "../collector.ts";
 import type { ObjectView } from "./view.ts";
 
-/** What is remembered of a pod to notice changes. Whole pods would take much more memory. */
-export interface PodFacts {
+/** The state kept per pod to detect changes. Entire pods would take much more memory. */
+export interface PodState {
   entry: PodEntry;
-  /** For each container an identifier of its current run, and of the last one that has ended. */
+  /** For each container, the IDs of its current run and of its last terminated run. */
   containers: Map<string, { run?: string; end?: string; exitCode: number; reason: string }>;
 }
 
-/** The cluster's own parts that run as static pods are shown as processes. */
-const isOwnPart = ({ metadata: { annotations, labels, namespace } }: Pod): boolean =>
+/** Control plane static pods are shown as processes instead. */
+const isControlPlanePod = ({ metadata: { annotations, labels, namespace } }: Pod): boolean =>
   namespace === "kube-system" && labels?.["tier"] === "control-plane" && annotations?.["kubernetes.io/config.mirror"] !== undefined;
 
 const keyOf = ({ metadata: { namespace, name } }: Pod): Key<"pod"> => `pod/${namespace}/${name}`;
 
 export function pods({ live }: Sources): ObjectView<Pod> {
-  const known = new Map<string, PodFacts>();
+  const known = new Map<string, PodState>();
   return {
     type: Pods,
     keyOf,
-    set(pod, at, isOld) {
-      if (isOwnPart(pod)) return;
+    set(pod, at, isInitial) {
+      if (isControlPlanePod(pod)) return;
       const key = keyOf(pod);
-      const facts = factsOf(pod, at);
-      if (!isOld) for (const event of podEvents(key, known.get(key), facts, at)) live.report(event);
+      const facts = podState(pod, at);
+      if (!isInitial) for (const event of podEvents(key, known.get(key), facts, at)) live.report(event);
       known.set(key, facts);
       live.set(key, facts.entry);
     },
@@ -50,7 +50,7 @@ function ownerOf(pod: Pod): Key<"workload"> | undefined {
   return `workload/${pod.metadata.namespace}/${kind}/${name}`;
 }
 
-export function factsOf(pod: Pod, now_ms: number): PodFacts {
+export function podState(pod: Pod, now_ms: number): PodState {
   const { status, restarts } = summarizePod(pod, now_ms);
   const owner = ownerOf(pod);
   const entry: PodEntry = {
@@ -73,15 +73,18 @@ export function factsOf(pod: Pod, now_ms: number): PodFacts {
   return { entry, containers };
 }
 
-/** Returns what has happened to a pod between two looks. @param before undefined: the pod is new */
-export function podEvents(pod: Key<"pod">, before: PodFacts | undefined, after: PodFacts, at: number): ClusterEvent[] {
+/**
+ * Returns the events between two states of a pod.
+ * @param before undefined if the pod is new
+ */
+export function podEvents(pod: Key<"pod">, before: PodState | undefined, after: PodState, at: number): ClusterEvent[] {
   const events: ClusterEvent[] = [];
   const { machine, ready, owner } = after.entry;
   if (!before) events.push({ type: "pod-created", at, pod, ...(owner ? { owner } : {}) });
   if (machine !== "" && machine !== before?.entry.machine) events.push({ type: "pod-scheduled", at, pod, machine });
   for (const [container, { run, end, exitCode, reason }] of after.containers) {
     const known = before?.containers.get(container);
-    // The end that is known is often that of the run before this one, so it comes first.
+    // The last termination often belongs to the previous run, so it is reported first.
     if (end !== undefined && end !== known?.end && end !== run)
       events.push({ type: "container-exited", at, pod, container, exitCode, reason });
     if (run !== undefined && run !== known?.run) events.push({ type: "container-started", at, pod, container });

@@ -5,12 +5,12 @@ import type { ObjectView } from "./view.ts";
 
 const WORKLOADS = new Set(["Deployment", "StatefulSet", "DaemonSet", "Job"]);
 
-/** The events of Kubernetes: warnings, and the one that tells that an image is there. */
+/** Reports Kubernetes Events: warnings and image pulls. */
 export function reports({ live }: Sources): ObjectView<Event> {
   return {
     type: Events,
-    set({ type, reason = "", message = "", involvedObject }, at, isOld) {
-      if (isOld) return;
+    set({ type, reason = "", message = "", involvedObject }, at, isInitial) {
+      if (isInitial) return;
       const { kind = "", namespace, name } = involvedObject;
       if (reason === "Pulled" && kind === "Pod") live.report({ type: "image-pulled", at, pod: `pod/${namespace}/${name}`, message });
       else if (type === "Warning") live.report({ type: "reported", at, object: keyOf(kind, namespace, name), reason, message });

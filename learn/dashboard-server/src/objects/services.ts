@@ -13,7 +13,7 @@ interface Known {
   endpoints: Key<"pod">[];
 }
 
-/** Services and their EndpointSlices, which together make one entry. */
+/** Combines Services and their EndpointSlices into one entry each. */
 export function services({ live }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
   const known = new Map<Key<"service">, Known>();
   const owners = new Map<string, Key<"service">>();
@@ -22,13 +22,13 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
     known.set(key, found);
     return found;
   };
-  const changed = (key: Key<"service">, at: number, isOld: boolean) => {
+  const changed = (key: Key<"service">, at: number, isInitial: boolean) => {
     const one = of(key);
     const before = one.endpoints;
     one.endpoints = [...new Set([...one.slices.values()].flat())].sort();
     const added = one.endpoints.filter((pod) => !before.includes(pod));
     const removed = before.filter((pod) => !one.endpoints.includes(pod));
-    if (!isOld && added.length + removed.length > 0) live.report({ type: "endpoints-changed", at, service: key, added, removed });
+    if (!isInitial && added.length + removed.length > 0) live.report({ type: "endpoints-changed", at, service: key, added, removed });
     if (one.service) live.set(key, { ...one.service, endpoints: one.endpoints });
     else live.delete(key);
     if (!one.service && one.slices.size === 0) known.delete(key);
@@ -37,12 +37,12 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
     {
       type: Services,
       keyOf: ({ metadata: { namespace, name } }) => `service/${namespace}/${name}`,
-      set(service, at, isOld) {
+      set(service, at, isInitial) {
         const { metadata, spec } = service;
         const key: Key<"service"> = `service/${metadata.namespace}/${metadata.name}`;
         const address = spec?.externalName ?? spec?.clusterIP ?? "";
         of(key).service = { type: spec?.type ?? "ClusterIP", address, hosts: serviceHosts(service) };
-        changed(key, at, isOld);
+        changed(key, at, isInitial);
       },
       delete(namespace, name, at) {
         const key: Key<"service"> = `service/${namespace}/${name}`;
@@ -52,7 +52,7 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
     },
     {
       type: EndpointSlices,
-      set({ metadata: { namespace, name, labels }, endpoints }, at, isOld) {
+      set({ metadata: { namespace, name, labels }, endpoints }, at, isInitial) {
         const service = labels?.[SERVICE_LABEL];
         if (!service) return;
         const key: Key<"service"> = `service/${namespace}/${service}`;
@@ -61,7 +61,7 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
         );
         owners.set(`${namespace}/${name}`, key);
         of(key).slices.set(name!, pods);
-        changed(key, at, isOld);
+        changed(key, at, isInitial);
       },
       delete(namespace, name, at) {
         const key = owners.get(`${namespace}/${name}`);

@@ -5,12 +5,12 @@ import type { Sources } from "../collector.ts";
 export interface ObjectView<T = KubeObject> {
   type: ResourceType<T>;
   /**
-   * Called for each new and each changed object.
-   * @param isOld true if the object was there before flotillad began to watch, so it isn't news
+   * Called for each added or updated object.
+   * @param isInitial whether the object is from the initial list, so that it causes no events
    */
-  set(object: T, at: number, isOld: boolean): void;
+  set(object: T, at: number, isInitial: boolean): void;
   delete(namespace: string, name: string, at: number): void;
-  /** The key under which the recording keeps the versions of an object. Undefined: it doesn't. */
+  /** The key under which the object's versions are recorded. If undefined, they aren't. */
   keyOf?(object: T): string | undefined;
 }
 export type MakeView = (sources: Sources) => ObjectView<any>;

@@ -4,13 +4,12 @@ import { reflect } from "@flotilla/client/reflector.ts";
 import type { ObjectView } from "./view.ts";
 
 /**
- * Keeps a view up to date. It remembers only the names of the objects, not the objects.
- * The first objects are old ones, unless the cluster was just being made.
+ * Keeps a view in sync with a reflector. It stores only the objects' keys and versions. Objects from the first list count as preexisting.
  */
 export class ViewWatch {
   private readonly view: ObjectView;
   private readonly keep: (key: string, object: unknown) => void;
-  /** The UID of each object, and the key under which the recording keeps it. */
+  /** Each object's UID, resourceVersion and recording key. */
   private readonly known = new Map<string, { uid: string; version: string; recorded: string | undefined }>();
   private isFirst = true;
 
@@ -19,17 +18,17 @@ export class ViewWatch {
     this.keep = keep;
   }
 
-  /** Lists and watches until the signal aborts. Call it again to use other connections. */
-  open(ports: ReflectorPorts, signal: AbortSignal): void {
-    const { clock } = ports;
+  /** Lists and watches until the signal aborts. Call it again to reconnect. */
+  open(deps: ReflectorPorts, signal: AbortSignal): void {
+    const { clock } = deps;
     const sink = {
       replace: (items: KubeObject[]) => {
-        const gone = new Set(this.known.keys());
+        const removed = new Set(this.known.keys());
         for (const item of items) {
-          gone.delete(objectKey(item.metadata));
+          removed.delete(objectKey(item.metadata));
           this.set(item, clock.now());
         }
-        for (const key of gone) this.delete(key, clock.now());
+        for (const key of removed) this.delete(key, clock.now());
         this.isFirst = false;
       },
       apply: (type: string, object: KubeObject) => {
@@ -37,7 +36,7 @@ export class ViewWatch {
         else this.set(object, clock.now());
       },
     };
-    void reflect(ports, this.view.type, {}, sink, signal);
+    void reflect(deps, this.view.type, {}, sink, signal);
   }
 
   private set(object: KubeObject, at: number): void {

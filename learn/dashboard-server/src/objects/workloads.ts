@@ -13,7 +13,7 @@ import {
 import type { Key, WorkloadEntry } from "@flotilla/recording";
 import type { MakeView } from "./view.ts";
 
-/** Makes the view of one kind of workload. `entryOf` picks the numbers, which have other names in each kind. */
+/** Creates the view of one workload kind. `entryOf` extracts the counts, whose field names differ by kind. */
 function workload<T>(type: ResourceType<T>, entryOf: (object: T) => WorkloadEntry): MakeView {
   const keyOf = (namespace: string, name: string): Key<"workload"> => `workload/${namespace}/${type.kind}/${name}`;
   const keyOfObject = (object: T) => {
@@ -42,7 +42,7 @@ export const WORKLOADS: readonly MakeView[] = [
     ready: status?.numberReady ?? 0,
     updated: status?.updatedNumberScheduled ?? 0,
   })),
-  // A Job is complete when as many of its pods have succeeded as it wants.
+  // A Job is complete when `completions` pods have succeeded.
   workload<Job>(Jobs, ({ spec, status }) => ({
     desired: spec?.completions ?? 1,
     ready: status?.succeeded ?? 0,

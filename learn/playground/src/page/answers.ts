@@ -1,5 +1,5 @@
-import { apiServerOver, editorAnswers, pageAnswers, pageCommands, speller } from "@flotilla/dashboard-server/core.ts";
-import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import { apiServerOver, commandFormatter, commandRoutes, editorRoutes, recordingRoutes } from "@flotilla/dashboard-server/core.ts";
+import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { LogLine } from "@flotilla/recording";
 import { onlyAtHome } from "../machines/act.ts";
 import { podLines } from "../machines/pod-log.ts";
@@ -13,7 +13,7 @@ import type { Site } from "./site.ts";
 import { whyAnswer } from "./why.ts";
 
 /** What the page asks, and who answers. Most answers are those of flotillad. @param speed returns how fast time passes */
-export function answersOf(site: Site, speed: () => number): Record<string, Answer> {
+export function answersOf(site: Site, speed: () => number): Record<string, RouteHandler> {
   const { clock, cluster, faults, observation, spec } = site;
   const { live, recording } = observation;
   const machineOf = (text: string) => {
@@ -28,17 +28,17 @@ export function answersOf(site: Site, speed: () => number): Record<string, Answe
     throw onlyAtHome(what);
   };
   return {
-    ...pageAnswers({ clock, live, recording, save: nowhere, cluster: () => spec.name }),
-    ...pageCommands(
+    ...recordingRoutes({ clock, live, recording, save: nowhere, cluster: () => spec.name }),
+    ...commandRoutes(
       {
         stop: async (target) => machineOf(target).switchOff(),
         start: async (target) => machineOf(target).switchOn(),
         faults,
         act: controlBackend(site).act,
       },
-      speller(() => "flotilla"),
+      commandFormatter(() => "flotilla"),
     ),
-    ...editorAnswers((work) => work(api)),
+    ...editorRoutes((work) => work(api)),
     "GET logs": async (query) =>
       linesOf(site, query)
         .map(({ text }) => text)
@@ -63,7 +63,7 @@ function linesOf({ simulator, cluster }: Site, query: URLSearchParams): LogLine[
   const [type, machine, component] = (query.get("key") ?? "").split("/");
   if (type !== "process") {
     const lines = podLines(cluster, machine!, component!, query.get("container") ?? "");
-    if (!lines) throw new NotHere(`${component} has not written a log yet`);
+    if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
   // The members of the store log under the names of their machines.

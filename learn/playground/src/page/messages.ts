@@ -1,5 +1,5 @@
 import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
-import { type Answer, HtmlPage, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import { HtmlPage, NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { FromWorker, ToWorker } from "@flotilla/recording";
 
 /** What takes the place of a WebSocket of the page. */
@@ -11,7 +11,7 @@ export interface PageSocket {
 
 export interface Parts {
   /** By method and first part of the path, as in flotillad: "GET history". */
-  readonly answers: Record<string, Answer>;
+  readonly answers: Record<string, RouteHandler>;
   readonly sockets: Record<string, (socket: PageSocket, query: URLSearchParams) => void>;
 }
 
@@ -50,13 +50,13 @@ export function serve({ answers, sockets }: Parts, post: (message: FromWorker) =
 
 async function answerTo(
   { method, path: target, body }: Request,
-  answers: Record<string, Answer>,
+  answers: Record<string, RouteHandler>,
 ): Promise<Omit<Extract<FromWorker, { kind: "answer" }>, "kind" | "id">> {
   const [path = "", query] = target.split("?");
   const [first, ...rest] = path.split("/");
   try {
     const answer = answers[`${method} ${first}`];
-    if (!answer) throw new NotHere(`there is no ${method} /${path}`);
+    if (!answer) throw new NotFoundError(`there is no ${method} /${path}`);
     const found = await answer(
       new URLSearchParams(query),
       body === undefined ? undefined : JSON.parse(body),
@@ -66,7 +66,7 @@ async function answerTo(
     if (found instanceof HtmlPage) return { status: 200, headers: found.headers(), text: found.html };
     return { status: 200, headers: typed("application/json"), text: JSON.stringify(found) };
   } catch (error) {
-    const status = error instanceof NotHere || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
+    const status = error instanceof NotFoundError || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
     return { status, headers: typed("application/json"), text: JSON.stringify({ message: (error as Error).message }) };
   }
 }

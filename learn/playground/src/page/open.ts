@@ -1,4 +1,4 @@
-import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
+import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
 import { LoggingSimulator } from "../machines/logs.ts";
 import { runScenario } from "../scenario/run.ts";
@@ -24,7 +24,7 @@ export interface Wanted {
 export interface Opened {
   readonly simulator: LoggingSimulator;
   readonly site: Site;
-  readonly answers: Record<string, Answer>;
+  readonly answers: Record<string, RouteHandler>;
   /** Resolves when the scenario has happened. Rejects if it can't. */
   readonly happened: Promise<void>;
   /** What the store contained every ten seconds, if the scenario has a seed. */

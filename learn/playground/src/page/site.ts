@@ -2,7 +2,7 @@ import { type Clock, type Logger, type Random, silentLogger } from "@flotilla/ba
 import type { ApiClient } from "@flotilla/client";
 import { FaultLeases, pinTarget } from "@flotilla/control";
 import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
-import { Observation } from "@flotilla/dashboard-server/core.ts";
+import { Observer } from "@flotilla/dashboard-server/core.ts";
 import { BrowserCluster } from "../machines/cluster.ts";
 import { prepareFault } from "../machines/faults.ts";
 import type { LoggingSimulator } from "../machines/logs.ts";
@@ -29,7 +29,7 @@ export class Site implements AnyCluster {
   readonly spec = { name: "in-your-browser", apiPort: 6443, failover: "default" } as const;
   readonly state = { wanted: "running" } as const;
   readonly cluster: BrowserCluster;
-  readonly observation: Observation;
+  readonly observation: Observer;
   readonly faults: { leases: FaultLeases };
   readonly clock: Clock;
   /** The API servers that run, by machine. */
@@ -65,7 +65,7 @@ export class Site implements AnyCluster {
     const { servers, members } = this.cluster;
     const planes = [...members.keys()];
     this.client = connectFromOutside(process, { user: USER, servers }, (index) => this.isUsable(planes[index]!));
-    this.observation = new Observation({ ...ports, files: this.files.of, pace }, RECORDING_BYTES_MAX);
+    this.observation = new Observer({ ...ports, files: this.files.of, pace }, RECORDING_BYTES_MAX);
     const { live } = this.observation;
     this.faults = {
       leases: new FaultLeases({

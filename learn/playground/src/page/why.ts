@@ -1,12 +1,12 @@
 import { explainTarget, toJson } from "@flotilla/cli/why/index.ts";
 import { kindOf } from "@flotilla/dashboard-server/core.ts";
-import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
+import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import { lookPorts, sessionOf } from "./control/session.ts";
 import type { Site } from "./site.ts";
 
 /** Explains an object, or what is wrong in the whole cluster, as `flotilla why` does. */
 export const whyAnswer =
-  (site: Site): Answer =>
+  (site: Site): RouteHandler =>
   async (query) => {
     const [type, name, namespace] = ["type", "name", "namespace"].map((field) => query.get(field) ?? "") as [string, string, string];
     const named = type && name ? { kind: kindOf(type), name } : undefined;

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
+import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import { entriesOf, type LiveTable, type Outcome } from "@flotilla/recording";
 import { stringify } from "yaml";
 import type { Scenario } from "./scenario.ts";
@@ -11,7 +11,7 @@ export interface RunPorts {
   readonly clock: Clock;
   readonly live: LiveTable;
   /** Answers the page's requests, which a scenario uses, too. */
-  readonly answers: Readonly<Record<string, Answer>>;
+  readonly answers: Readonly<Record<string, RouteHandler>>;
 }
 
 /** Lets a scenario happen: makes its objects as soon as all nodes are ready, and then takes its steps. @throws Error if one fails */

@@ -11,11 +11,11 @@ import { applyAddons } from "./apply.ts";
 const apply = (api: FakeApiClient, clock: FakeClock) => {
   const spec = { name: "c", loadBalancer: "172.30.0.1", machines: plainMachines(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
   const image = (name: string) => `i/${name}`;
-  const facts = { spec, machines: "/m", image, dnsReplicas: 1, installFolders: ["/i"], upstreamDns: "172.30.0.1:53" };
-  return applyAddons(api, clock, facts, { kubeconfig: "k", config: "c" });
+  const config = { spec, machines: "/m", image, dnsReplicas: 1, installFolders: ["/i"], upstreamDns: "172.30.0.1:53" };
+  return applyAddons(api, clock, config, { kubeconfig: "k", config: "c" });
 };
 
-test("definitions of the Gateway API that users have installed before are left alone", async () => {
+test("Gateway API CRDs that users installed earlier are left unchanged", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const theirs = { metadata: { name: "gateways.gateway.networking.k8s.io" }, spec: { group: "theirs" } };
@@ -25,7 +25,7 @@ test("definitions of the Gateway API that users have installed before are left a
   assert.deepEqual([groups.length, groups.filter((group) => group === "theirs").length], [5, 1]);
 });
 
-test("a new cluster has a default StorageClass, which stays away once it was deleted", async () => {
+test("a new cluster has a default StorageClass, which isn't recreated once deleted", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   await apply(api, clock);
@@ -37,7 +37,7 @@ test("a new cluster has a default StorageClass, which stays away once it was del
   assert.deepEqual(api.all(StorageClasses), []);
 });
 
-test("kubeadm's ConfigMap tells the cluster's ranges, and everybody may read cluster-info", async () => {
+test("kubeadm-config has the cluster's CIDRs, and cluster-info is public", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   await apply(api, clock);

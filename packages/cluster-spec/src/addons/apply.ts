@@ -28,14 +28,14 @@ import { gatewayApi } from "./gateway-api/definitions.ts";
 import { GatewayClasses, gatewayClass, ingressClass, ingressDeployment, ingressService, ingressServiceAccount } from "./ingress.ts";
 import { kubeadmConfig } from "./kubeadm.ts";
 import { HOST_ACCOUNTS, podNetwork, proxierBinding, proxyConfig } from "./multi-host.ts";
-import { type AddonFacts, configMap, corefile, dnsDeployment, dnsService, kubeProxy, runtimeClass } from "./objects.ts";
+import { type AddonConfig, configMap, corefile, dnsDeployment, dnsService, kubeProxy, runtimeClass } from "./objects.ts";
 import { planAddon } from "./plan.ts";
 import { federationPermissions, permissions } from "./rbac.ts";
 import { standardStorageClass } from "./storage-class.ts";
 
 /**
- * Name of the ConfigMap in kube-system that holds each add-on as flotillad last wrote it. The record is kept in the cluster
- * itself, so it disappears together with the objects that it describes.
+ * The ConfigMap in kube-system that holds the last-applied state of each addon. It is stored in the cluster itself, so it is deleted
+ * together with the objects that it describes.
  */
 export const ADDON_RECORD = "flotilla-addons";
 const SYSTEM = "kube-system";
@@ -56,19 +56,19 @@ const forHosts = (spec: ClusterSpec): Addon[] => [
   addon(ConfigMaps, proxyConfig(spec)),
 ];
 
-const forCloud = (facts: AddonFacts): Addon[] => [
-  addon(DaemonSets, cloudDisk(facts)),
+const forCloud = (config: AddonConfig): Addon[] => [
+  addon(DaemonSets, cloudDisk(config)),
   addon(CSIDrivers, diskDriver),
   addon(StorageClasses, diskClass),
   addon(ServiceAccounts, autoscalerAccount),
-  addon(Deployments, autoscaler(facts)),
+  addon(Deployments, autoscaler(config)),
 ];
 
 /**
- * The objects that every cluster has on top of its control plane, as kubeadm's addon phase creates them. Those of a group are written at
- * the same time, and after the groups before it. What a new cluster waits for comes first.
+ * The addons of a cluster, like those of kubeadm's addon phase. Groups are applied in order, and the objects of a group concurrently. Those
+ * that cluster startup waits for come first.
  */
-const addonsOf = (facts: AddonFacts): Addon[][] => (facts.spec.federation ? federationAddons() : clusterAddons(facts));
+const addonsOf = (config: AddonConfig): Addon[][] => (config.spec.federation ? federationAddons() : clusterAddons(config));
 
 /** A federation runs no pods, so it only needs its own kinds. */
 const federationAddons = (): Addon[][] => [
@@ -79,36 +79,36 @@ const federationAddons = (): Addon[][] => [
   [addon(ClusterTaintPolicies, failoverPolicy)],
 ];
 
-const clusterAddons = (facts: AddonFacts): Addon[][] => [
+const clusterAddons = (config: AddonConfig): Addon[][] => [
   [
-    ...permissions({ onHosts: facts.spec.onHosts !== undefined, hasCloud: facts.spec.cloud !== undefined }).map((object) =>
+    ...permissions({ onHosts: config.spec.onHosts !== undefined, hasCloud: config.spec.cloud !== undefined }).map((object) =>
       addon(RBAC_TYPES[object.kind]!, object),
     ),
     ...["docker", "process", "containerd", "hollow"].map((handler) => addon(RuntimeClasses, runtimeClass(handler))),
     addon(ConfigMaps, corefile()),
-    addon(Services, dnsService(facts.spec)),
-    ...(facts.spec.onHosts ? forHosts(facts.spec) : []),
+    addon(Services, dnsService(config.spec)),
+    ...(config.spec.onHosts ? forHosts(config.spec) : []),
   ],
-  facts.spec.onHosts ? [addon(DaemonSets, podNetwork(facts))] : [],
-  [addon(DaemonSets, kubeProxy(facts)), addon(Deployments, dnsDeployment(facts))],
+  config.spec.onHosts ? [addon(DaemonSets, podNetwork(config))] : [],
+  [addon(DaemonSets, kubeProxy(config)), addon(Deployments, dnsDeployment(config))],
   [
-    addon(StorageClasses, standardStorageClass(facts)),
-    ...(facts.spec.cloud ? forCloud(facts) : []),
+    addon(StorageClasses, standardStorageClass(config)),
+    ...(config.spec.cloud ? forCloud(config) : []),
     addon(ServiceAccounts, ingressServiceAccount),
     addon(IngressClasses, ingressClass),
     ...gatewayApi.map((definition) => addon(CustomResourceDefinitions, definition)),
   ],
-  [addon(GatewayClasses, gatewayClass), addon(Services, ingressService), addon(Deployments, ingressDeployment(facts))],
+  [addon(GatewayClasses, gatewayClass), addon(Services, ingressService), addon(Deployments, ingressDeployment(config))],
 ];
 
-/** Creates or updates the add-ons. Returns a message for each one that users have deleted or changed and that stays as they left it. */
+/** Creates or updates the addons. Returns a message for each one that is skipped because a user deleted or modified it. */
 export async function applyAddons(
   client: ApiClient,
   clock: Clock,
-  facts: AddonFacts,
+  config: AddonConfig,
   info: { kubeconfig: string; config: string },
 ): Promise<string[]> {
-  const record = await client.get(ConfigMaps, ADDON_RECORD, { namespace: SYSTEM }).catch(absent);
+  const record = await client.get(ConfigMaps, ADDON_RECORD, { namespace: SYSTEM }).catch(undefinedIfNotFound);
   const written: Record<string, string> = { ...record?.data };
   const kept: string[] = [];
   const write = async ([type, object]: Addon) => {
@@ -118,12 +118,12 @@ export async function applyAddons(
     if (how) kept.push(`${object.kind} ${object.metadata.name} was ${how} and is left unchanged`);
     else written[key] = JSON.stringify(object);
   };
-  for (const group of addonsOf(facts)) await Promise.all(group.map(write));
+  for (const group of addonsOf(config)) await Promise.all(group.map(write));
   const overwrite = (map: ConfigMap) => putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
-  // These ConfigMaps describe the cluster. They are always overwritten, so that they stay true.
+  // These ConfigMaps describe the cluster. They are always overwritten, so that they stay accurate.
   await Promise.all([
     overwrite(configMap("cluster-info", "kube-public", { kubeconfig: info.kubeconfig })),
-    overwrite(kubeadmConfig(facts.spec)),
+    overwrite(kubeadmConfig(config.spec)),
     overwrite(configMap("flotilla-config", SYSTEM, { ClusterConfiguration: info.config })),
     overwrite(configMap(ADDON_RECORD, SYSTEM, written)),
   ]);
@@ -133,7 +133,7 @@ export async function applyAddons(
 /** Key of an object in the record. Keys of a ConfigMap may contain neither "/" nor ":". */
 const keyOf = ({ kind, metadata }: KubeObject): string => `${kind}.${metadata.name}`.replaceAll(/[^-._a-zA-Z0-9]/g, "_");
 
-/** Creates or updates one add-on. If a user has deleted or changed it, it stays so, and the result says which of the two. */
+/** Creates or updates one addon. If a user has deleted or modified it, it is skipped, and the result says which. */
 async function put(
   client: ApiClient,
   clock: Clock,
@@ -143,10 +143,10 @@ async function put(
 ): Promise<"deleted" | "changed" | undefined> {
   const { name, namespace } = object.metadata;
   const isDefinition = type.kind === CustomResourceDefinitions.kind;
-  // A new cluster has none of the add-ons, so most of them can be created without asking first.
+  // A new cluster has no addons yet, so most can be created without a prior GET.
   if (!last && !isDefinition && (await create(client, clock, type, object))) return undefined;
-  const live = await client.get(type, name!, { namespace }).catch(absent);
-  // Definitions that users have installed before may be newer than ours.
+  const live = await client.get(type, name!, { namespace }).catch(undefinedIfNotFound);
+  // CRDs that users installed earlier may be newer than ours.
   if (isDefinition && live && !last) return undefined;
   const plan = planAddon(last, live, object);
   if (plan.kind === "theirs") return plan.how;
@@ -156,25 +156,25 @@ async function put(
 }
 
 /**
- * Creates a definition in the name of kubectl. People install newer releases of the Gateway API by `kubectl apply --server-side`,
- * which would otherwise report conflicts.
+ * Creates a CRD with kubectl as its field manager. Users install newer Gateway API releases with `kubectl apply --server-side`, which would
+ * otherwise report conflicts.
  */
 const applyForKubectl = (client: ApiClient, type: ResourceType<KubeObject>, object: KubeObject) =>
   client.patch(type, object.metadata.name!, { type: "apply", body: object }, { fieldManager: "kubectl" });
 
-/** Creates an object. If it exists already, its fields get these values. */
+/** Creates an object, or merge-patches it if it exists. */
 export async function putObject(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<void> {
   const { name, namespace } = object.metadata;
   if (await create(client, clock, type, object)) return;
   await client.patch(type, name!, { type: "merge", body: object }, { namespace, fieldManager: "flotilla" });
 }
 
-const NAMESPACE_PATIENCE_MS = 10_000;
+const NAMESPACE_TIMEOUT_MS = 10_000;
 
 /** Creates an object. Resolves to false if it exists already. */
 async function create(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<boolean> {
   // A namespace such as kube-public is created a moment after the API server starts to respond.
-  const options = { timeout_ms: NAMESPACE_PATIENCE_MS, interval_ms: 100, isRetriable: isNotFound };
+  const options = { timeout_ms: NAMESPACE_TIMEOUT_MS, interval_ms: 100, isRetriable: isNotFound };
   try {
     await retry(clock, options, () => client.create(type, object, { fieldManager: "flotilla" }));
     return true;
@@ -184,6 +184,6 @@ async function create(client: ApiClient, clock: Clock, type: ResourceType<KubeOb
   }
 }
 
-function absent(error: unknown): undefined {
+function undefinedIfNotFound(error: unknown): undefined {
   if (!isNotFound(error)) throw error;
 }

@@ -2,15 +2,15 @@ import { dirname, join } from "node:path";
 import type { CSIDriver, DaemonSet, Deployment, StorageClass } from "@flotilla/api";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { apiServiceAddress } from "../spec.ts";
-import { sameFolders } from "./host-path-mounts.ts";
+import { hostPathMounts } from "./host-path-mounts.ts";
 import { networkDaemon } from "./network-daemonset.ts";
-import type { AddonFacts } from "./objects.ts";
+import type { AddonConfig } from "./objects.ts";
 
 /** The name under which the CSI driver (extras/cloud/csi) registers. */
 const DISK_DRIVER = "disk.flotilla.dev";
 
-/** Lets the pods of every machine use volumes of the cloud. */
-export const cloudDisk = ({ machines, image }: AddonFacts): DaemonSet =>
+/** The CSI node plugin, which lets pods on every node use cloud volumes. */
+export const cloudDisk = ({ machines, image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",
     {},
@@ -44,11 +44,11 @@ const metadata = { name: AUTOSCALER, namespace: "kube-system", labels: { "k8s-ap
 
 export const autoscalerAccount = { metadata };
 
-/** Adds and removes instances of the cloud. Upstream's cluster-autoscaler can take its place, with the same `--cloud-config`. */
-export function autoscaler({ machines, installFolders, image, spec }: AddonFacts): Deployment {
+/** Adds and removes cloud instances. Upstream's cluster-autoscaler can replace it, with the same `--cloud-config`. */
+export function autoscaler({ machines, installFolders: installDirs, image, spec }: AddonConfig): Deployment {
   const credentials = join(dirname(machines), "cloud/autoscaler");
-  const { volumes, volumeMounts } = sameFolders([...installFolders, credentials]);
-  const quick = ["--scan-interval=2s", "--scale-down-unneeded-time=1m", "--scale-down-delay-after-add=1m"];
+  const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
+  const fastFlags = ["--scan-interval=2s", "--scale-down-unneeded-time=1m", "--scale-down-delay-after-add=1m"];
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -62,7 +62,7 @@ export function autoscaler({ machines, installFolders, image, spec }: AddonFacts
           serviceAccountName: AUTOSCALER,
           priorityClassName: "system-cluster-critical",
           runtimeClassName: "process",
-          // On a control plane it doesn't keep a node of a node group.
+          // On a control plane node, it doesn't block the scale-down of a node group.
           nodeSelector: { "node-role.kubernetes.io/control-plane": "" },
           tolerations: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }],
           volumes,
@@ -74,7 +74,7 @@ export function autoscaler({ machines, installFolders, image, spec }: AddonFacts
                 "--cloud-provider=externalgrpc",
                 `--cloud-config=${escapeContainerArg(join(credentials, "cloud-config.yaml"))}`,
                 `--kubernetes=https://${urlHost(apiServiceAddress(spec))}`,
-                ...(spec.failover === "fast" ? quick : []),
+                ...(spec.failover === "fast" ? fastFlags : []),
               ],
               volumeMounts,
               resources: { requests: { cpu: "10m", memory: "60Mi" } },

@@ -1,4 +1,4 @@
-/** The objects that every cluster has from the beginning: kube-proxy, DNS, Ingress, permissions. Start with `apply.ts`. */
+/** The addons of every cluster: kube-proxy, DNS, Ingress and RBAC. Start with `apply.ts`. */
 export { ADDON_RECORD, applyAddons, putObject } from "./apply.ts";
 export { clusterInfo, installAddons } from "./install.ts";
 export { kubeadmConfig, POD_NETWORK } from "./kubeadm.ts";

@@ -2,9 +2,9 @@ import { type Deployment, OWN_GATEWAY_CONTROLLER, OWN_INGRESS_CONTROLLER, resour
 import { urlHost } from "@flotilla/base";
 import { isIPv6Only } from "../network.ts";
 import { apiServiceAddress } from "../spec.ts";
-import { sameFolders } from "./host-path-mounts.ts";
+import { hostPathMounts } from "./host-path-mounts.ts";
 import { componentRuntime } from "./multi-host.ts";
-import type { AddonFacts } from "./objects.ts";
+import type { AddonConfig } from "./objects.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "ingress";
@@ -33,8 +33,8 @@ export const gatewayClass = {
 export const ingressServiceAccount = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: NAME, namespace: NAMESPACE } };
 
 /**
- * The way into the cluster for clients outside of it. The proxy must see their own addresses, because its limits and lists of networks
- * depend on them. So only the node with the proxy's pod takes connections, as with ingress-nginx.
+ * The entry point for external clients. The proxy's rate limits and CIDR lists need the client IP, so only the node with the proxy's pod
+ * accepts connections, as with ingress-nginx.
  */
 export const ingressService: Service = {
   apiVersion: "v1",
@@ -52,8 +52,8 @@ export const ingressService: Service = {
 };
 
 /** The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway that needs it. */
-export function ingressDeployment(facts: AddonFacts): Deployment {
-  const { volumes, volumeMounts } = sameFolders(facts.installFolders, facts.spec.onHosts && "DirectoryOrCreate");
+export function ingressDeployment(config: AddonConfig): Deployment {
+  const { volumes, volumeMounts } = hostPathMounts(config.installFolders, config.spec.onHosts && "DirectoryOrCreate");
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -66,7 +66,7 @@ export function ingressDeployment(facts: AddonFacts): Deployment {
         spec: {
           serviceAccountName: NAME,
           priorityClassName: "system-cluster-critical",
-          ...componentRuntime(facts.spec),
+          ...componentRuntime(config.spec),
           tolerations: [
             { key: "CriticalAddonsOnly", operator: "Exists" },
             { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" },
@@ -75,11 +75,11 @@ export function ingressDeployment(facts: AddonFacts): Deployment {
           containers: [
             {
               name: NAME,
-              image: facts.image(NAME),
+              image: config.image(NAME),
               args: [
-                `--apiserver-host=https://${urlHost(apiServiceAddress(facts.spec))}`,
+                `--apiserver-host=https://${urlHost(apiServiceAddress(config.spec))}`,
                 `--publish-service=${NAMESPACE}/${NAME}`,
-                ...(isIPv6Only(facts.spec.network) ? ["--bind-address=::"] : []),
+                ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
               ],
               volumeMounts,
               resources: { requests: { cpu: "100m", memory: "90Mi" } },
@@ -87,7 +87,7 @@ export function ingressDeployment(facts: AddonFacts): Deployment {
                 { name: "http", containerPort: 80 },
                 { name: "https", containerPort: 443 },
               ],
-              // The first probe looks often, so that the pod is ready as soon as it can be.
+              // A short period, so that the pod becomes ready as early as possible.
               startupProbe: { httpGet: { path: "/healthz", port: 10254 }, periodSeconds: 1, failureThreshold: 120 },
               readinessProbe: { httpGet: { path: "/healthz", port: 10254 }, periodSeconds: 5 },
               livenessProbe: {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { foldersOf, type Install } from "../install.ts";
+import { type Install, installDirsOf } from "../install.ts";
 import type { Layout } from "../layout.ts";
 import { componentImage } from "../manifests/component-images.ts";
 import type { ClusterSpec } from "../spec.ts";
@@ -18,21 +18,21 @@ export async function installAddons(
   layout: Layout,
   install: Install,
 ): Promise<string[]> {
-  const facts = {
+  const config = {
     spec,
     machines: join(layout.state, "machines"),
     image: (component: string) => componentImage(component, spec),
-    // Each replica needs a node of its own. Nodes with taints that users have chosen don't count, since DNS may not run there.
+    // Each replica needs its own node. Nodes with user-defined taints don't count, since DNS may not tolerate them.
     dnsReplicas: Math.max(1, Math.min(DNS_REPLICAS, spec.machines.filter(({ taints = [] }) => taints.length === 0).length)),
-    installFolders: foldersOf(install),
-    // The relay passes questions on to the host's name servers.
+    installFolders: installDirsOf(install),
+    // The relay forwards queries to the host's name servers.
     upstreamDns: joinHostPort(spec.loadBalancer, 53),
   };
   const kubeconfig = clusterInfo(readFileSync(layout.adminKubeconfig, "utf8"), spec.loadBalancer);
-  return applyAddons(client, clock, facts, { kubeconfig, config: JSON.stringify(spec) });
+  return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
 }
 
-/** Text of the kubeconfig in the ConfigMap cluster-info, which everybody may read. It holds only the address and the CA certificate. */
+/** Returns the kubeconfig for the public cluster-info ConfigMap. It holds only the address and the CA certificate. */
 export function clusterInfo(kubeconfig: string, loadBalancer: string): string {
   const ca = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1] ?? "";
   return [

@@ -5,13 +5,10 @@ import { rangesText } from "../network.ts";
 import { type ClusterSpec, DNS_DOMAIN } from "../spec.ts";
 import { configMap } from "./objects.ts";
 
-/** Tells hosts that want to join whether packets between hosts are encrypted. It is beside kubeadm's own configuration. */
+/** A key in kubeadm-config that tells joining hosts whether pod traffic between hosts is encrypted. */
 export const POD_NETWORK = { key: "PodNetwork", encrypted: "encrypted" };
 
-/**
- * The ConfigMap in which kubeadm keeps the configuration of a cluster. Installers of networks and other add-ons read the ranges of
- * pods and Services there.
- */
+/** kubeadm's cluster configuration. Installers of network plugins and other addons read the pod and Service CIDRs from it. */
 export const kubeadmConfig = ({ name, loadBalancer, network, onHosts }: ClusterSpec): ConfigMap =>
   configMap("kubeadm-config", "kube-system", {
     ...(onHosts?.encryptPodNetwork ? { [POD_NETWORK.key]: POD_NETWORK.encrypted } : {}),

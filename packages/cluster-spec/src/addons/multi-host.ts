@@ -3,7 +3,7 @@ import { joinHostPort } from "@flotilla/base";
 import { buildKubeconfig } from "@flotilla/pki";
 import { stringify } from "yaml";
 import type { ClusterSpec } from "../spec.ts";
-import { sameFolders } from "./host-path-mounts.ts";
+import { hostPathMounts } from "./host-path-mounts.ts";
 import { networkDaemon } from "./network-daemonset.ts";
 import { podNetworkPermissions } from "./rbac.ts";
 
@@ -20,8 +20,8 @@ export const HOST_ACCOUNTS = ["kube-proxy", "pod-network", "kube-dns"].map((name
 }));
 
 /**
- * The runtime of the cluster's own components. Machines of `flotilla up` may have several, of which one runs the components. A host has one,
- * and that of a host which joined with kubeadm may be any.
+ * The RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of which runs the components. A host has only one,
+ * which can be any runtime if it joined with kubeadm.
  */
 export const componentRuntime = ({ onHosts }: ClusterSpec): { runtimeClassName?: string } =>
   onHosts ? {} : { runtimeClassName: "process" };
@@ -36,8 +36,8 @@ export const proxierBinding = {
 };
 
 /**
- * The kubeconfig of components that need the API server before Services work. Paths in it are relative to its own folder, in which the
- * kubelet also puts the token and the certificate.
+ * The kubeconfig of components that need the API server before Services work. Its paths are relative to its own directory, into which the
+ * kubelet also projects the token and the CA certificate.
  */
 export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
   const kubeconfig = buildKubeconfig({
@@ -59,13 +59,13 @@ export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
 }
 
 /**
- * How a component of every host reaches the API server by its service account.
- * @param folders of the host that it needs besides, at the same paths
- * @param more further files for the folder with the kubeconfig
+ * Returns the pod and container fields with which a per-host component reaches the API server through its service account.
+ * @param dirs host directories to mount at the same paths
+ * @param more extra projected sources for the kubeconfig's directory
  */
-export function accountAccess(serviceAccountName: string, folders: readonly string[], more: readonly object[] = []) {
+export function accountAccess(serviceAccountName: string, dirs: readonly string[], more: readonly object[] = []) {
   const mountPath = `/var/lib/${serviceAccountName}`;
-  const { volumes, volumeMounts } = sameFolders(folders, "DirectoryOrCreate");
+  const { volumes, volumeMounts } = hostPathMounts(dirs, "DirectoryOrCreate");
   const sources = [
     { configMap: { name: CONFIG_MAP, items: [{ key: KUBECONFIG, path: KUBECONFIG }] } },
     { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
@@ -82,16 +82,16 @@ export function accountAccess(serviceAccountName: string, folders: readonly stri
 /** The Secret with the key that encrypts packets between hosts. */
 export const ENCRYPTION_KEY = "pod-network-key";
 
-export interface PodNetworkFacts {
+export interface PodNetworkConfig {
   spec: ClusterSpec;
   image: (component: string) => string;
   installFolders: readonly string[];
 }
 
-/** The DaemonSet that connects the pods of different hosts. People who want another network add-on delete it. */
-export function podNetwork({ spec, image, installFolders }: PodNetworkFacts, flags: readonly string[] = []): DaemonSet {
+/** The DaemonSet that connects the pods of different hosts. Users delete it to install another network addon. */
+export function podNetwork({ spec, image, installFolders: installDirs }: PodNetworkConfig, flags: readonly string[] = []): DaemonSet {
   const key = spec.onHosts?.encryptPodNetwork ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }] : [];
-  const access = accountAccess("pod-network", installFolders, key);
+  const access = accountAccess("pod-network", installDirs, key);
   const encryption = key.map(() => "--encryption-key-file=/var/lib/pod-network/key");
   const cni = { name: "cni", path: "/etc/cni/net.d" };
   return networkDaemon(
@@ -117,10 +117,10 @@ export function podNetwork({ spec, image, installFolders }: PodNetworkFacts, fla
   );
 }
 
-/** All objects of the pod network, for clusters that have nothing else of Flotilla. */
-export const podNetworkObjects = (facts: PodNetworkFacts): object[] => [
+/** All objects of the pod network, for clusters that don't otherwise use Flotilla. */
+export const podNetworkObjects = (config: PodNetworkConfig): object[] => [
   ...HOST_ACCOUNTS.filter(({ metadata }) => metadata.name === "pod-network"),
   ...podNetworkPermissions(),
-  proxyConfig(facts.spec),
-  podNetwork(facts, ["--cni-config=always"]),
+  proxyConfig(config.spec),
+  podNetwork(config, ["--cni-config=always"]),
 ];

@@ -1,12 +1,12 @@
 import type { Container, DaemonSet } from "@flotilla/api";
 
-/** Tells a program on which node it runs. */
+/** Passes the node name through the downward API. */
 export const nodeName = { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } };
 
 /**
- * Returns the DaemonSet of a program that changes the network of every machine. It tolerates all taints, because pods on a node without
- * this program can't reach others.
- * @param pod further fields of its pods, and `container` those of their only container
+ * Returns the DaemonSet of a per-node network agent. It tolerates all taints, because pods on a node without the agent can't reach others.
+ * @param pod extra pod spec fields
+ * @param container the pod's only container
  */
 export function networkDaemon(name: string, pod: object, container: Container): DaemonSet {
   const labels = { "k8s-app": name };

@@ -3,24 +3,24 @@ import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { withFlags } from "../flags.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
 import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress } from "../spec.ts";
-import { sameFolders } from "./host-path-mounts.ts";
+import { hostPathMounts } from "./host-path-mounts.ts";
 import { accountAccess, componentRuntime } from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
 
 const NAMESPACE = "kube-system";
 
-export interface AddonFacts {
+export interface AddonConfig {
   /**
-   * Path of `<state>/machines`. Followed by the node's name it is the root folder of that machine. It isn't used if each machine is a
-   * host of its own (`ClusterSpec.onHosts`), since all of these have the same paths.
+   * The path `<state>/machines`, which has each node's root directory. Unused in multi-host clusters (`ClusterSpec.onHosts`), where all
+   * hosts have the same paths.
    */
   machines: string;
   image: (component: string) => string;
-  /** Folders with the node binary and the bundles. DNS pods mount them, because their root may not show every file system of the host. */
+  /** Directories with Node.js and the bundles. DNS pods mount them, because their root may not include every host file system. */
   installFolders: readonly string[];
   spec: ClusterSpec;
   dnsReplicas: number;
-  /** Address (host:port) of the DNS server for names outside of the cluster. Undefined: those in the node's resolv.conf. */
+  /** The upstream DNS server (host:port). Defaults to those in the node's resolv.conf. */
   upstreamDns?: string;
 }
 
@@ -31,47 +31,47 @@ export const runtimeClass = (handler: string) => ({
   handler,
 });
 
-export function kubeProxy(facts: AddonFacts): DaemonSet {
-  const access = facts.spec.onHosts
-    ? accountAccess("kube-proxy", facts.installFolders)
+export function kubeProxy(config: AddonConfig): DaemonSet {
+  const access = config.spec.onHosts
+    ? accountAccess("kube-proxy", config.installFolders)
     : {
-        kubeconfig: `${escapeContainerArg(facts.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
-        pod: componentRuntime(facts.spec),
+        kubeconfig: `${escapeContainerArg(config.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
+        pod: componentRuntime(config.spec),
         container: {},
       };
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
-    image: facts.image("kube-proxy"),
+    image: config.image("kube-proxy"),
     args: withFlags(
       [
         `--kubeconfig=${access.kubeconfig}`,
         "--hostname-override=$(NODE_NAME)",
-        `--service-cluster-ip-range=${rangesText(facts.spec.network, "serviceSubnet")}`,
-        `--cluster-cidr=${rangesText(facts.spec.network, "podSubnet")}`,
+        `--service-cluster-ip-range=${rangesText(config.spec.network, "serviceSubnet")}`,
+        `--cluster-cidr=${rangesText(config.spec.network, "podSubnet")}`,
         // Load balancers also check the nodes' IPv6 addresses.
-        ...(familiesOf(facts.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
+        ...(familiesOf(config.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
       ],
-      facts.spec.flags["kube-proxy"],
+      config.spec.flags["kube-proxy"],
     ),
     ...access.container,
-    // With a request the pod isn't in the QoS class BestEffort, which gets the least CPU time on a busy machine.
+    // A request keeps the pod out of the BestEffort QoS class, which gets the least CPU on a busy node.
     resources: { requests: { cpu: "100m" } },
   });
 }
 
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
-export function dnsDeployment(facts: AddonFacts): Deployment {
-  const { onHosts } = facts.spec;
+export function dnsDeployment(config: AddonConfig): Deployment {
+  const { onHosts } = config.spec;
   const { volumes, volumeMounts } = onHosts
-    ? sameFolders(facts.installFolders, "DirectoryOrCreate")
-    : sameFolders([...facts.installFolders, facts.machines]);
+    ? hostPathMounts(config.installFolders, "DirectoryOrCreate")
+    : hostPathMounts([...config.installFolders, config.machines]);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata: { name: "kube-dns", namespace: NAMESPACE, labels: DNS_LABELS },
     spec: {
-      replicas: facts.dnsReplicas,
+      replicas: config.dnsReplicas,
       selector: { matchLabels: DNS_LABELS },
       strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
       template: {
@@ -79,7 +79,7 @@ export function dnsDeployment(facts: AddonFacts): Deployment {
         spec: {
           ...(onHosts ? { serviceAccountName: "kube-dns" } : { automountServiceAccountToken: false }),
           priorityClassName: "system-cluster-critical",
-          ...componentRuntime(facts.spec),
+          ...componentRuntime(config.spec),
           dnsPolicy: "Default",
           tolerations: [
             { key: "CriticalAddonsOnly", operator: "Exists" },
@@ -89,7 +89,7 @@ export function dnsDeployment(facts: AddonFacts): Deployment {
             {
               maxSkew: 1,
               // While a cluster starts, only one node may be ready. Without this, all replicas would go there and be lost with it.
-              minDomains: facts.dnsReplicas,
+              minDomains: config.dnsReplicas,
               topologyKey: "kubernetes.io/hostname",
               whenUnsatisfiable: "DoNotSchedule",
               labelSelector: { matchLabels: DNS_LABELS },
@@ -99,14 +99,14 @@ export function dnsDeployment(facts: AddonFacts): Deployment {
           containers: [
             {
               name: "kube-dns",
-              image: facts.image("kube-dns"),
+              image: config.image("kube-dns"),
               args: [
                 onHosts
-                  ? `--server=https://${urlHost(apiServiceAddress(facts.spec))}`
-                  : `--kubeconfig=${escapeContainerArg(facts.machines)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
+                  ? `--server=https://${urlHost(apiServiceAddress(config.spec))}`
+                  : `--kubeconfig=${escapeContainerArg(config.machines)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
                 `--domain=${DNS_DOMAIN}`,
-                ...(isIPv6Only(facts.spec.network) ? ["--bind-address=::"] : []),
-                ...(facts.upstreamDns ? [`--upstream=${facts.upstreamDns}`] : []),
+                ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
+                ...(config.upstreamDns ? [`--upstream=${config.upstreamDns}`] : []),
               ],
               env: [nodeName],
               volumeMounts,
@@ -115,7 +115,7 @@ export function dnsDeployment(facts: AddonFacts): Deployment {
                 { name: "dns", containerPort: 53, protocol: "UDP" },
                 { name: "dns-tcp", containerPort: 53, protocol: "TCP" },
               ],
-              // The first probe looks often, so that the pod is ready as soon as it can be.
+              // A short period, so that the pod becomes ready as early as possible.
               startupProbe: { httpGet: { path: "/ready", port: 8181 }, periodSeconds: 1, failureThreshold: 120 },
               readinessProbe: { httpGet: { path: "/ready", port: 8181 }, periodSeconds: 5 },
               livenessProbe: { httpGet: { path: "/health", port: 8080 }, initialDelaySeconds: 30, timeoutSeconds: 5, failureThreshold: 5 },
@@ -148,7 +148,7 @@ export function dnsService(spec: ClusterSpec): Service {
   } as Service;
 }
 
-/** The DNS configuration, where people know it from clusters with CoreDNS. The text is kubeadm's. */
+/** The DNS configuration, in the same ConfigMap as in clusters with CoreDNS. The text is kubeadm's. */
 export const corefile = (): ConfigMap =>
   configMap("coredns", NAMESPACE, {
     Corefile: `.:53 {

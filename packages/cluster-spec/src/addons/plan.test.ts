@@ -6,7 +6,7 @@ import { planAddon } from "./plan.ts";
 const daemonSet = (args: string[], more: object = {}): KubeObject =>
   ({ kind: "DaemonSet", metadata: { name: "p" }, spec: { template: { containers: [{ name: "p", args }] }, ...more } }) as never;
 
-/** As the API returns it: with defaults, and what others wrote beside ours. */
+/** As the API returns it: with defaults and fields written by others. */
 const served = (args: string[], more: object = {}): KubeObject =>
   ({
     kind: "DaemonSet",
@@ -32,5 +32,5 @@ const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject
   ["there, and nobody knows who made it", undefined, served(["b"]), ours, { kind: "patch", body: ours }],
 ];
 for (const [what, last, live, wanted, plan] of CASES) {
-  test(`an add-on that is ${what}`, () => assert.deepEqual(planAddon(last, live, wanted), plan));
+  test(`an addon that is ${what}`, () => assert.deepEqual(planAddon(last, live, wanted), plan));
 }

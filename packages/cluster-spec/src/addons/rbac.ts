@@ -1,6 +1,6 @@
 const API_GROUP = "rbac.authorization.k8s.io";
 const SYSTEM = "kube-system";
-const LOOK = ["list", "watch"];
+const LIST_WATCH = ["list", "watch"];
 const EVENTS = { apiGroups: ["", "events.k8s.io"], resources: ["events"], verbs: ["create", "patch", "update"] };
 
 interface Grant {
@@ -16,8 +16,8 @@ const group = (name: string) => ({ apiGroup: API_GROUP, kind: "Group", name });
 const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SYSTEM });
 
 /**
- * What the parts on each node may do beyond upstream's default roles.
- * @param onHosts whether kube-proxy and DNS use service accounts, as in clusters over several hosts, and not certificates of their own
+ * Permissions of per-node components beyond upstream's default roles.
+ * @param onHosts whether kube-proxy and DNS use service accounts, as in multi-host clusters, rather than client certificates
  */
 const nodeGrants = (onHosts: boolean): Grant[] => [
   {
@@ -25,36 +25,36 @@ const nodeGrants = (onHosts: boolean): Grant[] => [
     name: "flotilla:network-policies",
     subject: onHosts ? account("kube-proxy") : user("system:kube-proxy"),
     rules: [
-      { apiGroups: [""], resources: ["pods", "namespaces", "nodes"], verbs: LOOK },
-      { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: LOOK },
+      { apiGroups: [""], resources: ["pods", "namespaces", "nodes"], verbs: LIST_WATCH },
+      { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: LIST_WATCH },
     ],
   },
   {
     // Unlike upstream's, our kubelets maintain the routes to the pods of other nodes.
     name: "flotilla:node-routes",
     subject: group("system:nodes"),
-    rules: [{ apiGroups: [""], resources: ["nodes"], verbs: LOOK }],
+    rules: [{ apiGroups: [""], resources: ["nodes"], verbs: LIST_WATCH }],
   },
   {
     name: "flotilla:kube-dns",
     subject: onHosts ? account("kube-dns") : user("system:kube-dns"),
     rules: [
-      { apiGroups: [""], resources: ["endpoints", "services", "pods", "namespaces"], verbs: LOOK },
-      { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LOOK },
+      { apiGroups: [""], resources: ["endpoints", "services", "pods", "namespaces"], verbs: LIST_WATCH },
+      { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LIST_WATCH },
       { apiGroups: [""], resources: ["configmaps"], resourceNames: ["coredns"], verbs: ["get", "list", "watch"] },
       EVENTS,
     ],
   },
 ];
 
-/** Carries packets between the pods of different hosts. */
+/** For the overlay between the pods of different hosts. */
 const POD_NETWORK: Grant = {
   name: "flotilla:pod-network",
   subject: account("pod-network"),
-  rules: [{ apiGroups: [""], resources: ["nodes"], verbs: LOOK }],
+  rules: [{ apiGroups: [""], resources: ["nodes"], verbs: LIST_WATCH }],
 };
 
-/** The parts of a cluster with a cloud. */
+/** For the components of a cluster with a cloud provider. */
 const CLOUD: Grant[] = [
   {
     // The rules of upstream's role for the same user.
@@ -65,10 +65,10 @@ const CLOUD: Grant[] = [
       { apiGroups: [""], resources: ["nodes/status", "services/status"], verbs: ["patch", "update"] },
       { apiGroups: [""], resources: ["services"], verbs: ["get", "list", "watch", "patch", "update"] },
       { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] },
-      // Upstream's clouds give these to the controllers of their storage driver.
+      // Upstream cloud providers grant these to their CSI controllers.
       { apiGroups: [""], resources: ["persistentvolumes"], verbs: ["get", "list", "watch", "create", "patch", "delete"] },
-      { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: LOOK },
-      { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: LOOK },
+      { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: LIST_WATCH },
+      { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: LIST_WATCH },
       { apiGroups: ["storage.k8s.io"], resources: ["volumeattachments"], verbs: ["get", "list", "watch", "patch"] },
       { apiGroups: ["storage.k8s.io"], resources: ["volumeattachments/status"], verbs: ["patch"] },
       EVENTS,
@@ -79,11 +79,11 @@ const CLOUD: Grant[] = [
     subject: account("cluster-autoscaler"),
     rules: [
       { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "watch", "patch", "update"] },
-      { apiGroups: [""], resources: ["pods", "namespaces", "persistentvolumeclaims", "persistentvolumes"], verbs: LOOK },
+      { apiGroups: [""], resources: ["pods", "namespaces", "persistentvolumeclaims", "persistentvolumes"], verbs: LIST_WATCH },
       {
         apiGroups: ["storage.k8s.io"],
         resources: ["storageclasses", "csinodes", "csidrivers", "csistoragecapacities", "volumeattachments"],
-        verbs: LOOK,
+        verbs: LIST_WATCH,
       },
       { apiGroups: [""], resources: ["pods/eviction"], verbs: ["create"] },
       { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] },
@@ -92,7 +92,7 @@ const CLOUD: Grant[] = [
   },
 ];
 
-/** kubeadm's permissions. With the first one, a machine that wants to join can read the cluster's CA certificate. */
+/** kubeadm's permissions. The first lets a joining node read the cluster's CA certificate. */
 const JOINING: Grant[] = [
   {
     name: "kubeadm:bootstrap-signer-clusterinfo",
@@ -113,18 +113,18 @@ const INGRESS: Grant[] = [
     name: "flotilla:ingress",
     subject: account("ingress"),
     rules: [
-      { apiGroups: [""], resources: ["services", "secrets", "namespaces"], verbs: LOOK },
-      { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LOOK },
-      { apiGroups: ["networking.k8s.io"], resources: ["ingresses", "ingressclasses"], verbs: LOOK },
+      { apiGroups: [""], resources: ["services", "secrets", "namespaces"], verbs: LIST_WATCH },
+      { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LIST_WATCH },
+      { apiGroups: ["networking.k8s.io"], resources: ["ingresses", "ingressclasses"], verbs: LIST_WATCH },
       { apiGroups: ["networking.k8s.io"], resources: ["ingresses/status"], verbs: ["update"] },
-      { apiGroups: ["gateway.networking.k8s.io"], resources: ["*"], verbs: LOOK },
+      { apiGroups: ["gateway.networking.k8s.io"], resources: ["*"], verbs: LIST_WATCH },
       {
         apiGroups: ["gateway.networking.k8s.io"],
         resources: ["gatewayclasses/status", "gateways/status", "httproutes/status", "grpcroutes/status"],
         verbs: ["update"],
       },
-      { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs: LOOK },
-      // Each Gateway has a service of its own in kube-system.
+      { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs: LIST_WATCH },
+      // Each Gateway has its own Service in kube-system.
       { apiGroups: [""], resources: ["services"], verbs: ["create", "update", "delete"] },
       { apiGroups: [""], resources: ["events"], verbs: ["create", "patch"] },
     ],
@@ -146,20 +146,20 @@ const CONTROLLERS: Grant[] = [
       { apiGroups: [""], resources: ["persistentvolumes"], verbs: ["get", "create", "delete", "update"] },
       { apiGroups: [""], resources: ["nodes"], verbs: ["list"] },
       { apiGroups: [""], resources: ["persistentvolumeclaims/status"], verbs: ["update"] },
-      // Helper pods delete the folders of volumes that are no longer used.
+      // Helper pods delete the directories of released volumes.
       { apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] },
       EVENTS,
     ],
   },
 ];
 
-export interface PermissionFacts {
-  /** Whether the cluster's machines are hosts of their own. */
+export interface PermissionOptions {
+  /** Whether this is a multi-host cluster. */
   onHosts?: boolean;
   hasCloud?: boolean;
 }
 
-const grants = ({ onHosts = false, hasCloud = false }: PermissionFacts): Grant[] => [
+const grants = ({ onHosts = false, hasCloud = false }: PermissionOptions): Grant[] => [
   ...nodeGrants(onHosts),
   ...(onHosts ? [POD_NETWORK] : []),
   ...(hasCloud ? CLOUD : []),
@@ -168,11 +168,11 @@ const grants = ({ onHosts = false, hasCloud = false }: PermissionFacts): Grant[]
   ...CONTROLLERS,
 ];
 
-/** Returns what is needed for the pod network alone. */
+/** Returns only the pod network's RBAC objects. */
 export const podNetworkPermissions = () => objectsOf(POD_NETWORK);
 
 /** Returns the roles of Flotilla's components, each followed by the binding that grants it. */
-export const permissions = (facts: PermissionFacts = {}) => grants(facts).flatMap(objectsOf);
+export const permissions = (config: PermissionOptions = {}) => grants(config).flatMap(objectsOf);
 
 /** In a federation, users can distribute objects of any kind. */
 export const federationPermissions = () =>

@@ -5,10 +5,7 @@ import type { MachineLayout } from "../layout.ts";
 
 const LOG_MEGABYTES = 4;
 
-/**
- * What the API servers write into their audit logs for the live page: writes of users and their tools. Everything that happens all
- * the time in an idle cluster is left out.
- */
+/** The audit policy for the dashboard: it logs writes by users and their tools, and omits the background traffic of an idle cluster. */
 export const AUDIT_POLICY = stringify({
   apiVersion: "audit.k8s.io/v1",
   kind: "Policy",
@@ -44,7 +41,7 @@ export function auditFlags(given: FlagValues | undefined, layout: MachineLayout)
   ];
 }
 
-/** Returns the path of an API server's audit log, also if users have set it up. Undefined: there is none. */
+/** Returns the path of an API server's audit log, including a user-configured one, or undefined if there is none. */
 export function auditLogOf(given: FlagValues | undefined, layout: MachineLayout): string | undefined {
   const path = hasOwnAudit(given) ? given?.["audit-log-path"] : join(layout.logs, "audit.log");
   return path === "-" ? undefined : path;

@@ -15,35 +15,38 @@ const CONTROL_PLANE = ["etcd", "kube-apiserver", "kube-scheduler", "kube-control
 const CLOUD = ["cloud-controller-manager", "cloud-disk", "cluster-autoscaler"];
 const COMPONENTS = [...CONTROL_PLANE, ...ADDON_COMPONENTS, ...CLOUD, "federation"];
 
-/** Registers an image of the process runtime for each component. Its root is the machine's own file system, and it starts the component's program. */
-export async function registerComponentImages(folder: string, install: Install, spec: ClusterSpec): Promise<void> {
-  const tools = writeStoreTools(join(dirname(folder), "tools"), install);
+/**
+ * Registers a process runtime image for each component. Its root is the node's own file system, and its entrypoint is the component's
+ * binary.
+ */
+export async function registerComponentImages(dir: string, install: Install, spec: ClusterSpec): Promise<void> {
+  const tools = writeEtcdTools(join(dirname(dir), "tools"), install);
   await Promise.all(
     COMPONENTS.map((component) => {
       const env = componentEnv(install, component);
       if (component === "etcd") env["PATH"] = `${tools}:${env["PATH"]}`;
-      return addImage(folder, {
+      return addImage(dir, {
         name: componentImage(component, spec),
         rootfs: "/",
         entrypoint: programOf(component, install, spec),
         env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
-        // Whoever can start a container on the machine's own files can read the cluster's keys.
+        // Anyone who can start a container on the node's root file system can read the cluster's keys.
         namespaces: ["kube-system"],
       });
     }),
   );
 }
 
-/** Makes the commands that upstream's image of etcd has, for `kubectl exec`. Etcdutl is there to restore snapshots. */
-function writeStoreTools(folder: string, install: Install): string {
-  mkdirSync(folder, { recursive: true });
+/** Writes the commands of upstream's etcd image, for `kubectl exec`. etcdutl restores snapshots. */
+function writeEtcdTools(dir: string, install: Install): string {
+  mkdirSync(dir, { recursive: true });
   for (const [name, bundle] of Object.entries({ etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" }))
     replaceFile(
-      join(folder, name),
+      join(dir, name),
       `#!/bin/sh\nexec ${shellQuote(install.node)} ${shellQuote(join(install.dist, `${bundle}.mjs`))} "$@"\n`,
       0o755,
     );
-  return folder;
+  return dir;
 }
 
 export const bundlesNeeded = (): string[] => [...COMPONENTS.map(bundleOf), "kubelet", "container-runtime", "relay", "cloud", "etcdctl"];

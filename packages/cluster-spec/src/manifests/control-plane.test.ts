@@ -24,7 +24,7 @@ function argsOf(component: string, spec = SPEC, machine = "cp2"): string[] {
   return controlPlanePods(spec, found, clusterLayout("/s").machine(machine)).find((pod) => pod.component === component)!.args;
 }
 
-test("every member of the store knows all members", () => {
+test("every etcd member's --initial-cluster lists all members", () => {
   const initial = argsOf("etcd").find((arg) => arg.startsWith("--initial-cluster="));
   assert.equal(initial, "--initial-cluster=cp1=https://172.30.0.11:2380,cp2=https://172.30.0.12:2380,cp3=https://172.30.0.13:2380");
 });
@@ -35,12 +35,12 @@ test("upstream's etcd gets only flags that it knows", () => {
   assert.deepEqual(own, ["--experimental-fault-injection=true"]);
 });
 
-test("an API server asks its own store member first", () => {
+test("an API server lists its local etcd member first", () => {
   const servers = argsOf("kube-apiserver").find((arg) => arg.startsWith("--etcd-servers="));
   assert.equal(servers, "--etcd-servers=https://172.30.0.12:2379,https://172.30.0.11:2379,https://172.30.0.13:2379");
 });
 
-test("with IPv6 only, the store uses IPv4 and the API server's address is IPv6", () => {
+test("with IPv6 only, etcd uses IPv4 and the API server's address is IPv6", () => {
   const network = { ...DEFAULT_NETWORK, podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" };
   const args = (component: string) => argsOf(component, { ...SPEC, network });
   assert.ok(args("etcd").includes("--listen-peer-urls=https://172.30.0.12:2380"));
@@ -49,14 +49,14 @@ test("with IPv6 only, the store uses IPv4 and the API server's address is IPv6",
   assert.ok(args("kube-controller-manager").includes("--load-balancer-addresses=fd00:172:30::200-fd00:172:30::250"));
 });
 
-test("in a cloud, another manager looks after load balancers", () => {
+test("in a cloud, the cloud controller manager handles load balancers", () => {
   const cloud = { region: "eu-1", zones: ["eu-1a"], nodeGroups: [] };
   const has = (spec: ClusterSpec) => argsOf("kube-controller-manager", spec).some((arg) => arg.startsWith("--load-balancer-addresses="));
   assert.deepEqual([has(SPEC), has({ ...SPEC, cloud })], [true, false]);
   assert.ok(argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes("--cloud-config=/s/machines/cp2/etc/kubernetes/cloud.json"));
 });
 
-test("fast failover shortens leases, node time-outs and tolerations, and nothing does otherwise", () => {
+test("only fast failover shortens leases, node timeouts and tolerations", () => {
   const flags = (spec: ClusterSpec) =>
     ["kube-apiserver", "kube-scheduler", "kube-controller-manager"]
       .flatMap((c) => argsOf(c, spec))
@@ -74,7 +74,7 @@ test("the user's flags replace the cluster's", () => {
   );
 });
 
-test("a machine's mounts are volumes of the components that read files", () => {
+test("a node's mounts are volumes of the components that read files", () => {
   const machine = machinesOf(SPEC)[0]!;
   for (const pod of controlPlanePods(SPEC, machine, clusterLayout("/s").machine("cp1"))) {
     const { spec } = parse(staticPodManifest(pod, "image:1", ["/etc/secrets"]));
@@ -98,7 +98,7 @@ test("a manifest is a pod that needs no API server to run", () => {
   }
 });
 
-test("the kubelet doesn't take a $ in the state directory for a variable", () => {
+test("a $ in the state directory is escaped from variable expansion", () => {
   const [etcd] = controlPlanePods(SPEC, machinesOf(SPEC)[0]!, clusterLayout("/$$(x)").machine("cp1"));
   assert.ok(etcd && staticPodManifest(etcd, "image:1").includes("--data-dir=/$$$$(x)/machines/"));
 });

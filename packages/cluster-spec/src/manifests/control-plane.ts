@@ -7,21 +7,21 @@ import { type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
 
-/** Allows for more than a minute of slowness, because processes on a small busy machine may get little CPU time. */
+/** Tolerates more than a minute of slowness, because processes on a small, busy host may be starved of CPU. */
 const LIVENESS = { initialDelaySeconds: 15, periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 8 };
-/** Finds out soon that the server has started. The other probes begin after that. */
+/** Detects startup quickly. The other probes begin after that. */
 const STARTUP = { periodSeconds: 2, timeoutSeconds: 15, failureThreshold: 120 };
 const READINESS = { periodSeconds: 5, timeoutSeconds: 15, failureThreshold: 2 };
 /** For scheduler and controller manager. No Service depends on their readiness, but `flotilla status` and `kubectl get pods` show it. */
-const WORKING = { periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 3 };
+const CONTROLLER_READINESS = { periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 3 };
 
-/** The static pods of a control plane: four, and one more in a cloud. A federation runs no pods, so it needs no scheduler. */
-const makersFor = ({ cloud, federation: isFederation }: ClusterSpec) =>
+/** The static pods of a control plane node: four, and one more in a cloud. A federation runs no pods, so it needs no scheduler. */
+const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
   isFederation ? [etcd, apiserver, manager, federation] : [etcd, apiserver, scheduler, manager, ...(cloud ? [cloudManager] : [])];
 
 /** Describes the static pods of a control plane. Flags set by the user take precedence over the cluster's own. */
 export function controlPlanePods(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod[] {
-  return makersFor(spec).map((make) => {
+  return podBuilders(spec).map((make) => {
     const pod = make(spec, machine, layout);
     return { ...pod, args: withFlags(pod.args, spec.flags[pod.component as ComponentName]) };
   });
@@ -39,8 +39,8 @@ export const CONTROL_PLANE_COMPONENTS = [
 export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, "kubelet", "kube-proxy", "kube-dns"];
 
 /**
- * Half as many heartbeats as by default. The election time-out stays, so a lost leader isn't noticed later: members count
- * from its last heartbeat, which is older on average.
+ * Half as many heartbeats as the default. The election timeout is unchanged, so a lost leader isn't detected later: members count from its
+ * last heartbeat, which is older on average.
  */
 const HEARTBEATS = "--heartbeat-interval=200";
 
@@ -81,8 +81,8 @@ function etcd(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): S
 
 function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, name);
-  // The API server uses the first store member that answers, so its own machine's member comes first.
-  const stores = [machine, ...controlPlanesOf(spec).filter((m) => m.name !== machine.name)].map((m) => `https://${m.address}:2379`);
+  // The API server uses the first etcd member that responds, so the local member comes first.
+  const etcdServers = [machine, ...controlPlanesOf(spec).filter((m) => m.name !== machine.name)].map((m) => `https://${m.address}:2379`);
   const address = nodeAddress(spec, machine);
   const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
   return {
@@ -96,7 +96,7 @@ function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayou
       `--client-ca-file=${pki("ca.crt")}`,
       "--enable-admission-plugins=NodeRestriction",
       "--enable-bootstrap-token-auth=true",
-      `--etcd-servers=${stores.join(",")}`,
+      `--etcd-servers=${etcdServers.join(",")}`,
       `--etcd-cafile=${pki("etcd/ca.crt")}`,
       `--etcd-certfile=${pki("apiserver-etcd-client.crt")}`,
       `--etcd-keyfile=${pki("apiserver-etcd-client.key")}`,
@@ -111,20 +111,20 @@ function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayou
       "--requestheader-username-headers=X-Remote-User",
       "--secure-port=6443",
       "--grpc-port=6444",
-      "--livez-grace-period=1h", // the start can't end before the store has a leader
+      "--livez-grace-period=1h", // startup can't complete before etcd has a leader
       "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
       `--service-account-key-file=${pki("sa.pub")}`,
       `--service-account-signing-key-file=${pki("sa.key")}`,
       `--service-cluster-ip-range=${rangesText(spec.network, "serviceSubnet")}`,
       `--tls-cert-file=${pki("apiserver.crt")}`,
       `--tls-private-key-file=${pki("apiserver.key")}`,
-      // The live page reads the audit log. Clusters over several hosts have none.
+      // The dashboard reads the audit log. Multi-host clusters have none.
       ...(spec.onHosts ? [] : auditFlags(spec.flags["kube-apiserver"], layout)),
       ...(spec.failover === "fast" ? ["--default-not-ready-toleration-seconds=30", "--default-unreachable-toleration-seconds=30"] : []),
     ],
     requests: { cpu: "250m" },
     probes: {
-      // A store without a leader is no reason to restart the API servers, which would only make its return slower.
+      // Restarting API servers while etcd has no leader would only slow down recovery.
       startup: httpProbe(probe("/livez?exclude=etcd"), STARTUP),
       liveness: httpProbe(probe("/livez?exclude=etcd"), LIVENESS),
       readiness: httpProbe(probe("/readyz"), READINESS),
@@ -133,8 +133,8 @@ function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayou
 }
 
 /**
- * Kubernetes' defaults are 15 s, 10 s and 2 s. A tenth of them would be too short: a leader on a small busy machine may
- * pause for more than a second, and would lose its lease each time.
+ * The Kubernetes defaults are 15 s, 10 s and 2 s. A tenth of them would be too short: a leader on a small, busy host may stall for more
+ * than a second, and would lose its lease each time.
  */
 const FAST_LEASES = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"];
 
@@ -176,7 +176,7 @@ function manager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout
       `--controllers=${spec.federation ? FEDERATION_CONTROLLERS : "*,bootstrapsigner,tokencleaner"}`,
       `--kubeconfig=${kubeconfig}`,
       "--leader-elect=true",
-      // Between hosts, nobody answers at further addresses. In a cloud, its own controller manager looks after load balancers.
+      // Multi-host clusters have nothing that serves extra addresses. In a cloud, the cloud controller manager handles load balancers.
       ...(spec.onHosts || spec.cloud ? [] : [`--load-balancer-addresses=${loadBalancerRanges(spec.network)}`]),
       `--root-ca-file=${pki("ca.crt")}`,
       `--service-account-private-key-file=${pki("sa.key")}`,
@@ -189,10 +189,9 @@ function manager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout
   };
 }
 
-/** The file that tells the cloud's controller manager where the cloud is, and with which token it may use it. */
+/** The cloud controller manager's config file, with the cloud's address and token. */
 export const cloudConfigFile = (layout: MachineLayout): string => join(layout.kubernetes, "cloud.json");
 
-/** Connects the cluster with its cloud. */
 function cloudManager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
   return {
     component: "cloud-controller-manager",
@@ -219,14 +218,14 @@ const FEDERATION_CONTROLLERS = [
 
 /** Distributes the objects of a federation to its members. */
 function federation(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
-  const quick = ["--cluster-status-update-frequency=1s", "--cluster-failure-threshold=3s", "--cluster-success-threshold=3s"];
+  const fastFlags = ["--cluster-status-update-frequency=1s", "--cluster-failure-threshold=3s", "--cluster-success-threshold=3s"];
   return {
     component: "federation",
     readsFiles: true,
     args: [
       `--kubeconfig=${join(layout.kubernetes, "federation.conf")}`,
       "--leader-elect=true",
-      ...(spec.failover === "fast" ? [...FAST_LEASES, ...quick] : []),
+      ...(spec.failover === "fast" ? [...FAST_LEASES, ...fastFlags] : []),
     ],
     requests: { cpu: "100m" },
     probes: healthProbes(10357, "HTTP"),
@@ -235,5 +234,5 @@ function federation(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLay
 
 function healthProbes(port: number, scheme: "HTTP" | "HTTPS" = "HTTPS"): StaticPod["probes"] {
   const http = { host: "127.0.0.1", port, path: "/healthz", scheme };
-  return { liveness: httpProbe(http, LIVENESS), readiness: httpProbe(http, WORKING) };
+  return { liveness: httpProbe(http, LIVENESS), readiness: httpProbe(http, CONTROLLER_READINESS) };
 }

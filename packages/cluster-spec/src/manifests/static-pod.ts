@@ -4,21 +4,20 @@ import { stringify } from "yaml";
 export interface StaticPod {
   component: string;
   args: string[];
-  /** Whether its flags may name files of the user: policies, keys, configurations. */
+  /** Whether its flags may reference user files: policies, keys, configurations. */
   readsFiles: boolean;
-  /** Resource requests with kubeadm's values. The scheduler counts them when it places other pods on the machine. */
+  /** Resource requests with kubeadm's values. The scheduler counts them when it places other pods on the node. */
   requests: { cpu: string; memory?: string };
   probes: { liveness?: object; readiness?: object; startup?: object };
 }
 
 /**
- * Writes a static pod's manifest, with the same labels, priority and host network as kubeadm's manifests. It names no
- * RuntimeClass, because that could only be looked up in the API, which doesn't run yet. A flag of the kubelet says that
- * static pods are run as plain processes.
- * @param folders mounted at the same paths into components that read files of the user
+ * Returns a static pod's manifest, with the same labels, priority and host network as kubeadm's. It has no RuntimeClass, because resolving
+ * one needs the API server, which isn't running yet. A kubelet flag selects the process runtime for static pods instead.
+ * @param dirs mounted at the same paths into components that read user files
  */
-export function staticPodManifest(pod: StaticPod, image: string, folders: readonly string[] = []): string {
-  const volumes = pod.readsFiles ? folders.map((path, i) => ({ name: `machine-${i}`, hostPath: { path } })) : [];
+export function staticPodManifest(pod: StaticPod, image: string, dirs: readonly string[] = []): string {
+  const volumes = pod.readsFiles ? dirs.map((path, i) => ({ name: `machine-${i}`, hostPath: { path } })) : [];
   const volumeMounts = volumes.map(({ name, hostPath }) => ({ name, mountPath: hostPath.path }));
   return stringify(
     {

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clusterService, hostOf, isLocal, localService, shortService } from "./hostnames.ts";
 
-test("a host is read without its port, brackets and closing dot", () => {
+test("parses a host without its port, brackets and trailing dot", () => {
   assert.deepEqual(["Web.Localhost.:7080", "[::1]:7080", "127.0.0.1", ""].map(hostOf), ["web.localhost", "::1", "127.0.0.1", ""]);
 });
 
-test("host names lead to Services, their ports and their pods", () => {
+test("hostnames resolve to Services, their ports and their pods", () => {
   const web = { namespace: "default", name: "web" };
   assert.deepEqual(localService("web.default.svc.localhost"), web);
   assert.deepEqual(localService("web.svc.localhost"), web);
@@ -19,7 +19,7 @@ test("host names lead to Services, their ports and their pods", () => {
   assert.deepEqual([shortService("web"), shortService("web.default"), shortService("web.localhost")], [web, web, undefined]);
 });
 
-test("only names that no DNS server is asked for are local", () => {
+test("only names that bypass DNS are local", () => {
   assert.deepEqual(["localhost", "web.localhost", "127.0.0.1", "::1", "localhost.evil.example", "evil-localhost"].map(isLocal), [
     true,
     true,

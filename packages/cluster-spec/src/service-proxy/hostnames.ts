@@ -1,56 +1,57 @@
 import { isIP } from "node:net";
 import { DNS_DOMAIN } from "../spec.ts";
 
-/** A Service, as a host name or an address asks for it. */
-export interface WantedService {
+/** A Service, as referenced by a hostname or address. */
+export interface ServiceRef {
   namespace: string;
   name: string;
   /** The name or number of a port, or the name of a pod: the first label of "metrics.web.default.svc.localhost". */
   part?: string;
-  /** The port's number, if it was given beside the name. */
+  /** The port number, if it was given with the name. */
   port?: number;
 }
 
 const LOCAL = ".localhost";
-/** Behind the host of an Ingress that belongs to somebody else's domain: "www.example.com.ingress.localhost". */
-const FOREIGN = ".ingress.localhost";
+/** Suffix for an Ingress host in an external domain: "www.example.com.ingress.localhost". */
+const EXTERNAL_SUFFIX = ".ingress.localhost";
 
-/** Returns the host in a Host header or in a URL: in lower case, without its port, brackets and a closing dot. */
+/** Normalizes the host of a Host header or URL: lower case, without port, brackets or trailing dot. */
 export function hostOf(text = ""): string {
   const host = text.startsWith("[") ? text.slice(1, text.indexOf("]")) : text.replace(/:\d*$/, "");
   return host.toLowerCase().replace(/\.$/, "");
 }
 
-/** Browsers never ask a DNS server for these, so DNS rebinding can't lead them to this host. */
+/** Browsers never resolve these through DNS, so they are safe from DNS rebinding. */
 export const isLocal = (host: string): boolean => host === "localhost" || host.endsWith(LOCAL) || isIP(host) !== 0;
 
-/** Reads "web.default.svc.localhost" and "8080.web.default.svc.localhost". A missing namespace is "default", as in kubectl. */
-export function localService(host: string): WantedService | undefined {
+/** Parses "web.default.svc.localhost" and "8080.web.default.svc.localhost". The namespace defaults to "default", as in kubectl. */
+export function localService(host: string): ServiceRef | undefined {
   return host.endsWith(`.svc${LOCAL}`) ? serviceIn(host.slice(0, -`.svc${LOCAL}`.length)) : undefined;
 }
 
-/** Returns the name of this machine under which browsers find a host of an Ingress. "" stands for all hosts. */
+/** Returns the local hostname under which browsers reach an Ingress host. "" stands for all hosts. */
 export function browserHost(host: string): string | undefined {
   if (host.startsWith("*")) return undefined;
-  return host === "" ? "localhost" : host.endsWith(LOCAL) ? host : host + FOREIGN;
+  return host === "" ? "localhost" : host.endsWith(LOCAL) ? host : host + EXTERNAL_SUFFIX;
 }
 
 /** Returns the host of an Ingress that `browserHost` has renamed. */
-export const renamedHost = (host: string): string | undefined => (host.endsWith(FOREIGN) ? host.slice(0, -FOREIGN.length) : undefined);
+export const renamedHost = (host: string): string | undefined =>
+  host.endsWith(EXTERNAL_SUFFIX) ? host.slice(0, -EXTERNAL_SUFFIX.length) : undefined;
 
-const ENDINGS = [`.svc${LOCAL}`, `.svc.${DNS_DOMAIN}`, ".svc"];
+const SUFFIXES = [`.svc${LOCAL}`, `.svc.${DNS_DOMAIN}`, ".svc"];
 
-/** Reads the names that pods use, too: "web.default.svc.cluster.local" and "web.default.svc". */
-export function clusterService(host: string): WantedService | undefined {
-  const ending = ENDINGS.find((one) => host.endsWith(one));
-  return ending ? serviceIn(host.slice(0, -ending.length)) : undefined;
+/** Also parses in-cluster names: "web.default.svc.cluster.local" and "web.default.svc". */
+export function clusterService(host: string): ServiceRef | undefined {
+  const suffix = SUFFIXES.find((one) => host.endsWith(one));
+  return suffix ? serviceIn(host.slice(0, -suffix.length)) : undefined;
 }
 
-/** Reads the names that pods use most: "web.default" and "web". Names of web sites look the same. */
-export const shortService = (host: string): WantedService | undefined =>
+/** Parses the short names "web.default" and "web", which are indistinguishable from external domains. */
+export const shortService = (host: string): ServiceRef | undefined =>
   isLocal(host) || host.split(".").length > 2 ? undefined : serviceIn(host);
 
-function serviceIn(text: string): WantedService | undefined {
+function serviceIn(text: string): ServiceRef | undefined {
   const labels = text.split(".");
   if (labels.length > 3 || !labels.every((label) => /^[a-z0-9_]([-a-z0-9_]*[a-z0-9])?$/.test(label))) return undefined;
   if (labels.length === 1) return { namespace: "default", name: labels[0]! };

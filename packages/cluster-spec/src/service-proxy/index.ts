@@ -1,3 +1,3 @@
 /** The hostnames and ports under which the Service proxy publishes Services and Ingresses. */
-export { browserHost, clusterService, hostOf, isLocal, localService, renamedHost, shortService, type WantedService } from "./hostnames.ts";
+export { browserHost, clusterService, hostOf, isLocal, localService, renamedHost, type ServiceRef, shortService } from "./hostnames.ts";
 export { findPort, isTls, isWeb, mainPort, type PortOfService, portForward, serviceHosts, tcpPorts } from "./ports.ts";

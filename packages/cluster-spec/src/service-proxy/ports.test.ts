@@ -5,7 +5,7 @@ import { findPort, mainPort, type PortOfService, serviceHosts } from "./ports.ts
 
 const service = (...ports: PortOfService[]): Service => ({ metadata: { namespace: "default", name: "web" }, spec: { ports } }) as Service;
 
-test("a name without a port means port 80, or the first one that fits", () => {
+test("a name without a port selects port 80, or the first suitable one", () => {
   const both = [
     { name: "https", port: 443 },
     { name: "metrics", port: 9100 },
@@ -18,7 +18,7 @@ test("a name without a port means port 80, or the first one that fits", () => {
   assert.deepEqual([findPort(both, "9100")?.name, findPort(both, "metrics")?.port, findPort(both, "web-0")], ["metrics", 9100, undefined]);
 });
 
-test("browsers find each port that may speak HTTP, and no others", () => {
+test("only ports that may speak HTTP get a hostname", () => {
   const port = (port: number, more: Partial<PortOfService> = {}) => ({ port, ...more }) as PortOfService;
   assert.deepEqual(serviceHosts(service(port(80), port(443), port(9100, { name: "metrics" }))), [
     "web.default.svc.localhost",

@@ -2,7 +2,7 @@ import type { Service } from "@flotilla/api";
 
 export type PortOfService = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
 
-/** Ports at which programs usually listen that don't speak HTTP: SSH, mail, databases, caches and message queues. */
+/** Well-known ports of protocols other than HTTP: SSH, mail, databases, caches and message queues. */
 const OTHER_PROTOCOLS = new Set([22, 25, 53, 389, 1433, 1521, 1883, 3306, 5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017]);
 const HTTP_PROTOCOLS = /^(https?|kubernetes\.io\/wss?|wss?)$/i;
 const NUMBER = /^\d+$/;
@@ -19,7 +19,7 @@ export function isTls({ appProtocol, name = "", port = 0 }: PortOfService): bool
 export const isWeb = ({ appProtocol, port = 0 }: PortOfService): boolean =>
   appProtocol ? HTTP_PROTOCOLS.test(appProtocol) : !OTHER_PROTOCOLS.has(port);
 
-/** Returns the port that a host name without a port means: 80 or 443, or else the first one that fits. */
+/** Returns the default port for a hostname without one: 80 or 443, or else the first suitable one. */
 export function mainPort(ports: readonly PortOfService[], secure: boolean): PortOfService | undefined {
   const fitting = ports.filter((port) => isTls(port) === secure);
   return fitting.find(({ port }) => port === (secure ? 443 : 80)) ?? fitting.find(isWeb) ?? fitting[0] ?? ports[0];
@@ -28,11 +28,11 @@ export function mainPort(ports: readonly PortOfService[], secure: boolean): Port
 export const findPort = (ports: readonly PortOfService[], part: string): PortOfService | undefined =>
   ports.find(({ port, name }) => (NUMBER.test(part) ? port === Number(part) : name === part));
 
-/** The command that leads to ports of a Service for every protocol. */
+/** Returns the `kubectl port-forward` command for Service ports, which works for non-HTTP protocols too. */
 export const portForward = ({ metadata: { namespace, name } }: Service, ports: readonly (number | undefined)[]): string =>
   `kubectl port-forward -n ${namespace} service/${name} ${ports.join(" ")}`;
 
-/** Returns the hosts under which browsers find the ports of a Service: "web.default.svc.localhost". */
+/** Returns the hostnames of a Service's web ports: "web.default.svc.localhost". */
 export function serviceHosts(service: Service): string[] {
   const { namespace, name } = service.metadata;
   if (service.spec?.type === "ExternalName") return [];

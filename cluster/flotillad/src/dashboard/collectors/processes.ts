@@ -1,5 +1,5 @@
 import { CONTROL_PLANE_COMPONENTS } from "@flotilla/cluster-spec/manifests/index.ts";
-import { type Collector, type Sources, Turns } from "@flotilla/dashboard-server/core.ts";
+import { type Collector, PerTargetRunner, type Sources } from "@flotilla/dashboard-server/core.ts";
 import { type ProcessId, readStat, startTime_ms } from "@flotilla/process/proc.ts";
 import type { Key, ProcessEntry } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
@@ -40,7 +40,7 @@ class ProcessTable {
   private readonly sources: Sources;
   private readonly known = new Map<Key<"process">, Known>();
   private readonly listed_ms = new Map<string, number>();
-  private readonly turns = new Turns();
+  private readonly turns = new PerTargetRunner();
 
   constructor(sources: Sources) {
     this.sources = sources;

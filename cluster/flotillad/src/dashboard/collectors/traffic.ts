@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { loadKubeconfig } from "@flotilla/client";
 import { controlPlanesOf } from "@flotilla/cluster-spec";
-import { type Collector, countersOn, type RequestCounts, requestCounts, type Sources, Turns } from "@flotilla/dashboard-server/core.ts";
+import {
+  type Collector,
+  PerTargetRunner,
+  parseCounters,
+  type RequestCounts,
+  requestCounts,
+  type Sources,
+} from "@flotilla/dashboard-server/core.ts";
 import type { Key } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
 import { ApiServerReader } from "../api-server-reader.ts";
@@ -12,12 +19,12 @@ const METRICS_PATH = "/metrics?name[]=apiserver_request_total&name[]=apiserver_l
 export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const servers = new Map<string, ApiServerReader>();
   const before = new Map<string, RequestCounts & { at_ms: number }>();
-  const turns = new Turns();
+  const turns = new PerTargetRunner();
 
   const scrape = async (cluster: Cluster, name: string) => {
     const key: Key<"traffic"> = `traffic/${name}`;
     try {
-      const counts = requestCounts(countersOn(await connected(cluster, name).read(METRICS_PATH)));
+      const counts = requestCounts(parseCounters(await connected(cluster, name).read(METRICS_PATH)));
       const at_ms = clock.monotonic();
       const last = before.get(name);
       before.set(name, { ...counts, at_ms });

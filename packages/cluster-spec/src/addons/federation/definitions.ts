@@ -18,7 +18,7 @@ interface Options {
   version?: string;
   shortNames?: string[];
   columns: object[];
-  /** Whether its objects are in no namespace. */
+  /** Whether the resource is cluster-scoped. */
   global?: true;
 }
 
@@ -52,8 +52,8 @@ const SERVICES = "multicluster.x-k8s.io";
 export const ClusterTaintPolicies = resourceType(POLICY, "v1alpha1", "clustertaintpolicies", "ClusterTaintPolicy", false);
 
 /**
- * The kinds with which users control a federation: those of Karmada, and those for Services of several clusters (KEP-1645). The schemas
- * only have the fields that are carried out, so the API server warns about all others, and kubectl refuses them.
+ * The federation CRDs: Karmada's, and those for multi-cluster Services (KEP-1645). The schemas only have the implemented fields, so the API
+ * server warns about all others, and kubectl rejects them.
  */
 export const federationApi: CustomResourceDefinition[] = [
   definition("Cluster", cluster, {
@@ -92,7 +92,7 @@ export const federationApi: CustomResourceDefinition[] = [
   }),
 ];
 
-/** Lets the objects of a cluster that fails move to others. Users can change or delete this policy. */
+/** Fails objects over from an unhealthy cluster to others. Users can change or delete this policy. */
 export const failoverPolicy = {
   apiVersion: `${POLICY}/v1alpha1`,
   kind: "ClusterTaintPolicy",

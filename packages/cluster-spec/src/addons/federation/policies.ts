@@ -44,7 +44,7 @@ const replicaScheduling = object({
 const purgeMode = withDefault(oneOf(["Directly", "Gracefully"]), "Gracefully");
 export const conflictResolution = withDefault(oneOf(["Abort", "Overwrite"]), "Abort");
 
-/** Where an object may be. ResourceBindings repeat it. */
+/** Where an object may be placed. ResourceBindings have a copy. */
 export const placement = object({
   clusterAffinity: affinity,
   clusterTolerations: list(toleration, 64),

@@ -3,7 +3,7 @@ import { conflictResolution, failover, placement } from "./policies.ts";
 
 const string: Schema = { type: "string" };
 const time: Schema = { type: "string", format: "date-time" };
-const whole: Schema = { type: "integer", format: "int32" };
+const int32: Schema = { type: "integer", format: "int32" };
 const resources: Schema = map({ anyOf: [{ type: "integer" }, { type: "string" }], "x-kubernetes-int-or-string": true }, 256);
 /** An object of any kind, or its status. */
 const anyObject: Schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
@@ -24,17 +24,17 @@ export const cluster: Record<string, Schema> = {
     kubernetesVersion: string,
     apiEnablements: list(object({ "groupVersion!": string, resources: list(object({ "name!": string, "kind!": string }), 4096) }), 4096),
     conditions,
-    nodeSummary: object({ totalNum: whole, readyNum: whole }),
+    nodeSummary: object({ totalNum: int32, readyNum: int32 }),
     resourceSummary: object({ allocatable: resources, allocating: resources, allocated: resources }),
   }),
 };
 
-const targets = list(object({ "name!": string, replicas: whole }), 1024);
+const targets = list(object({ "name!": string, replicas: int32 }), 1024);
 
 export const resourceBinding: Record<string, Schema> = {
   "spec!": object({
     "resource!": object({ "apiVersion!": string, "kind!": string, namespace: string, "name!": string, uid: string }),
-    replicas: whole,
+    replicas: int32,
     replicaRequirements: object({ resourceRequest: resources }),
     placement,
     conflictResolution,
@@ -64,7 +64,7 @@ export const resourceBinding: Record<string, Schema> = {
 };
 
 const identifier = object({
-  ...{ "ordinal!": whole, group: string, "version!": string, "kind!": string, "resource!": string, namespace: string, "name!": string },
+  ...{ "ordinal!": int32, group: string, "version!": string, "kind!": string, "resource!": string, namespace: string, "name!": string },
 });
 
 export const work: Record<string, Schema> = {

@@ -4,7 +4,7 @@ import { grpcRoute, httpRoute } from "./routes.ts";
 import { object, type Schema } from "./schema.ts";
 
 const GROUP = "gateway.networking.k8s.io";
-/** Written on the definitions for tools that ask which release of the Gateway API a cluster has. */
+/** Annotated on the CRDs for tools that check the cluster's Gateway API release. */
 const RELEASE = "v1.4.0";
 
 const age = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };
@@ -29,7 +29,7 @@ function definition(kind: string, fields: Record<string, Schema>, options: Optio
     metadata: {
       name: `${plural}.${GROUP}`,
       annotations: {
-        // The API server refuses definitions in groups of Kubernetes that don't name their approval.
+        // The API server rejects CRDs in Kubernetes API groups without this annotation.
         "api-approved.kubernetes.io": "https://github.com/kubernetes-sigs/gateway-api/pull/4530",
         "gateway.networking.k8s.io/bundle-version": RELEASE,
         "gateway.networking.k8s.io/channel": "standard",

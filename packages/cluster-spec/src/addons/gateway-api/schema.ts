@@ -1,7 +1,7 @@
 /** Builds OpenAPI schemas for CustomResourceDefinitions. */
 export type Schema = Record<string, unknown>;
 
-/** An expression that must be true, and what users read if it isn't. */
+/** A CEL validation rule and its error message. */
 export type Rule = readonly [rule: string, message: string];
 
 export const rules = (schema: Schema, ...all: Rule[]): Schema => ({
@@ -36,7 +36,7 @@ export const list = (items: Schema, maxItems: number, more: Schema = {}): Schema
   "x-kubernetes-list-type": "atomic",
   ...more,
 });
-/** A list whose items are told apart by a field, so that server-side apply can merge them. */
+/** A list of type map, so that server-side apply merges its items by key. */
 export const keyed = (key: string, items: Schema, maxItems: number, more: Schema = {}): Schema =>
   list(items, maxItems, { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [key], ...more });
 export const set = (items: Schema, maxItems: number): Schema => list(items, maxItems, { "x-kubernetes-list-type": "set" });
@@ -69,7 +69,7 @@ const condition = object({
 });
 export const conditions = keyed("type", condition, 8);
 
-/** Conditions that an object has until a controller takes care of it. */
+/** Default conditions until a controller reconciles the object. */
 export const pending = (...types: string[]): Schema =>
   withDefault(
     conditions,
