@@ -70,7 +70,11 @@ export async function openHostDashboard(
       },
       terminal: (socket, query) => openTerminal({ clock: deps.clock, daemon: { enter }, layout, install }, socket, query),
     },
-    collectors: (sources) => [componentCollector(sources), members({ ...sources, faults: { store } }), ...apiCollectors(sources, leases)],
+    collectors: (sources) => [
+      componentCollector(sources),
+      members({ ...sources, faults: { etcdClient: store } }),
+      ...apiCollectors(sources, leases),
+    ],
     cluster: () => cluster,
   });
 

@@ -13,9 +13,9 @@ const ROLES = new Set(["leader", "candidate", "follower"]);
 /** Connects to etcd members by node name. */
 export interface MemberAccess {
   /** Connects to etcd's API. */
-  store(machine: string): Promise<Channel>;
+  etcdClient(machine: string): Promise<Channel>;
   /** Connects to the more detailed API of our own members. Undefined if it isn't reachable from here. */
-  member?: (machine: string) => Promise<Channel>;
+  etcdPeer?: (machine: string) => Promise<Channel>;
 }
 
 interface EtcdCluster {
@@ -32,7 +32,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
   /** Upstream etcd keeps no history of role changes, so a change is reported when it is observed. */
   const pollUpstream = async (machine: string) => {
     const key: Key<"member"> = `member/${machine}`;
-    const channel = await faults.store(machine);
+    const channel = await faults.etcdClient(machine);
     const entry = entryOfStatus(await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }));
     const before = live.get(key);
     live.set(key, entry);
@@ -40,7 +40,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
   };
 
-  const pollFlotillaMember = async (machine: string, { member }: Required<MemberAccess>) => {
+  const pollFlotillaMember = async (machine: string, { etcdPeer: member }: Required<MemberAccess>) => {
     const key: Key<"member"> = `member/${machine}`;
     const channel = await member(machine);
     const reply = await channel.call(MemberService.getRole, {}, { timeout_ms: TIMEOUT_MS });
@@ -53,7 +53,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
   const pollMember = async (machine: string, isUpstream: boolean) => {
     const key: Key<"member"> = `member/${machine}`;
     try {
-      await (isUpstream || !faults.member ? pollUpstream(machine) : pollFlotillaMember(machine, faults as Required<MemberAccess>));
+      await (isUpstream || !faults.etcdPeer ? pollUpstream(machine) : pollFlotillaMember(machine, faults as Required<MemberAccess>));
       timeouts.delete(machine);
     } catch (error) {
       timeouts.set(machine, (timeouts.get(machine) ?? 0) + 1);
