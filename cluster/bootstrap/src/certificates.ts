@@ -37,32 +37,32 @@ export interface HostNames {
 type Print = (line: string) => void;
 
 /** Loads an existing CA, which the user may have provided, or creates one. */
-function ensureCa(base: string, commonName: string, env: IssueEnv, say: Print): KeyPair {
+function ensureCa(base: string, commonName: string, env: IssueEnv, print: Print): KeyPair {
   const [crt, key] = [join(PKI, `${base}.crt`), join(PKI, `${base}.key`)];
   if (existsSync(crt) && existsSync(key)) {
-    say(`[certs] Using existing ${base} certificate authority`);
+    print(`[certs] Using existing ${base} certificate authority`);
     return { cert: readFileSync(crt, "utf8"), key: readFileSync(key, "utf8") };
   }
   const pair = createCa(commonName, env);
-  write(base, pair, say);
+  write(base, pair, print);
   return pair;
 }
 
-function write(base: string, pair: KeyPair, say: Print): void {
-  say(`[certs] Generating ${JSON.stringify(base)} certificate and key`);
+function write(base: string, pair: KeyPair, print: Print): void {
+  print(`[certs] Generating ${JSON.stringify(base)} certificate and key`);
   mkdirSync(dirname(join(PKI, base)), { recursive: true });
   replaceFile(join(PKI, `${base}.crt`), pair.cert);
   replaceFile(join(PKI, `${base}.key`), pair.key, SECRET);
 }
 
-function serviceAccountKey(say: Print): ClusterCas["serviceAccount"] {
+function serviceAccountKey(print: Print): ClusterCas["serviceAccount"] {
   const [pub, key] = [join(PKI, "sa.pub"), join(PKI, "sa.key")];
   if (existsSync(pub) && existsSync(key)) {
-    say(`[certs] Using the existing "sa" key`);
+    print(`[certs] Using the existing "sa" key`);
     return { publicPem: readFileSync(pub, "utf8"), privatePem: readFileSync(key, "utf8") };
   }
   const pair = createServiceAccountKey();
-  say(`[certs] Generating "sa" key and public key`);
+  print(`[certs] Generating "sa" key and public key`);
   replaceFile(key, pair.privatePem, SECRET);
   replaceFile(pub, pair.publicPem);
   return pair;
@@ -72,27 +72,27 @@ function serviceAccountKey(say: Print): ClusterCas["serviceAccount"] {
 export function writeControlPlaneCredentials(
   { server, names, clusterName }: { server: string; names: HostNames; clusterName: string },
   env: IssueEnv,
-  say: Print,
+  print: Print,
 ): void {
-  say(`[certs] Using certificateDir folder ${JSON.stringify(PKI)}`);
+  print(`[certs] Using certificateDir folder ${JSON.stringify(PKI)}`);
   mkdirSync(join(PKI, "etcd"), { recursive: true });
   const cas: ClusterCas = {
-    ca: ensureCa("ca", "kubernetes", env, say),
-    frontProxyCa: ensureCa("front-proxy-ca", "front-proxy-ca", env, say),
-    etcdCa: ensureCa("etcd/ca", "etcd-ca", env, say),
-    serviceAccount: serviceAccountKey(say),
+    ca: ensureCa("ca", "kubernetes", env, print),
+    frontProxyCa: ensureCa("front-proxy-ca", "front-proxy-ca", env, print),
+    etcdCa: ensureCa("etcd/ca", "etcd-ca", env, print),
+    serviceAccount: serviceAccountKey(print),
   };
   const certs = issueControlPlane(cas, names, env);
-  write("apiserver", certs.apiserver, say);
-  say(`[certs] apiserver serving cert is signed for ${[names.node, names.address, ...names.extra].join(", ")}`);
-  write("apiserver-kubelet-client", certs.apiserverKubeletClient, say);
-  write("front-proxy-client", issueFrontProxy(cas, env), say);
-  write("etcd/server", certs.etcdServer, say);
-  write("etcd/peer", certs.etcdPeer, say);
-  write("etcd/healthcheck-client", certs.etcdHealthcheckClient, say);
-  write("apiserver-etcd-client", certs.apiserverEtcdClient, say);
+  write("apiserver", certs.apiserver, print);
+  print(`[certs] apiserver serving cert is signed for ${[names.node, names.address, ...names.extra].join(", ")}`);
+  write("apiserver-kubelet-client", certs.apiserverKubeletClient, print);
+  write("front-proxy-client", issueFrontProxy(cas, env), print);
+  write("etcd/server", certs.etcdServer, print);
+  write("etcd/peer", certs.etcdPeer, print);
+  write("etcd/healthcheck-client", certs.etcdHealthcheckClient, print);
+  write("apiserver-etcd-client", certs.apiserverEtcdClient, print);
 
-  say(`[kubeconfig] Using kubeconfig folder ${JSON.stringify(KUBERNETES)}`);
+  print(`[kubeconfig] Using kubeconfig folder ${JSON.stringify(KUBERNETES)}`);
   const local = { server: `https://${names.address}:6443`, grpcServers: [`${names.address}:6444`] };
   const conf = (
     file: string,
@@ -100,7 +100,7 @@ export function writeControlPlaneCredentials(
     credentials: KubeconfigOptions["credentials"],
     where: { server: string; grpcServers?: string[] },
   ) => {
-    say(`[kubeconfig] Writing ${JSON.stringify(file)} kubeconfig file`);
+    print(`[kubeconfig] Writing ${JSON.stringify(file)} kubeconfig file`);
     replaceFile(join(KUBERNETES, file), kubeconfigYaml({ clusterName, caCert: cas.ca.cert, user, credentials, ...where }), SECRET);
   };
   const subject = { commonName: "kubernetes-admin", organizations: [ADMINS] };

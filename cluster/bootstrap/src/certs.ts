@@ -18,7 +18,7 @@ interface CertificateFile {
   /** The name for `certs renew`, as in kubeadm. */
   name: string;
   /** The name of the signing CA. */
-  authority: string;
+  ca: string;
   form: StorageFormat;
   path: string;
   /** kubeadm's description of the certificate. */
@@ -27,13 +27,13 @@ interface CertificateFile {
 
 const kubeconfig = (name: string, purpose: string): CertificateFile => ({
   name,
-  authority: "ca",
+  ca: "ca",
   form: "kubeconfig",
   path: join(KUBERNETES, name),
   purpose: `certificate embedded in the kubeconfig file for ${purpose}`,
 });
 const file = (name: string, base: string, ca: string, purpose: string): CertificateFile => ({
-  ...{ name, authority: ca, form: "file", path: join(PKI, `${base}.crt`), purpose: `certificate ${purpose}` },
+  ...{ name, ca: ca, form: "file", path: join(PKI, `${base}.crt`), purpose: `certificate ${purpose}` },
 });
 
 /** The certificates of a control plane node, in kubeadm's order. A worker has only the last one. */
@@ -49,7 +49,7 @@ const CERTIFICATES: readonly CertificateFile[] = [
   file("front-proxy-client", "front-proxy-client", "front-proxy-ca", "for the front proxy client"),
   kubeconfig("scheduler.conf", "the scheduler manager to use"),
   kubeconfig("super-admin.conf", "the super-admin"),
-  { name: "kubelet.conf", authority: "ca", form: "joined", path: KUBELET_CERTIFICATE, purpose: "certificate for the kubelet to use" },
+  { name: "kubelet.conf", ca: "ca", form: "joined", path: KUBELET_CERTIFICATE, purpose: "certificate for the kubelet to use" },
 ];
 
 const CA_FILES: Record<string, string> = { ca: "ca", "etcd-ca": "etcd/ca", "front-proxy-ca": "front-proxy-ca" };
@@ -80,18 +80,18 @@ export function checkExpiration({ clock, terminal }: HostDeps): void {
   if (entry.length === 0) throw new Error("this host isn't a node: it has no certificates");
   const rows = entry.map((each) => {
     const expiry_ms = expiryOf(certificateOf(each));
-    return [each.name, expiry(expiry_ms), residual(expiry_ms, now_ms), each.authority, "no"];
+    return [each.name, expiry(expiry_ms), residual(expiry_ms, now_ms), each.ca, "no"];
   });
-  terminal.say(table([["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"], ...rows]));
+  terminal.print(table([["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"], ...rows]));
   const cas = Object.entries(CA_FILES).flatMap(([name, base]) => {
     const path = join(PKI, `${base}.crt`);
     if (!existsSync(path)) return [];
     const expiry_ms = expiryOf(new X509Certificate(readFileSync(path)));
     return [[name, expiry(expiry_ms), residual(expiry_ms, now_ms), existsSync(path.replace(/crt$/, "key")) ? "no" : "yes"]];
   });
-  terminal.say(table([["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "EXTERNALLY MANAGED"], ...cas]));
+  terminal.print(table([["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "EXTERNALLY MANAGED"], ...cas]));
   const advice = expiryAdvice(now_ms);
-  if (advice) terminal.say(advice);
+  if (advice) terminal.print(advice);
 }
 
 /** Returns advice if certificates on this host have expired or expire soon, and undefined otherwise. */
@@ -115,14 +115,14 @@ const SOON_MS = 30 * 86_400_000;
  */
 export function renew({ clock, random, terminal }: HostDeps, name: string): void {
   const entry = CERTIFICATES.find((each) => each.name === name)!;
-  if (!existsSync(entry.path)) return terminal.say(`MISSING! ${entry.purpose}`);
-  const base = join(PKI, CA_FILES[entry.authority]!);
+  if (!existsSync(entry.path)) return terminal.print(`MISSING! ${entry.purpose}`);
+  const base = join(PKI, CA_FILES[entry.ca]!);
   if (!existsSync(`${base}.key`)) {
-    return terminal.say(`Detected external ${basename(base)}, ${entry.purpose} can't be renewed`);
+    return terminal.print(`Detected external ${basename(base)}, ${entry.purpose} can't be renewed`);
   }
   const ca = { cert: readFileSync(`${base}.crt`, "utf8"), key: readFileSync(`${base}.key`, "utf8") };
   write(entry, reissue(ca, certificateOf(entry), { now_ms: clock.now(), random }));
-  terminal.say(`${entry.purpose} renewed`);
+  terminal.print(`${entry.purpose} renewed`);
 }
 
 const USAGES: Record<string, Usage> = { "1.3.6.1.5.5.7.3.1": "server", "1.3.6.1.5.5.7.3.2": "client" };

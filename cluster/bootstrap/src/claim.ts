@@ -53,10 +53,11 @@ export async function claimHost(terminal: Terminal, layout: HostLayout, node: st
   const wasForwarding = isForwarding();
   recordOwnership({ node, paths: nodePaths(layout, isControlPlane), foreignNetwork: await networkObjects(), wasForwarding });
   const directories = [host.kubernetes, host.cniConf, host.kubelet, ...(isControlPlane ? [host.etcdData] : []), STATE];
-  terminal.say(`[preflight] This changes the host as follows; 'flotilla reset' removes the files, the service, the interfaces and the rules:
+  terminal.print(`[preflight] This changes the host as follows; 'flotilla reset' removes the files, the service, the interfaces and the rules:
 \t- files in ${[...directories, host.podLogs, host.logs, layout.run].join(", ")}
 \t- a service that runs the kubelet and the container runtime (with systemd: the unit flotilla-node)
 \t- the network interfaces cni0, flotilla.1 and services0, with routes and firewall rules for pods and Services
 \t- kernel parameters for connection tracking, bridges and node ports`);
-  if (!wasForwarding) terminal.say("\t- net.ipv4.ip_forward=1: unless a firewall prevents it, the host routes between all of its networks");
+  if (!wasForwarding)
+    terminal.print("\t- net.ipv4.ip_forward=1: unless a firewall prevents it, the host routes between all of its networks");
 }

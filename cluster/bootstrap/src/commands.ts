@@ -189,7 +189,7 @@ function joinCommand(program: Command, deps: HostDeps): void {
       await join(deps, {
         nodeName: options.nodeName ?? defaultNodeName(),
         ...{ endpoint, discoveryToken, bootstrapToken, hashes },
-        discoveryLimit_ms: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
+        discoveryTimeout_ms: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
         address: options.apiserverAdvertiseAddress,
         behindNat: options.behindNat === true,
         controlPlane: options.controlPlane
@@ -271,6 +271,6 @@ function tokenCommands(program: Command, deps: HostDeps): void {
     .description("Generate and print a bootstrap token, but do not create it on the server.")
     .action(() => {
       const { id, secret } = createBootstrapToken(deps.random);
-      deps.terminal.say(`${id}.${secret}`);
+      deps.terminal.print(`${id}.${secret}`);
     });
 }

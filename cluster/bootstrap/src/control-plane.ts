@@ -58,14 +58,14 @@ export function writeCredentials({ clock, random, terminal }: HostDeps, spec: Cl
   const extra = [...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames])].filter((name) => name !== address);
   const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
   const env = { now_ms: clock.now(), random };
-  writeControlPlaneCredentials({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.say);
+  writeControlPlaneCredentials({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.print);
 }
 
 /** Writes the static pods of these components. */
 export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spec: ClusterSpec, components = COMPONENTS): void {
   for (const dir of [host.manifests, host.etcdData]) mkdirSync(dir, { recursive: true });
   for (const pod of controlPlanePods(spec, spec.machines[0]!, host).filter(({ component }) => components.includes(component))) {
-    terminal.say(`[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`);
+    terminal.print(`[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`);
     replaceFile(join(host.manifests, `${pod.component}.yaml`), staticPodManifest(pod, componentImage(pod.component, spec)), 0o600);
   }
 }
@@ -77,13 +77,15 @@ export const clientOf = ({ connect }: HostDeps, file: string): ApiClient =>
 export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
   const { clock, terminal } = deps;
   await waitForKubelet(layout, deps, terminal);
-  terminal.say(`[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
+  terminal.print(
+    `[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`,
+  );
   const since_ms = clock.monotonic();
   const server = `https://${machines[0]!.address}:${API_PORT}`;
   const check = async (name: string, url: string) => {
-    terminal.say(`[control-plane-check] Checking ${name} at ${url}`);
+    terminal.print(`[control-plane-check] Checking ${name} at ${url}`);
     await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(url));
-    terminal.say(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - since_ms)}`);
+    terminal.print(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - since_ms)}`);
   };
   await Promise.all([
     check("kube-apiserver", `${server}/livez`),
@@ -95,7 +97,7 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
 }
 
 export async function mark({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {
-  const note = (what: string) => terminal.say(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
+  const note = (what: string) => terminal.print(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
   note(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
   note(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);
   await markControlPlane(client, clock, name);

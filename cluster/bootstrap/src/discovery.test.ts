@@ -24,7 +24,7 @@ async function run(data: Record<string, string>, hashes: string[] = [caCertHash(
     api.seed(ConfigMaps, { metadata: { name: "cluster-info", namespace: "kube-public" }, data: tls.ca ? whenTrusted : data });
     return api;
   };
-  const result = discover({ clock, connect }, { endpoint: "10.0.0.1:6443", token, hashes, limit_ms: 10_000 });
+  const result = discover({ clock, connect }, { endpoint: "10.0.0.1:6443", token, hashes, timeout_ms: 10_000 });
   result.catch(() => {});
   await clock.advanceAsync(20_000);
   return { found: await result, asked: requests };

@@ -18,7 +18,7 @@ export interface Discovery {
   /** Pinned CA public key hashes. If empty, any CA is accepted, which the user must opt in to. */
   hashes: readonly string[];
   /** How long to wait for the control plane to respond and to sign cluster-info with the token. */
-  limit_ms: number;
+  timeout_ms: number;
 }
 
 export interface DiscoveredCluster {
@@ -63,7 +63,7 @@ function checkHashes(hashes: readonly string[]): void {
 /** Fetches the ConfigMap. It is signed shortly after a token is created, so this retries until the signature appears. */
 async function clusterInfo(
   { clock, connect }: Parameters<typeof discover>[0],
-  { endpoint, token, limit_ms }: Discovery,
+  { endpoint, token, timeout_ms: limit_ms }: Discovery,
   tls: ClientConfig["tls"],
 ): Promise<ConfigMap> {
   const client = connect({ server: `https://${endpoint}`, grpcServers: [], tls, credentials: { kind: "none" } });

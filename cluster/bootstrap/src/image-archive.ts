@@ -20,7 +20,7 @@ const DIST = "/opt/flotilla";
 const images = (): string[] => ADDON_COMPONENTS.map((component) => componentImage(component, {} as ClusterSpec));
 
 /** Prints the images that system pods need on a host with another container runtime. */
-export const printImages = ({ terminal }: HostDeps): void => terminal.say(images().join("\n"));
+export const printImages = ({ terminal }: HostDeps): void => terminal.print(images().join("\n"));
 
 /**
  * Writes these images to an archive for `ctr images import` or `docker load`. They aren't in any registry, so they are built from this
@@ -47,7 +47,7 @@ export async function saveImages({ dist, path, terminal }: HostDeps, archive: st
       env: { ...componentEnv(install, component), NODE_COMPILE_CACHE: "/tmp/compiled" },
     }));
     await packImages(root, entries, resolve(archive), process.arch);
-    for (const { name } of entries) terminal.say(`[config/images] Saved ${name}`);
+    for (const { name } of entries) terminal.print(`[config/images] Saved ${name}`);
   } finally {
     await removeTree(root);
   }

@@ -52,7 +52,7 @@ export async function prepareControlPlane(
 ): Promise<void> {
   if (options.certificateKey) await downloadCertificates(deps, client, options.certificateKey);
   writeCredentials(deps, spec, options.certificateNames);
-  deps.terminal.say(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
+  deps.terminal.print(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   writeManifests(deps, layout, spec, ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
 }
 
@@ -68,10 +68,10 @@ export async function startControlPlane(deps: HostDeps, layout: HostLayout, spec
       .flatMap(({ status }) => status?.addresses?.filter(({ type, address }) => type === "InternalIP" && isIP(address)) ?? [])
       .map(({ address }) => address);
     const members = await addLearner(clock, others, node);
-    terminal.say("[etcd] Announced new etcd member joining to the existing etcd cluster");
+    terminal.print("[etcd] Announced new etcd member joining to the existing etcd cluster");
     const etcd = { "initial-cluster": members, "initial-cluster-state": "existing" };
     writeManifests(deps, layout, { ...spec, flags: { etcd } }, ["etcd"]);
-    terminal.say("[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s");
+    terminal.print("[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s");
     await promoteMember(clock, others, node.address);
     await waitForControlPlane(deps, layout, spec);
     await mark(deps, client, node.name);

@@ -29,7 +29,7 @@ export interface JoinOptions {
   /** The token for the kubelet's TLS bootstrap. */
   bootstrapToken: BootstrapToken;
   hashes: readonly string[];
-  discoveryLimit_ms: number;
+  discoveryTimeout_ms: number;
   /** Set if this host joins as a control plane node. */
   controlPlane: { certificateKey: string | undefined; certificateNames: readonly string[] } | undefined;
   ignored: readonly string[];
@@ -76,14 +76,14 @@ async function joinWorker(deps: HostDeps, layout: HostLayout, start: Start, acce
   await phase("kubelet-wait-bootstrap", async () => {
     try {
       await waitForKubelet(layout, deps, terminal);
-      terminal.say("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
+      terminal.print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
       if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf"))) throw new Error("the kubelet did not obtain a certificate");
     } finally {
       // The token is no longer needed, and would allow others to join.
       rmSync(layout.bootstrapKubeconfig, { force: true });
     }
   });
-  terminal.say(`
+  terminal.print(`
 This node has joined the cluster:
 * Certificate signing request was sent to apiserver and a response was received.
 * The Kubelet was informed of the new secure connection details.
@@ -104,7 +104,7 @@ async function joinControlPlane(
   await phase("control-plane-prepare", () => prepareControlPlane(deps, layout, spec, client, options));
   await phase("kubelet-start", () => startNode(layout, start, deps));
   await phase("control-plane-join", () => startControlPlane(deps, layout, spec));
-  deps.terminal.say(`
+  deps.terminal.print(`
 This node has joined the cluster and a new control plane instance was created:
 
 * Control plane label and taint were applied to the new node.
@@ -123,19 +123,19 @@ Run 'kubectl get nodes' to see this node join the cluster.
 
 async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOptions): Promise<PreflightResult> {
   const { terminal, path } = deps;
-  terminal.say("[preflight] Running pre-flight checks");
+  terminal.print("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
   const files = [joinPath(KUBERNETES, "kubelet.conf"), layout.bootstrapKubeconfig];
   const more = options.controlPlane
     ? [...controlPlaneChecks(layout), ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined)]
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
   await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
-  const { endpoint, discoveryToken: token, hashes, discoveryLimit_ms: limit_ms } = options;
-  const cluster = await discover(deps, { endpoint, token, hashes, limit_ms }).catch((error) => {
+  const { endpoint, discoveryToken: token, hashes, discoveryTimeout_ms: limit_ms } = options;
+  const cluster = await discover(deps, { endpoint, token, hashes, timeout_ms: limit_ms }).catch((error) => {
     throw wrapError("couldn't validate the identity of the API Server", error);
   });
   const access = bootstrapClientConfig(cluster, options.bootstrapToken);
-  terminal.say('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
+  terminal.print('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
   const client = deps.connect(access);
   try {
     const config = await configMap(client, "kubeadm-config", "ClusterConfiguration");

@@ -14,13 +14,13 @@ import { POD_FLAGS, startPodNode } from "./pod/pod-node.ts";
 import { createSupervisor } from "./supervisor.ts";
 
 const terminal: Terminal = {
-  say: (line) => void process.stdout.write(`${line}\n`),
+  print: (line) => void process.stdout.write(`${line}\n`),
   warn: (line) => void process.stderr.write(`${line}\n`),
-  async ask(question) {
+  async prompt(question) {
     const lines = createInterface({ input: process.stdin, output: process.stdout });
     // Without a terminal, stdin may close before there is an answer.
-    const ended = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
-    return Promise.race([lines.question(question), ended]).finally(() => lines.close());
+    const exited = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
+    return Promise.race([lines.question(question), exited]).finally(() => lines.close());
   },
 };
 

@@ -32,7 +32,7 @@ export interface NodeStart {
 export async function startNode(
   layout: HostLayout,
   { node, configuration, flags = [], dist }: NodeStart,
-  { terminal, keep: supervise }: Pick<HostDeps, "terminal" | "keep">,
+  { terminal, supervise: supervise }: Pick<HostDeps, "terminal" | "keep">,
 ): Promise<void> {
   const { manifests, pki, cniConf, kubelet, cri, podLogs, logs, run } = layout.host;
   for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run]) mkdirSync(dir, { recursive: true });
@@ -46,14 +46,14 @@ export async function startNode(
     `--node-ip=${node.address}`,
     ...flags,
   ];
-  terminal.say(`[kubelet-start] Writing kubelet environment file with flags to file ${JSON.stringify(layout.kubeletFlags)}`);
+  terminal.print(`[kubelet-start] Writing kubelet environment file with flags to file ${JSON.stringify(layout.kubeletFlags)}`);
   replaceFile(layout.kubeletFlags, flagsFile(kubeletFlags));
-  terminal.say(`[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(layout.kubeletConfig)}`);
+  terminal.print(`[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(layout.kubeletConfig)}`);
   replaceFile(layout.kubeletConfig, configuration);
-  terminal.say("[kubelet-start] Starting the kubelet");
+  terminal.print("[kubelet-start] Starting the kubelet");
   if (supervise) return supervise(layout, node.name);
   const hint = await startSupervisor(layout);
-  if (hint) terminal.say(`[kubelet-start] ${hint}`);
+  if (hint) terminal.print(`[kubelet-start] ${hint}`);
 }
 
 /** Installs the components and registers them as images for static pods. */
@@ -73,13 +73,13 @@ Its log is ${logs}/kubelet.log
 /** Waits until the kubelet's /healthz succeeds. */
 export async function waitForKubelet({ logs }: HostLayout, { clock }: BasePorts, terminal: Terminal): Promise<void> {
   const url = "http://127.0.0.1:10248/healthz";
-  terminal.say(`[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
+  terminal.print(`[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
   const since_ms = clock.monotonic();
   const elapsed = () => goDuration(clock.monotonic() - since_ms);
   await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS }, () => isHealthy(url)).catch((error) => {
-    terminal.say(`[kubelet-check] The kubelet is not healthy after ${elapsed()}`);
-    terminal.say(KUBELET_HELP(logs));
+    terminal.print(`[kubelet-check] The kubelet is not healthy after ${elapsed()}`);
+    terminal.print(KUBELET_HELP(logs));
     throw error;
   });
-  terminal.say(`[kubelet-check] The kubelet is healthy after ${elapsed()}`);
+  terminal.print(`[kubelet-check] The kubelet is healthy after ${elapsed()}`);
 }

@@ -3,11 +3,11 @@ import { formatDuration } from "@flotilla/base";
 /** Terminal I/O for the bootstrap commands. */
 export interface Terminal {
   /** Prints a line to stdout. */
-  say(line: string): void;
+  print(line: string): void;
   /** Prints a line to stderr. */
   warn(line: string): void;
   /** Prompts the user and resolves to the input. */
-  ask(question: string): Promise<string>;
+  prompt(question: string): Promise<string>;
 }
 
 /** Runs a phase of a command. Its errors name the phase, as those of kubeadm do. */

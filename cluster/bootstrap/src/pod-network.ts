@@ -25,8 +25,8 @@ export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promi
     const address = new URL(access.server).hostname;
     const spec = { ...specOf({ name: "", address }, facts), loadBalancer: address };
     const installDirs = installDirsOf(hostInstall(hostLayout("")));
-    const objects = podNetworkObjects({ spec, installFolders: installDirs, image: (component) => componentImage(component, spec) });
-    deps.terminal.say(objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n"));
+    const objects = podNetworkObjects({ spec, installDirs, image: (component) => componentImage(component, spec) });
+    deps.terminal.print(objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n"));
   } finally {
     client.close();
   }

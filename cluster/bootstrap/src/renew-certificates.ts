@@ -13,9 +13,9 @@ export async function renewCertificates(deps: HostDeps, name: string, restart: b
   for (const each of name === "all" ? CERTIFICATE_NAMES : [name]) renew(deps, each);
   const { terminal } = deps;
   if (restart) {
-    for (const component of USERS) terminal.say(`[certs] Restarting ${component}: ${(await terminateLocal(component)) || "not running"}`);
+    for (const component of USERS) terminal.print(`[certs] Restarting ${component}: ${(await terminateLocal(component)) || "not running"}`);
   } else if (name === "all") {
-    terminal.say(`
+    terminal.print(`
 Done renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.`);
   }
 }

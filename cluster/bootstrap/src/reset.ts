@@ -34,19 +34,19 @@ export async function reset(deps: HostDeps, { force, ignored }: ResetOptions): P
     if (isMember()) throw new Error("this node is a pod in another Kubernetes cluster; remove it there with the Helm chart");
     if (!force) {
       terminal.warn(`[reset] WARNING: Changes made to this host by 'flotilla init' or 'flotilla join' will be reverted.`);
-      const answer = await terminal.ask("[reset] Are you sure you want to proceed? [y/N]: ");
+      const answer = await terminal.prompt("[reset] Are you sure you want to proceed? [y/N]: ");
       if (!/^y(es)?$/i.test(answer)) throw new Error("won't proceed; the user didn't answer (Y|y) in order to continue");
     }
-    terminal.say("[preflight] Running pre-flight checks");
+    terminal.print("[preflight] Running pre-flight checks");
     await runChecks([isRoot], ignored, terminal);
   });
   const ownership = await phase("cleanup-node", () => readOwnership() ?? ownershipOfOlderNode());
   if (!ownership) {
-    terminal.say(`[reset] Nothing was changed: 'flotilla init' and 'flotilla join' have not run on this host (no ${OWNERSHIP_FILE})`);
+    terminal.print(`[reset] Nothing was changed: 'flotilla init' and 'flotilla join' have not run on this host (no ${OWNERSHIP_FILE})`);
     return;
   }
   await phase("cleanup-node", () => cleanUp(deps, ownership));
-  terminal.say(HINT);
+  terminal.print(HINT);
 }
 
 /** Earlier versions wrote no record. Their node file proves that this host is a node, but not what was on it before. */
@@ -63,10 +63,10 @@ async function cleanUp(deps: HostDeps, ownership: Ownership): Promise<void> {
   const { clock, terminal } = deps;
   const { host } = layout;
   await leaveEtcd(deps, layout);
-  terminal.say("[reset] Stopping the kubelet service");
+  terminal.print("[reset] Stopping the kubelet service");
   await stopKubelet(layout, deps);
   if (existsSync(host.criSocket)) {
-    terminal.say("[reset] Removing Kubernetes-managed containers");
+    terminal.print("[reset] Removing Kubernetes-managed containers");
     await removePods(deps, host.criSocket).catch((error) => terminal.warn(`[reset] Failed to remove containers: ${error.message}`));
   }
   await stopRuntime(layout, deps);
@@ -82,10 +82,10 @@ async function cleanUp(deps: HostDeps, ownership: Ownership): Promise<void> {
 }
 
 async function removeNetwork(terminal: Terminal, { foreignNetwork, wasForwarding }: Ownership): Promise<void> {
-  terminal.say("[reset] Removing network interfaces, routes and firewall rules of the pod network");
+  terminal.print("[reset] Removing network interfaces, routes and firewall rules of the pod network");
   const warn = (error: unknown) => terminal.warn(`[reset] Failed to clean up the network: ${errorMessage(error)}`);
   for (const object of await networkObjects()) {
-    if (foreignNetwork.includes(object)) terminal.say(`[reset] Keeping ${object}, which existed before`);
+    if (foreignNetwork.includes(object)) terminal.print(`[reset] Keeping ${object}, which existed before`);
     else await removeNetworkObject(object).catch(warn);
   }
   await removeMarkedRules().catch(warn);
@@ -95,17 +95,17 @@ async function removeNetwork(terminal: Terminal, { foreignNetwork, wasForwarding
 async function removeFiles({ terminal, log }: HostDeps, { host }: HostLayout, ownership: Ownership): Promise<void> {
   const paths = ownedPaths(ownership);
   for (const directory of [host.kubelet, host.cri]) {
-    terminal.say(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
+    terminal.print(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
     for (const path of paths.filter((each) => isWithin(directory, each))) await unmountAll(path, log);
   }
   // A recursive delete would descend into mounts, such as a hostPath volume or one of the user's disks.
   const realPaths = paths.map((path) => join(realpathSync(dirname(path)), basename(path)));
   const mounted = ownMountPoints().filter((point) => realPaths.some((path) => isWithin(path, point)));
   if (mounted.length > 0) throw new Error(`no files were deleted, because these paths are still mounted: ${mounted.join(", ")}`);
-  terminal.say(`[reset] Deleting files and directories: [${paths.join(" ")}]`);
+  terminal.print(`[reset] Deleting files and directories: [${paths.join(" ")}]`);
   for (const path of paths) await removeTree(path);
   const kept = ownership.foreign.filter((path) => ownership.paths.includes(path) && existsSync(path));
-  if (kept.length > 0) terminal.say(`[reset] Keeping what existed before in: [${kept.join(" ")}]`);
+  if (kept.length > 0) terminal.print(`[reset] Keeping what existed before in: [${kept.join(" ")}]`);
 }
 
 const isWithin = (directory: string, path: string): boolean => path === directory || path.startsWith(`${directory}/`);

@@ -46,8 +46,8 @@ export async function uploadCertificates(
   certificateKey: string,
   expire = true,
 ): Promise<void> {
-  terminal.say(`[upload-certs] Storing the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`);
-  if (expire) terminal.say(`[upload-certs] Using certificate key:\n${certificateKey}`);
+  terminal.print(`[upload-certs] Storing the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`);
+  if (expire) terminal.print(`[upload-certs] Using certificate key:\n${certificateKey}`);
   const key = Buffer.from(certificateKey, "hex");
   const encrypted = SHARED_FILES.map((file) => [keyOf(file), encrypt(readFileSync(join(PKI, file)), key, random).toString("base64")]);
   const ownerReferences = expire ? [ownerRefTo(await createOwner(client, clock, random))] : [];
@@ -77,7 +77,7 @@ function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<S
  * @throws Error if they have expired or the key is wrong
  */
 export async function downloadCertificates({ terminal }: HostDeps, client: ApiClient, certificateKey: string): Promise<void> {
-  terminal.say(
+  terminal.print(
     `[download-certs] Downloading the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
   );
   const { data = {} } = await client.get(Secrets, NAME, { namespace: NAMESPACE }).catch((error) => {
@@ -97,7 +97,7 @@ export async function downloadCertificates({ terminal }: HostDeps, client: ApiCl
       throw new Error("error decoding secret data with provided key: cipher: message authentication failed", { cause: error });
     }
   });
-  terminal.say(`[download-certs] Saving the certificates to the folder: ${JSON.stringify(PKI)}`);
+  terminal.print(`[download-certs] Saving the certificates to the folder: ${JSON.stringify(PKI)}`);
   for (const { path, content } of files) {
     mkdirSync(dirname(path), { recursive: true });
     replaceFile(path, content, path.endsWith(".key") ? 0o600 : 0o644);

@@ -35,13 +35,13 @@ export const createToken = (deps: HostDeps, { kubeconfig, printJoinCommand, cert
     await client.create(Secrets, tokenSecret({ ...options, token }, deps.clock.now())).catch((error) => {
       throw isAlreadyExists(error) ? new Error(`a token with id ${JSON.stringify(token.id)} already exists`) : error;
     });
-    deps.terminal.say(printJoinCommand ? joinLine(deps.program, { access, token: text, certificateKey }) : text);
+    deps.terminal.print(printJoinCommand ? joinLine(deps.program, { access, token: text, certificateKey }) : text);
   });
 
 export const printTokens = (deps: HostDeps, kubeconfig: string): Promise<void> =>
   withApi(deps, kubeconfig, async (client) => {
     const rows = tokenRows(await listTokens(client), deps.clock.now());
-    if (rows.length > 0) deps.terminal.say(table(rows).trimEnd());
+    if (rows.length > 0) deps.terminal.print(table(rows).trimEnd());
   });
 
 export const deleteTokens = (deps: HostDeps, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
@@ -52,6 +52,6 @@ export const deleteTokens = (deps: HostDeps, kubeconfig: string, tokens: readonl
       await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
         throw wrapError(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
       });
-      deps.terminal.say(`bootstrap token ${JSON.stringify(id)} deleted`);
+      deps.terminal.print(`bootstrap token ${JSON.stringify(id)} deleted`);
     }
   });

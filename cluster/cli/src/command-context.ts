@@ -5,16 +5,16 @@ import type { CommonOptions, HostEnvironment, Settings } from "./settings.ts";
 
 /** The environment in which every command runs, on the host or in a browser. */
 export interface CommandContext {
-  around: Pick<HostEnvironment, "command" | "isTerminal">;
+  hostEnv: Pick<HostEnvironment, "command" | "isTerminal">;
   clock: Clock;
   /** Prints results. */
   print: (text: string) => void;
   /** Prints progress and hints. */
-  tell: (text: string) => void;
+  printErr: (text: string) => void;
   /** The cluster that the command line selects. It is set as soon as it is known. */
-  meant: { cluster: string };
+  selected: { cluster: string };
   /** Rewrites the commands in a message so that the user can copy them. */
-  spell: (text: string) => string;
+  rewriteHints: (text: string) => string;
   /** Runs `work` with a connection to the cluster that the options select. */
   withCluster<T>(options: CommonOptions, work: (session: CommandSession) => Promise<T>): Promise<T>;
 }
@@ -23,8 +23,8 @@ export interface CommandSession {
   settings: Pick<Settings, "name" | "output" | "stateDir">;
   control: Control;
   /** Returns the given namespace, or else that of the user's kubectl context. */
-  meantNamespace(given: string | undefined): Promise<string>;
+  resolveNamespace(given: string | undefined): Promise<string>;
 }
 
-export const display = ({ around: hostEnv, tell: printErr, clock }: CommandContext): Display =>
+export const display = ({ hostEnv, printErr, clock }: CommandContext): Display =>
   hostEnv.isTerminal ? spinnerDisplay(printErr, clock) : plainDisplay(printErr);

@@ -12,7 +12,7 @@ import { type CommonOptions, checkStatePath, type HostEnvironment, type Settings
 
 /** The environment of commands on the host. */
 export interface Context extends CommandContext {
-  around: HostEnvironment;
+  hostEnv: HostEnvironment;
 }
 
 export interface Session extends CommandSession {
@@ -33,18 +33,18 @@ export async function withControl<T>(
   work: (session: Session) => Promise<T>,
   create = false,
 ): Promise<T> {
-  const settings = settingsOf(options, context.around);
+  const settings = settingsOf(options, context.hostEnv);
   if (!create && (await targetsHostCluster(options, settings))) return withHostControl(context, settings, work);
-  context.meant.cluster = settings.name;
+  context.selected.cluster = settings.name;
   checkStatePath(settings);
   if (!create && !clusterExists(settings)) {
     const others = options.name ? [] : clustersIn(dirname(settings.stateDir));
     const choose = others.length > 0 ? `choose another with --name (${others.join(", ")}), or ` : "";
     throw new NoClusterError(`there is no cluster "${settings.name}"; ${choose}create it with: flotilla up`);
   }
-  const control = await connectDaemon(settings, context.around, context.clock);
+  const control = await connectDaemon(settings, context.hostEnv, context.clock);
   try {
-    return await work({ settings, control, meantNamespace: (given) => resolveNamespace(control, settings, given) });
+    return await work({ settings, control, resolveNamespace: (given) => resolveNamespace(control, settings, given) });
   } finally {
     control.close();
   }
@@ -67,7 +67,7 @@ async function withHostControl<T>(context: Context, found: Settings, work: (sess
   const settings = { ...found, stateDir: HOST_STATE_DIR, controlSocket: HOST_SOCKET };
   const control = new Control(new Channel(`unix://${HOST_SOCKET}`, { clock: context.clock }));
   try {
-    return await work({ settings, control, meantNamespace: (given) => resolveNamespace(control, settings, given) });
+    return await work({ settings, control, resolveNamespace: (given) => resolveNamespace(control, settings, given) });
   } finally {
     control.close();
   }

@@ -46,7 +46,7 @@ export class Control {
   }
 
   /** Makes a streaming call and displays its progress. */
-  async follow<Q>(method: ServerStreamMethod<Q, Progress>, request: Q, display: Display): Promise<void> {
+  async callWithProgress<Q>(method: ServerStreamMethod<Q, Progress>, request: Q, display: Display): Promise<void> {
     try {
       for await (const event of this.replies(method, request)) display.show(event);
     } finally {

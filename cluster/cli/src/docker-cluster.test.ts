@@ -14,7 +14,7 @@ async function flotilla(containers: string, ...argv: string[]) {
       ran.push(words.join(" "));
       return { code: 0, output: words[0] === "ps" ? containers : "http://127.0.0.1:7069/?token=x\n" };
     },
-    tell: (text) => void (stderr += text),
+    printErr: (text) => void (stderr += text),
     openBrowser: async (url) => void ran.push(`open ${url}`),
     isTerminal: false,
   });

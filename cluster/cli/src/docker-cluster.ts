@@ -6,7 +6,7 @@ export type RunProgram = (argv: readonly string[], inherit?: boolean) => Promise
 
 export interface DockerDeps {
   run: RunProgram;
-  tell: (text: string) => void;
+  printErr: (text: string) => void;
   openBrowser: (url: string) => Promise<void>;
   /** Whether the command is interactive. */
   isTerminal: boolean;
@@ -64,23 +64,25 @@ export async function runInDocker(argv: readonly string[], deps: DockerDeps): Pr
   if (!container) return undefined;
   const { name } = container;
   if (argv[0] === "down") {
-    deps.tell(`The cluster is in Docker. Remove it with: ${container.isCompose ? "docker compose down -v" : `docker rm -fv ${name}`}\n`);
+    deps.printErr(
+      `The cluster is in Docker. Remove it with: ${container.isCompose ? "docker compose down -v" : `docker rm -fv ${name}`}\n`,
+    );
     return 2;
   }
   if (container.state !== "running") {
-    deps.tell(notRunning(container));
+    deps.printErr(notRunning(container));
     return 1;
   }
   if (argv[0] === "open" && !argv.includes("--print")) {
     const { code, output } = await deps.run(["docker", "exec", name, "flotilla", "open", "--print"]);
-    deps.tell(output);
+    deps.printErr(output);
     if (code === 0) await deps.openBrowser(output.trim());
     return code;
   }
   if (WRITES_FILES.test(`${argv.join(" ")} `)) {
     const command = `docker exec -it ${name} flotilla ${argv.join(" ")}`;
-    deps.tell(`This command writes a file, which would stay in the container. Run it there, then copy the file:\n  ${command}\n`);
-    deps.tell(`  docker cp ${name}:/opt/flotilla/FILE .\n`);
+    deps.printErr(`This command writes a file, which would stay in the container. Run it there, then copy the file:\n  ${command}\n`);
+    deps.printErr(`  docker cp ${name}:/opt/flotilla/FILE .\n`);
     return 2;
   }
   const copies: string[] = [];

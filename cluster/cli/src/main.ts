@@ -22,7 +22,7 @@ async function inDocker(): Promise<number | undefined> {
     return undefined;
   const printErr = (text: string) => void process.stderr.write(text);
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
-  return runInDocker(process.argv.slice(2), { run: runLocal, tell: printErr, openBrowser, isTerminal }).catch((error: Error) => {
+  return runInDocker(process.argv.slice(2), { run: runLocal, printErr, openBrowser, isTerminal }).catch((error: Error) => {
     printErr(`flotilla: ${error.message}\n`);
     return 1;
   });
@@ -31,7 +31,7 @@ async function inDocker(): Promise<number | undefined> {
 const onHost = () =>
   runProgram(
     {
-      around: {
+      hostEnv: {
         home: env.HOME ?? homedir(),
         flotillaHome: env.FLOTILLA_HOME || undefined,
         kubeconfig: env.KUBECONFIG || undefined,
@@ -54,7 +54,7 @@ const onHost = () =>
       },
       clock: systemClock,
       print: (text) => void process.stdout.write(text),
-      tell: (text) => void process.stderr.write(text),
+      printErr: (text) => void process.stderr.write(text),
     },
     process.argv.slice(2),
   );

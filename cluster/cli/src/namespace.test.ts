@@ -37,7 +37,7 @@ async function requestedNamespace(t: TestContext, contextNamespace: string, ...a
   });
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
   const hostEnv = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "flotilla" };
-  const code = await runProgram({ around: hostEnv, clock: systemClock, print: () => {}, tell: () => {} }, argv);
+  const code = await runProgram({ hostEnv, clock: systemClock, print: () => {}, printErr: () => {} }, argv);
   assert.equal(code, 0);
   return requested;
 }

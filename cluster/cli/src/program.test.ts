@@ -17,7 +17,7 @@ async function cliIn(overrides: { removal?: string; dist?: string }, ...argv: st
   const write = (part: string) => void (text += part);
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
   const hostEnv = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "./flotilla", ...overrides };
-  return { code: await runProgram({ around: hostEnv, clock: systemClock, print: write, tell: write }, argv), text };
+  return { code: await runProgram({ hostEnv, clock: systemClock, print: write, printErr: write }, argv), text };
 }
 
 /** Command line, expected exit code and expected output. */

@@ -31,7 +31,7 @@ function addCommands(program: Command, context: Context): void {
   federationCommands(program, context);
   chaosCommands(program, context);
   whyCommand(program, context, {
-    locale: context.around.locale,
+    locale: context.hostEnv.locale,
     withApi: ({ settings }, work) => withApi(context.clock, settings.stateDir, work),
   });
   labCommands(program, context);
@@ -43,10 +43,10 @@ function addCommands(program: Command, context: Context): void {
 /** Runs one command line and resolves to the exit code. */
 export function runProgram(given: Omit<Context, "spell" | "meant" | "withCluster">, argv: readonly string[]): Promise<number> {
   const selected = { cluster: DEFAULT_NAME };
-  const spell = (text: string) => rewriteHints(text, given.around.command, selected.cluster);
+  const spell = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
   const context: Context = {
-    ...{ ...given, meant: selected, spell },
-    tell: (text) => given.tell(spell(text)),
+    ...{ ...given, selected, rewriteHints: spell },
+    printErr: (text) => given.printErr(spell(text)),
     withCluster: (options, work) => withControl(context, options, work),
   };
   return runCommands(context, (program) => addCommands(program, context), argv);

@@ -8,16 +8,16 @@ import { UsageError } from "./errors.ts";
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
 function createProgram(context: CommandContext, add: (program: Command) => void): Command {
-  const program = new Command(context.around.command)
+  const program = new Command(context.hostEnv.command)
     .description("Run a multi-node Kubernetes cluster of small, real processes on this host.")
     .version(FLOTILLA_VERSION)
     .enablePositionalOptions()
     .showHelpAfterError("(add --help for usage)")
-    .configureOutput({ writeOut: context.print, writeErr: context.tell })
+    .configureOutput({ writeOut: context.print, writeErr: context.printErr })
     .exitOverride();
   add(program);
   for (const command of [program, ...program.commands, ...program.commands.flatMap((c) => c.commands)]) {
-    command.exitOverride().configureOutput({ writeOut: context.print, writeErr: context.tell });
+    command.exitOverride().configureOutput({ writeOut: context.print, writeErr: context.printErr });
     command.showHelpAfterError("(add --help for usage)");
   }
   return program;
@@ -46,7 +46,7 @@ export async function runCommands(context: CommandContext, add: (program: Comman
     return EXIT.ok;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-    context.tell(`flotilla: ${(error as Error).message}\n`);
+    context.printErr(`flotilla: ${(error as Error).message}\n`);
     return error instanceof UsageError || (error instanceof ControlError && error.usage) ? EXIT.usage : EXIT.failed;
   }
 }

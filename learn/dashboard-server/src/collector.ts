@@ -15,7 +15,7 @@ export interface Sources {
   /** The sections of the cluster's state that are currently unavailable. */
   unknown: Set<ClusterEntry["unknown"][number]>;
   /** Records a version of a Kubernetes object, or its deletion if `object` is undefined. */
-  keep(key: string, object: unknown): void;
+  recordObject(key: string, object: unknown): void;
   /** Whether a browser is connected or there was recent activity. */
   isWatched(): boolean;
   /** Whether something has just happened. */
@@ -46,9 +46,9 @@ export interface Collector<C = AnyCluster> {
   /** Poll interval otherwise. If undefined, it only polls while the dashboard is open. */
   idle_ms: number | undefined;
   /** @throws Error if the source is currently unavailable */
-  look(cluster: C): Promise<void> | void;
+  poll(cluster: C): Promise<void> | void;
   /** Called when the dashboard is no longer open, if `idle_ms` is undefined. */
-  rest?(): void;
+  suspend?(): void;
   close?(): void;
 }
 

@@ -30,7 +30,7 @@ export interface DashboardOptions {
 export interface DashboardContent<C> {
   /** The directory with the dashboard's bundle. */
   assets: string;
-  answers: Record<string, RouteHandler>;
+  routes: Record<string, RouteHandler>;
   /** WebSocket handlers by path. `stream`, which sends the observed state, is built in. */
   sockets: Record<string, (socket: WebSocket, query: URLSearchParams) => void>;
   collectors: (sources: Sources) => readonly Collector<C>[];
@@ -40,41 +40,41 @@ export interface DashboardContent<C> {
 
 /** The cluster-independent core of the dashboard: its address, authentication and recording. */
 export class DashboardServer {
-  readonly observation: Observer;
-  private readonly ports: DashboardDeps;
+  readonly observer: Observer;
+  private readonly deps: DashboardDeps;
   private readonly options: DashboardOptions;
   private readonly file: string;
   private readonly access: Authenticator;
-  private readonly outerUrl: string | undefined;
+  private readonly externalUrl: string | undefined;
   private address: DashboardAddress;
   private server: HttpServer | undefined;
 
   /** @param dir stores the address, the token and the recording */
   constructor(dir: string, deps: DashboardDeps, options: DashboardOptions = {}) {
-    this.ports = deps;
+    this.deps = deps;
     this.options = options;
     this.file = join(dir, "page.json");
     const { port, token } = options;
     this.address = { ...readAddress(this.file, deps.random), ...(port && { port }), ...(token && { token }) };
-    this.outerUrl = options.url ? new URL(options.url).origin : undefined;
-    this.access = new Authenticator(this.address.token, this.outerUrl);
-    this.observation = new Observer({ ...deps, files: (part) => segmentFiles(join(dir, "recording", part)) });
+    this.externalUrl = options.url ? new URL(options.url).origin : undefined;
+    this.access = new Authenticator(this.address.token, this.externalUrl);
+    this.observer = new Observer({ ...deps, files: (part) => segmentFiles(join(dir, "recording", part)) });
   }
 
   /** Returns the login URL, with the permanent token or a single-use one. */
   url(once: boolean): string {
-    if (!once) return urlOf(this.address, this.outerUrl);
-    const token = newToken(this.ports.random);
-    this.access.admitOnce(token);
-    return urlOf({ ...this.address, token }, this.outerUrl);
+    if (!once) return urlOf(this.address, this.externalUrl);
+    const token = newToken(this.deps.random);
+    this.access.addTicket(token);
+    return urlOf({ ...this.address, token }, this.externalUrl);
   }
 
   /** Starts observing and serving. The cluster doesn't depend on the dashboard, so errors are only logged. */
-  async open<C>({ assets, answers: routes, sockets, collectors, cluster }: DashboardContent<C>): Promise<void> {
-    const { access, observation: observer } = this;
-    const { log } = this.ports;
-    const stream = (socket: WebSocket) => observer.show(socket);
-    this.server = new HttpServer({ access, assets, answers: routes, sockets: { ...sockets, stream } }, log, this.options.host);
+  async open<C>({ assets, routes, sockets, collectors, cluster }: DashboardContent<C>): Promise<void> {
+    const { access, observer } = this;
+    const { log } = this.deps;
+    const stream = (socket: WebSocket) => observer.addViewer(socket);
+    this.server = new HttpServer({ access, assets, routes, sockets: { ...sockets, stream } }, log, this.options.host);
     try {
       const port = await this.server.listen(this.address.port);
       this.address = { ...this.address, port };
@@ -86,7 +86,7 @@ export class DashboardServer {
   }
 
   close(): void {
-    this.observation.stop();
+    this.observer.stop();
     this.server?.close();
   }
 }

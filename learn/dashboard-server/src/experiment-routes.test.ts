@@ -36,7 +36,7 @@ const routes = experimentRoutes({
   clock: new FakeClock(),
   layout,
   install: { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" },
-  spell: (...words) => words.join(" "),
+  formatCommand: (...words) => words.join(" "),
 });
 const call = (what: string, body?: unknown, query = "") => routes[what]!(new URLSearchParams(query), body, "");
 const check = async () => (await call("GET experiment")) as ExperimentRun;
@@ -46,7 +46,7 @@ test("experiments run through the CLI, one at a time, until they are stopped", a
   assert.deepEqual(await check(), { text: "" });
   assert.deepEqual(await call("POST experiment", { file: "a.yaml" }), { command: "chaos run examples/chaos/a.yaml", message: "started a" });
   assert.equal((await check()).running?.experiment, "a");
-  await assert.rejects(call("POST experiment", { file: "a.yaml" }), /a runs already/);
+  await assert.rejects(call("POST experiment", { file: "a.yaml" }), /a is already running/);
   const command = `--name test chaos run ${join(dir, "examples/chaos/a.yaml")}`;
   await eventually("it says something", async () => (await check()).text === command, LIMIT_MS);
   await call("DELETE experiment");
@@ -56,7 +56,7 @@ test("experiments run through the CLI, one at a time, until they are stopped", a
 
 test("requests can only name experiment and report files", async () => {
   await assert.rejects(call("POST experiment", { file: "../../secret" }), /there is no experiment/);
-  await assert.rejects(call("POST experiment", { text: "kind: Pod" }), /is no experiment/);
+  await assert.rejects(call("POST experiment", { text: "kind: Pod" }), /is not an experiment/);
   await assert.rejects(call("POST experiment", { text: "kind: Experiment\nmetadata: {name: ../a}" }), /needs a metadata.name/);
   assert.equal(
     ((await call("GET report", undefined, "page=a-1.html")) as HtmlPage).html,

@@ -27,11 +27,11 @@ export interface ExperimentDeps {
   clock: Clock;
   layout: Layout;
   install: Install;
-  spell: FormatCommand;
+  formatCommand: FormatCommand;
 }
 
 /** Routes for chaos experiments. They run `flotilla chaos`, so the dashboard and the CLI behave the same and see each other's runs. */
-export function experimentRoutes({ clock, layout, install, spell: formatCommand }: ExperimentDeps): Record<string, RouteHandler> {
+export function experimentRoutes({ clock, layout, install, formatCommand }: ExperimentDeps): Record<string, RouteHandler> {
   const examples = join(install.dist, "../examples/chaos");
   const runningDir = join(layout.run, "experiments");
   const running = () => readRunning<Running>(runningDir);

@@ -29,8 +29,8 @@ export interface ObserverDeps {
 export class Observer {
   readonly live = new LiveTable(() => this.changed());
   readonly recording: Recording;
-  private readonly ports: ObserverDeps;
-  private readonly pacer: Poller;
+  private readonly deps: ObserverDeps;
+  private readonly poller: Poller;
   private readonly stream: FrameStream;
   private timer: Timer | undefined;
   private lost = 0;
@@ -38,22 +38,22 @@ export class Observer {
   /** @param bytesMax the recording's size limit */
   constructor(deps: ObserverDeps, bytesMax?: number) {
     const { clock, log, files, pace } = deps;
-    this.ports = deps;
+    this.deps = deps;
     this.recording = new Recording(files, () => this.live.table, bytesMax);
-    this.pacer = new Poller(clock, log, pace);
+    this.poller = new Poller(clock, log, pace);
     this.stream = new FrameStream(clock, this.live);
   }
 
   /** Starts streaming to a browser. */
-  show(socket: ViewerSocket): void {
-    socket.on("close", this.pacer.watch());
+  addViewer(socket: ViewerSocket): void {
+    socket.on("close", this.poller.watch());
     this.stream.add(socket);
   }
 
   /** Streams to a dashboard in this process. Returns a function that unsubscribes. */
-  follow(listener: FrameListener): () => void {
-    const unwatch = this.pacer.watch();
-    const unsubscribe = this.stream.follow(listener);
+  subscribe(listener: FrameListener): () => void {
+    const unwatch = this.poller.watch();
+    const unsubscribe = this.stream.subscribe(listener);
     return () => {
       unwatch();
       unsubscribe();
@@ -61,45 +61,45 @@ export class Observer {
   }
 
   /** Polls faster because a change is imminent, so that it is observed from the start. */
-  stir(): void {
-    this.pacer.stir();
+  boost(): void {
+    this.poller.boost();
   }
 
   /** @param cluster returns the cluster, or undefined if it is stopped */
   start<C>(make: (sources: Sources) => readonly Collector<C>[], cluster: () => C | undefined): void {
-    const { clock, random, log } = this.ports;
+    const { clock, random, log } = this.deps;
     const sources: Sources = {
       ...{ clock, random, log },
       live: this.live,
       nodes: new Map(),
       unknown: new Set(["objects", "store"]),
-      keep: (key, object) => this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
-      isWatched: () => this.pacer.isWatched,
-      isEventful: () => this.pacer.isEventful,
+      recordObject: (key, object) => this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
+      isWatched: () => this.poller.isWatched,
+      isEventful: () => this.poller.isEventful,
       since_ms: clock.now(),
     };
-    this.pacer.start(make(sources), cluster);
+    this.poller.start(make(sources), cluster);
   }
 
   stop(): void {
-    this.pacer.stop();
+    this.poller.stop();
     this.timer?.cancel();
     this.flush();
   }
 
   private changed(): void {
-    this.timer ??= this.ports.clock.setTimeout(() => this.flush(), FRAME_MS * this.pacer.slowness);
+    this.timer ??= this.deps.clock.setTimeout(() => this.flush(), FRAME_MS * this.poller.intervalFactor);
   }
 
   private flush(): void {
     this.timer = undefined;
-    const frame = this.live.take(this.ports.clock.now());
+    const frame = this.live.take(this.deps.clock.now());
     if (!frame) return;
     this.stream.send(frame);
     this.record(() => this.recording.add(frame));
     const [cluster] = entriesOf(this.live.table, "cluster");
     // A cluster that is starting needs all the CPU itself.
-    if (cluster?.[1].state === "running" && frame.events.some(({ type }) => EVENTFUL.has(type))) this.pacer.stir();
+    if (cluster?.[1].state === "running" && frame.events.some(({ type }) => EVENTFUL.has(type))) this.poller.boost();
   }
 
   /** Writes to the recording. If the disk is full, the recording has a gap and the dashboard keeps working. */
@@ -108,7 +108,7 @@ export class Observer {
       write();
       this.lost = 0;
     } catch (error) {
-      if (this.lost++ === 0) this.ports.log.warn("could not write to the recording", { error });
+      if (this.lost++ === 0) this.deps.log.warn("could not write to the recording", { error });
     }
   }
 }

@@ -13,12 +13,12 @@ test("an outage lasts from the first failed attempt to the next success", () => 
   const { reports, writes } = setup();
   const hanging = writes.begin(50);
   writes.begin(100).failed();
-  writes.look(100);
+  writes.check(100);
   const next = writes.begin(150);
-  writes.look(200);
+  writes.check(200);
   next.done(390);
   hanging.done(2000);
-  writes.look(2000);
+  writes.check(2000);
   assert.deepEqual(reports, ["100 stands still", "390 works"]);
 });
 
@@ -32,8 +32,8 @@ test("a slow host, cluster startup and a pause in probing aren't outages", () =>
   const { reports, writes } = setup();
   for (let at = 50; at < 5000; at += 50) writes.begin(at).done(at + 80);
   writes.begin(5000).done(5150);
-  writes.forget();
+  writes.reset();
   writes.begin(6000).failed();
-  writes.look(9000);
+  writes.check(9000);
   assert.deepEqual(reports, []);
 });

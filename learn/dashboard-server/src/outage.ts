@@ -37,7 +37,7 @@ export class OutageDetector {
   }
 
   /** Checks whether an outage has begun. */
-  look(now: number): void {
+  check(now: number): void {
     // Before the first success, the cluster may just be starting.
     if (this.since !== undefined || this.durations_ms.length === 0) return;
     const timeout_ms = Math.max(MIN_TIMEOUT_MS, 2 * Math.max(...this.durations_ms));
@@ -48,14 +48,14 @@ export class OutageDetector {
   }
 
   /** Resets the detector. Nothing is known about the time until the next attempt. */
-  forget(): void {
+  reset(): void {
     this.attempts.clear();
     this.durations_ms = [];
     this.since = undefined;
   }
 
   private succeeded({ begun }: Attempt, now: number): void {
-    this.look(now);
+    this.check(now);
     // Earlier attempts may be stuck in a paused server, and no longer matter.
     this.attempts.clear();
     if (this.since !== undefined) this.report(true, now);

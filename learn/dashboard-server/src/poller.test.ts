@@ -13,11 +13,11 @@ function counting(idle_ms: number | undefined, poll = () => {}) {
     name: "test",
     watched_ms: 100,
     idle_ms,
-    look: () => {
+    poll: () => {
       seen.looks++;
       return poll();
     },
-    rest: () => void seen.rests++,
+    suspend: () => void seen.rests++,
   };
   return { seen, collector };
 }
@@ -39,7 +39,7 @@ test("collectors poll often while the dashboard is open, and rarely or never oth
   assert.deepEqual(never.seen.rests, 1);
   const before = rare.seen.looks;
 
-  poller.stir();
+  poller.boost();
   await clock.advanceAsync(14_000);
   assert.ok(rare.seen.looks > before + 100, "a fault is observed closely though nobody watches");
   assert.equal(never.seen.rests, 1);
@@ -73,7 +73,7 @@ test("a cluster with accelerated time is polled less often, except after an even
   await clock.advanceAsync(10_000);
   assert.ok(seen.looks <= 11, `${seen.looks} looks`);
   const before = seen.looks;
-  poller.stir();
+  poller.boost();
   await clock.advanceAsync(1000);
   assert.ok(seen.looks >= before + 10);
   poller.stop();

@@ -18,9 +18,9 @@ export class Poller {
   private readonly pace: () => number;
   private readonly stopped = new AbortController();
   private watchers = 0;
-  private stirred_ms = Number.NEGATIVE_INFINITY;
+  private boosted_ms = Number.NEGATIVE_INFINITY;
   /** Aborted to wake the collectors when they should poll faster. */
-  private calm = new AbortController();
+  private wakeup = new AbortController();
 
   /** @param pace returns a multiplier for poll intervals while nothing happens, for when viewers couldn't follow that many updates */
   constructor(clock: Clock, log: Logger, pace = () => 1) {
@@ -30,30 +30,30 @@ export class Poller {
   }
 
   get isWatched(): boolean {
-    return this.watchers > 0 || this.clock.monotonic() - this.stirred_ms < EVENTFUL_MS;
+    return this.watchers > 0 || this.clock.monotonic() - this.boosted_ms < EVENTFUL_MS;
   }
 
   get isEventful(): boolean {
-    return this.clock.monotonic() - this.stirred_ms < BURST_MS;
+    return this.clock.monotonic() - this.boosted_ms < BURST_MS;
   }
 
   /** Registers a viewer. Returns a function that unregisters it. */
   watch(): () => void {
     this.watchers++;
-    if (this.watchers === 1) this.hurry();
+    if (this.watchers === 1) this.wake();
     return () => void this.watchers--;
   }
 
   /** The current multiplier for poll intervals. It is 1 right after an event, so that its effects are measured exactly. */
-  get slowness(): number {
+  get intervalFactor(): number {
     return this.isEventful ? 1 : this.pace();
   }
 
   /** Polls faster for a while, because something has happened in the cluster. */
-  stir(): void {
-    const wasIdle = !this.isWatched || this.slowness > 1;
-    this.stirred_ms = this.clock.monotonic();
-    if (wasIdle) this.hurry();
+  boost(): void {
+    const wasIdle = !this.isWatched || this.intervalFactor > 1;
+    this.boosted_ms = this.clock.monotonic();
+    if (wasIdle) this.wake();
   }
 
   /** @param cluster returns the cluster, or undefined if it is stopped */
@@ -63,12 +63,12 @@ export class Poller {
 
   stop(): void {
     this.stopped.abort();
-    this.calm.abort();
+    this.wakeup.abort();
   }
 
-  private hurry(): void {
-    this.calm.abort();
-    this.calm = new AbortController();
+  private wake(): void {
+    this.wakeup.abort();
+    this.wakeup = new AbortController();
   }
 
   private async run<C>(collector: Collector<C>, cluster: () => C | undefined): Promise<void> {
@@ -81,15 +81,15 @@ export class Poller {
       if (period_ms !== undefined && running) {
         isSuspended = false;
         try {
-          await collector.look(running);
+          await collector.poll(running);
         } catch (error) {
           this.log.debug("poll failed", { collector: collector.name, why: (error as Error).message });
         }
       } else if (!isSuspended) {
         isSuspended = true;
-        collector.rest?.();
+        collector.suspend?.();
       }
-      await sleep(this.clock, period_ms === undefined ? SUSPEND_MS : period_ms * this.slowness, this.calm.signal);
+      await sleep(this.clock, period_ms === undefined ? SUSPEND_MS : period_ms * this.intervalFactor, this.wakeup.signal);
     }
     collector.close?.();
   }

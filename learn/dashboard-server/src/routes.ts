@@ -15,7 +15,7 @@ export interface SharedRouteDeps {
   clock: Clock;
   layout: Layout;
   install: Install;
-  observation: Observer;
+  observer: Observer;
   /** Returns the name of the cluster. */
   cluster: () => string;
   backend: CommandBackend;
@@ -25,21 +25,14 @@ export interface SharedRouteDeps {
 export const assetsOf = ({ dist }: Install): string => join(dist, "dashboard");
 
 /** The routes of every real (not simulated) cluster: history, actions, faults, objects, experiments and explanations. */
-export function sharedRoutes({
-  clock,
-  layout,
-  install,
-  observation: observer,
-  cluster,
-  backend,
-}: SharedRouteDeps): Record<string, RouteHandler> {
+export function sharedRoutes({ clock, layout, install, observer, cluster, backend }: SharedRouteDeps): Record<string, RouteHandler> {
   const { live, recording } = observer;
   const formatCommand = commandFormatter(cluster);
   return {
     ...recordingRoutes({ clock, live, recording, cluster, save: (excerpt) => exportHtml(assetsOf(install), excerpt) }),
     ...commandRoutes(backend, formatCommand),
     ...editorRoutes((work) => withApiServer(layout.adminKubeconfig, work)),
-    ...experimentRoutes({ clock, layout, install, spell: formatCommand }),
+    ...experimentRoutes({ clock, layout, install, formatCommand }),
     ...whyRoutes({ layout, install }),
   };
 }

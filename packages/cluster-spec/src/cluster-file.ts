@@ -64,7 +64,7 @@ const WHAT = "the cluster file";
 export function parseClusterFile(text: string, dir: string, exists: (path: string) => boolean = existsSync): ClusterFile {
   try {
     const errors = new FieldErrors();
-    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, WHAT), { folder: dir, exists }, errors);
+    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, WHAT), { dir, exists }, errors);
     if (!errors.empty) throw new ConfigFileError(WHAT, errors);
     return file;
   } catch (error) {
@@ -74,7 +74,7 @@ export function parseClusterFile(text: string, dir: string, exists: (path: strin
 
 /** The host file system, for validating the paths in a cluster file. */
 interface Host {
-  folder: string;
+  dir: string;
   exists: (path: string) => boolean;
 }
 
@@ -86,7 +86,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     failover: doc.failover,
     apiPort: apiServerPort,
     servicesPort,
-    ...(doc.etcdProgram ? { etcdProgram: resolve(host.folder, doc.etcdProgram) } : {}),
+    ...(doc.etcdProgram ? { etcdProgram: resolve(host.dir, doc.etcdProgram) } : {}),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),
@@ -185,11 +185,11 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
     errors.invalidEach(`${path}.taints[${i}].value`, value, labelValueErrors(value));
   }
   for (const [i, { hostPath }] of (extraMounts ?? []).entries()) {
-    const found = host.exists(resolve(host.folder, hostPath));
-    if (!found) errors.invalid(`${path}.extraMounts[${i}].hostPath`, hostPath, `there is no ${resolve(host.folder, hostPath)}`);
+    const found = host.exists(resolve(host.dir, hostPath));
+    if (!found) errors.invalid(`${path}.extraMounts[${i}].hostPath`, hostPath, `there is no ${resolve(host.dir, hostPath)}`);
   }
   const mounts = extraMounts?.map(
-    ({ hostPath, containerPath }) => [containerPath.replace(/\/+$/, ""), resolve(host.folder, hostPath)] as const,
+    ({ hostPath, containerPath }) => [containerPath.replace(/\/+$/, ""), resolve(host.dir, hostPath)] as const,
   );
   const ports = extraPortMappings?.map(
     ({ hostPort, containerPort, listenAddress = "127.0.0.1" }): PortMapping => ({ hostPort, listenAddress, machinePort: containerPort }),

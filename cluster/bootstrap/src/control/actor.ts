@@ -11,7 +11,7 @@ import { componentsIn } from "./processes.ts";
 /** The subset of the dashboard that the control handlers use. */
 export interface DashboardHandle {
   /** Signals that a change is imminent, so that the dashboard polls faster. */
-  stir(): void;
+  boost(): void;
   report(event: ClusterEvent): void;
   url(once: boolean): string;
   close(): void;
@@ -22,29 +22,29 @@ export class HostActor {
   readonly api: ApiClient;
   readonly hosts: Hosts;
   readonly leases: FaultLeases;
-  private readonly desk: ClusterView;
-  page: DashboardHandle | undefined;
+  private readonly view: ClusterView;
+  dashboard: DashboardHandle | undefined;
 
   constructor(api: ApiClient, view: ClusterView, leases: FaultLeases) {
     this.api = api;
-    this.desk = view;
+    this.view = view;
     this.hosts = view.hosts;
     this.leases = leases;
   }
 
   /** @param target as `flotilla kill` takes it, such as "etcd@berlin", or "pod/default/web-1" @throws UsageError */
   async act(action: ActRequest_Action, target: string): Promise<ActReply> {
-    this.page?.stir();
-    const { clock } = this.desk;
+    this.dashboard?.boost();
+    const { clock } = this.view;
     const atMs = clock.now();
     if (target.startsWith("pod/")) {
-      const message = await actOnPod(this.desk, this.api, this.hosts, target, action);
-      this.page?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets: [target as Key<"pod">] });
+      const message = await actOnPod(this.view, this.api, this.hosts, target, action);
+      this.dashboard?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets: [target as Key<"pod">] });
       return { components: [], message, atMs };
     }
-    const reply = await actOn(this.hosts, componentsIn(await this.desk.find(target)), action);
+    const reply = await actOn(this.hosts, componentsIn(await this.view.find(target)), action);
     const targets = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
-    this.page?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets });
+    this.dashboard?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets });
     return { ...reply, atMs };
   }
 }

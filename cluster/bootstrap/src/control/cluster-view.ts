@@ -25,7 +25,7 @@ export class ClusterView {
     this.hosts = hosts;
   }
 
-  async look(): Promise<ClusterSnapshot> {
+  async snapshot(): Promise<ClusterSnapshot> {
     const pods = this.api.list(Pods, { namespace: "kube-system" });
     const [nodes, { items }, leaders] = await Promise.all([this.hosts.nodes(), pods, this.leaders()]);
     return { nodes, pods: items, leaders };
@@ -49,7 +49,7 @@ export class ClusterView {
 
   /** Resolves a target such as "kubelet@madrid" or "etcd-leader". */
   readonly find = async (text: string): Promise<Target<Component>> => {
-    const snapshot = await this.look();
+    const snapshot = await this.snapshot();
     const names = snapshot.nodes.map(({ metadata }) => metadata.name!);
     return resolveTarget(text, names, componentsOf(snapshot), snapshot.leaders);
   };
@@ -58,7 +58,7 @@ export class ClusterView {
    * Returns the remote commands that inject a fault.
    * @throws UsageError if multi-host clusters don't support the fault
    */
-  async hold(id: string, kind: Fault["kind"]): Promise<FaultCommand[]> {
+  async faultCommands(id: string, kind: Fault["kind"]): Promise<FaultCommand[]> {
     if (kind?.$case === "network") return linkFaultCommands(this.hosts, id, kind.value);
     if (kind?.$case !== "process") throw new UsageError("multi-host clusters only support these faults: cut, loss, delay, pause, down");
     const [component] = componentsIn(await this.find(kind.value.target));

@@ -48,7 +48,7 @@ test("each sending host delays packets on the interface that routes to the peer"
     ["berlin", [{ network, device: "card-of-berlin", matches: ["ip daddr 10.61.2.2"] }]],
     ["madrid", [{ network, device: "card-of-madrid", matches: ["ip daddr 10.61.1.2 tcp dport { 6443 }"] }]],
   ]);
-  const [{ hasBegun: isActive, effect }] = faultCommands as [(typeof faultCommands)[0]];
+  const [{ isActive, effect }] = faultCommands as [(typeof faultCommands)[0]];
   assert.equal(isActive('\n{"id":"x","struck"'), false, "half a line says nothing");
   assert.equal(isActive('\n{"id":"x","struck":0}\n'), true);
   assert.throws(() => isActive('\n{"id":"x","problem":"nft is needed"}\n'), /nft is needed/);

@@ -41,8 +41,8 @@ export class Hosts {
    */
   async run(host: string, command: readonly string[]): Promise<string> {
     const program = await this.start(host, command);
-    program.end();
-    const problem = await program.ended;
+    program.closeStdin();
+    const problem = await program.exited;
     if (problem !== undefined) throw new Error(`${host}: ${problem}`);
     return program.output();
   }

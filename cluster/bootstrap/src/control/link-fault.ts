@@ -43,7 +43,7 @@ function lossCommand(hosts: Hosts, id: string, fault: NetworkFault, addresses: R
     command: ["nft", "-i"],
     // nft runs commands in order, so the table exists by the time it is listed.
     input: `${linkTable(id, fault, host, addresses)}\nlist table inet ${name}\n`,
-    hasBegun: (output) => /^\s+flags owner$/m.test(output),
+    isActive: (output) => /^\s+flags owner$/m.test(output),
     async effect(output) {
       const struck = output ? droppedPackets(await hosts.run(host, ["nft", "-j", "list", "table", "inet", name])) : 0;
       return { struck, text: struck > 0 ? `${struck} packets lost` : "no packet yet" };

@@ -55,9 +55,9 @@ test("only processes in the cgroup of the container get the signal", {
   try {
     writeFileSync(join(dir, "cgroup.procs"), `${inside.pid}`);
     const [program, ...args] = signalContainers("KILL", [ID]);
-    const ended = once(inside, "exit");
+    const exited = once(inside, "exit");
     assert.equal(execFileSync(program!, args, { encoding: "utf8" }).trim(), `${inside.pid}`);
-    await ended;
+    await exited;
     assert.equal(outside.exitCode ?? outside.signalCode, null);
   } finally {
     for (const child of [inside, outside]) child.kill("SIGKILL");

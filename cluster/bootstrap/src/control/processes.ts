@@ -94,7 +94,7 @@ export function processFaultCommand(component: Component, { state }: ProcessFaul
     host: machine,
     command: command(REPEATED, signal, component),
     input: "",
-    hasBegun: (output) => output.startsWith("begun"),
+    isActive: (output) => output.startsWith("begun"),
     async effect(output) {
       const pids = [...new Set(output.split("\n").filter((line) => /^\d+$/.test(line)))];
       const processes = pids.length === 1 ? `pid ${pids[0]}` : `${pids.length} processes`;

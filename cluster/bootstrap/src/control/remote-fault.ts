@@ -13,60 +13,60 @@ export interface FaultCommand {
    * Whether the output shows that the fault is active.
    * @throws UsageError if the process reports a failure
    */
-  hasBegun(output: string): boolean;
+  isActive(output: string): boolean;
   effect(output: string): Promise<Effect>;
 }
 
 /** Runs a fault's command, and reruns it if it exits early, for example because its host rebooted. */
 export class RemoteFault implements InjectedFault {
-  private readonly ports: { clock: Clock; hosts: Hosts };
-  private readonly holding: FaultCommand;
+  private readonly deps: { clock: Clock; hosts: Hosts };
+  private readonly faultCommand: FaultCommand;
   private program: HostProcess | undefined;
   since_ms: number | undefined;
 
-  constructor(deps: RemoteFault["ports"], faultCommand: FaultCommand) {
-    this.ports = deps;
-    this.holding = faultCommand;
+  constructor(deps: RemoteFault["deps"], faultCommand: FaultCommand) {
+    this.deps = deps;
+    this.faultCommand = faultCommand;
   }
 
   async apply(): Promise<void> {
     if (this.program) return;
-    const { host, command } = this.holding;
-    const program = await this.ports.hosts.start(host, command);
+    const { host, command } = this.faultCommand;
+    const program = await this.deps.hosts.start(host, command);
     this.program = program;
-    void program.ended.then(() => {
+    void program.exited.then(() => {
       if (this.program === program) this.program = undefined;
     });
-    await this.begun(program);
-    this.since_ms ??= this.ports.clock.now();
+    await this.waitUntilActive(program);
+    this.since_ms ??= this.deps.clock.now();
   }
 
   effect(): Promise<Effect> {
-    return this.holding.effect(this.program?.output() ?? "");
+    return this.faultCommand.effect(this.program?.output() ?? "");
   }
 
   async heal(): Promise<void> {
     const { program } = this;
     this.program = undefined;
-    program?.end();
-    await program?.ended;
+    program?.closeStdin();
+    await program?.exited;
   }
 
   /** @throws Error with the stderr of the process */
-  private begun(program: HostProcess): Promise<void> {
-    const { host, input, hasBegun: isActive } = this.holding;
+  private waitUntilActive(program: HostProcess): Promise<void> {
+    const { host, input, isActive } = this.faultCommand;
     return new Promise((resolve, reject) => {
       program.onOutput = () => {
         try {
           if (isActive(program.output())) resolve();
         } catch (error) {
           reject(error);
-          program.end();
+          program.closeStdin();
         }
         // After an error nft would wait for more commands. It also prints a harmless warning if there is no terminfo database.
-        if (/\berror\b/i.test(program.errors())) program.end();
+        if (/\berror\b/i.test(program.errors())) program.closeStdin();
       };
-      void program.ended.then((problem) => reject(new Error(`${host}: ${problem ?? program.errors().trim()}`)));
+      void program.exited.then((problem) => reject(new Error(`${host}: ${problem ?? program.errors().trim()}`)));
       if (input) program.write(input);
     });
   }

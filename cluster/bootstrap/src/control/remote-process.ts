@@ -6,14 +6,14 @@ import { WebSocket } from "ws";
 export interface HostProcess {
   write(text: string): void;
   /** Closes stdin. */
-  end(): void;
+  closeStdin(): void;
   /** All stdout so far. */
   output(): string;
   errors(): string;
   /** Called on every write to stdout or stderr. */
   onOutput: () => void;
   /** Resolves on exit, to an error message, or to undefined on success. */
-  readonly ended: Promise<string | undefined>;
+  readonly exited: Promise<string | undefined>;
 }
 
 /** Buffers stdout and stderr. */
@@ -37,11 +37,11 @@ export function startLocal([command, ...args]: readonly string[]): HostProcess {
   child.stdout.on("data", (data) => buffer.add("output", data));
   child.stderr.on("data", (data) => buffer.add("errors", data));
   child.stdin.on("error", () => {}); // the process has exited, which is reported below
-  const ended = new Promise<string | undefined>((resolve) => {
+  const exited = new Promise<string | undefined>((resolve) => {
     child.once("error", (error) => resolve(error.message));
     child.once("close", (code) => resolve(code === 0 ? undefined : `${command} exited with ${code}: ${buffer.errors().trim()}`));
   });
-  return Object.assign(buffer, { ended, write: (text: string) => void child.stdin.write(text), end: () => void child.stdin.end() });
+  return Object.assign(buffer, { ended: exited, write: (text: string) => void child.stdin.write(text), end: () => void child.stdin.end() });
 }
 
 /** The first byte of each message is the channel. */
@@ -64,7 +64,7 @@ export function startInPod({ server, tls }: ClientConfig, pod: string, command: 
   socket.on("open", () => {
     for (const message of waiting.splice(0)) socket.send(message);
   });
-  const ended = new Promise<string | undefined>((resolve) => {
+  const exited = new Promise<string | undefined>((resolve) => {
     socket.on("message", (message: Buffer) => {
       const content = message.subarray(1);
       if (message[0] === STDOUT) buffer.add("output", content);
@@ -75,7 +75,7 @@ export function startInPod({ server, tls }: ClientConfig, pod: string, command: 
     socket.on("close", () => resolve("the connection to the host was closed"));
   }).finally(() => socket.close());
   return Object.assign(buffer, {
-    ended,
+    ended: exited,
     write: (text: string) => send(STDIN, Buffer.from(text)),
     end: () => send(CLOSE, Buffer.of(STDIN)),
   });

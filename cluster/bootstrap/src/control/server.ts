@@ -45,13 +45,13 @@ export async function startControlServer(
   const faults = new FaultLeases({
     ...deps,
     pinTarget: (fault) => pinTarget(fault, view.find),
-    prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: deps.clock, hosts }, await view.hold(id, kind)),
+    prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: deps.clock, hosts }, await view.faultCommands(id, kind)),
     // All faults end when this process exits, so there is nothing to persist.
     save: () => {},
   });
   const actor = new HostActor(api, view, faults);
   const dashboard = await openDashboard(actor);
-  actor.page = dashboard;
+  actor.dashboard = dashboard;
   const tunnels = new TunnelSockets(dirname(socket), directServer);
   rmSync(socket, { force: true });
   const server = await startServer({
@@ -83,10 +83,10 @@ function controlBackend(
     clock,
     faults: { leases },
     act: (action, target) => actor.act(action, target),
-    beforeFault: () => dashboard.stir(),
+    beforeFault: () => dashboard.boost(),
     async status() {
       const advice = expiryAdvice(clock.now());
-      const snapshot = await view.look().catch((error: Error) => {
+      const snapshot = await view.snapshot().catch((error: Error) => {
         throw advice ? new UsageError(`${error.message}\n${advice}`, { cause: error }) : error;
       });
       // An active fault may be why a kubelet is unreachable.

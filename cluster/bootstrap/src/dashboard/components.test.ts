@@ -29,7 +29,7 @@ test("hosts and control plane components come from the API, with their exit and 
   const live = new LiveTable(() => {});
   const events: ClusterEvent[] = [];
   live.report = (event) => void events.push(event);
-  const { look } = componentCollector({
+  const { poll: look } = componentCollector({
     clock,
     live,
     nodes: new Map([["madrid", { address: "10.0.0.2", ready: false }]]),
@@ -60,7 +60,7 @@ test("a kubelet that stops renewing its Lease is unreachable, regardless of its 
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const live = new LiveTable(() => {});
-  const { look } = componentCollector({ clock, live, nodes: new Map() } as unknown as Sources);
+  const { poll: look } = componentCollector({ clock, live, nodes: new Map() } as unknown as Sources);
   const cluster = new MultiHostCluster(api);
   const lease = (name: string, renewTime: string) => ({ metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime } }) as never;
   for (const name of ["berlin", "madrid"]) {

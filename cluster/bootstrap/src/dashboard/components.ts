@@ -15,25 +15,25 @@ const HEARTBEAT_TIMEOUT_MS = 25_000;
 /** Detects kubelets that have stopped renewing their Lease. It only tracks changes of `renewTime`, because host clocks may be skewed. */
 class KubeletHeartbeats {
   private readonly clock: Clock;
-  private heard = new Map<string, { renewTime: string | undefined; at_ms: number }>();
+  private renewals = new Map<string, { renewTime: string | undefined; at_ms: number }>();
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
-  async look(api: ApiClient): Promise<void> {
+  async poll(api: ApiClient): Promise<void> {
     const { items } = await api.list(Leases, { namespace: "kube-node-lease" });
     const now_ms = this.clock.monotonic();
-    this.heard = new Map(
+    this.renewals = new Map(
       items.map(({ metadata: { name = "" }, spec }) => {
-        const before = this.heard.get(name);
+        const before = this.renewals.get(name);
         return [name, before && before.renewTime === spec?.renewTime ? before : { renewTime: spec?.renewTime, at_ms: now_ms }];
       }),
     );
   }
 
   stateOf(node: string): ProcessEntry["state"] {
-    const at_ms = this.heard.get(node)?.at_ms ?? Number.NEGATIVE_INFINITY;
+    const at_ms = this.renewals.get(node)?.at_ms ?? Number.NEGATIVE_INFINITY;
     return this.clock.monotonic() - at_ms > HEARTBEAT_TIMEOUT_MS ? "unreachable" : "running";
   }
 }
@@ -45,9 +45,9 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
     name: "parts",
     watched_ms: 1000,
     idle_ms: 10_000,
-    async look(cluster) {
+    async poll(cluster) {
       const api = cluster.apiClient();
-      const [all, pods] = await Promise.all([api.list(Nodes), api.list(Pods, STATIC_PODS), kubelets.look(api)]);
+      const [all, pods] = await Promise.all([api.list(Nodes), api.list(Pods, STATIC_PODS), kubelets.poll(api)]);
       const present = new Set<Key>();
       const set = <T extends "machine" | "process">(key: Key<T>, entry: Parameters<typeof live.set<T>>[1]) => {
         present.add(key);

@@ -35,7 +35,7 @@ export async function openHostDashboard(
   options: DashboardOptions = {},
 ): Promise<DashboardHandle> {
   const server = new DashboardServer(layout.state, deps, options);
-  const { observation } = server;
+  const { observer: observation } = server;
   const { live } = observation;
   const cluster = new MultiHostCluster(actor.api);
   const { leases } = actor;
@@ -48,9 +48,9 @@ export async function openHostDashboard(
   };
   await server.open<MultiHostCluster>({
     assets: assetsOf(install),
-    answers: {
+    routes: {
       ...sharedRoutes({
-        ...{ clock: deps.clock, layout, install, observation },
+        ...{ clock: deps.clock, layout, install, observer: observation },
         // Commands on the hosts need no --name.
         cluster: () => "flotilla",
         backend: {
@@ -58,7 +58,7 @@ export async function openHostDashboard(
           start: unsupported("A host can't be switched on from here"),
           faults: { leases },
           act: (action, target) => actor.act(action, target),
-          beforeFault: () => observation.stir(),
+          beforeFault: () => observation.boost(),
         },
       }),
       ...hostLogs(actor.hosts, (pod) => live.get(pod as `pod/${string}`)?.machine),
@@ -92,7 +92,7 @@ export async function openHostDashboard(
   }
 
   return {
-    stir: () => observation.stir(),
+    boost: () => observation.boost(),
     report: (event) => live.report(event),
     url: (once) => server.url(once),
     close() {

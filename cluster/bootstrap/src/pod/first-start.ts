@@ -19,7 +19,7 @@ const JOIN_MS = 600_000;
 export interface PodNode extends JoinCredentials {
   name: string;
   address: string;
-  place: NodeOrdinal;
+  ordinal: NodeOrdinal;
   /** Address (host:port) of the Service in front of all control planes. */
   endpoint: string;
   podSubnet: string;
@@ -37,7 +37,7 @@ export const isMember = (): boolean => existsSync(MEMBER);
  * it. If the first one has lost its disk, the others already have a cluster, and it joins that.
  */
 export async function firstStart(deps: HostDeps, layout: HostLayout, machine: PodNode): Promise<void> {
-  const { name: nodeName, address, place: ordinal, endpoint, token, certificateKey, certificateNames } = machine;
+  const { name: nodeName, address, ordinal, endpoint, token, certificateKey, certificateNames } = machine;
   const isControlPlane = ordinal.role === "control-plane";
   const isFirst = isControlPlane && ordinal.number === 0;
   // Others may have joined since an interrupted `init`, so it resumes with the existing files.
@@ -50,12 +50,12 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, machine: Po
       ...{ tokenTtl_ms: 0, skipTokenPrint: true, uploadCerts: "permanent", encryptPodNetwork: false },
       ignored: isResuming ? ["all"] : [],
     });
-    deps.terminal.say("\nThis node created the cluster. The others join automatically.");
+    deps.terminal.print("\nThis node created the cluster. The others join automatically.");
   } else {
     await removeLeftovers(layout);
     await join(deps, {
       ...{ nodeName, address, endpoint, discoveryToken: token, bootstrapToken: token, hashes: [] },
-      ...{ discoveryLimit_ms: JOIN_MS, behindNat: false },
+      ...{ discoveryTimeout_ms: JOIN_MS, behindNat: false },
       controlPlane: isControlPlane ? { certificateKey, certificateNames } : undefined,
       // The pod keeps its network when its container restarts, so an interrupted attempt may have left the bridge.
       ignored: [BRIDGE_CHECK],

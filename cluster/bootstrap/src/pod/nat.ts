@@ -4,9 +4,9 @@ export interface Addresses {
   /** The node CIDR. */
   range: string;
   /** This node's stable address and its pod IP. */
-  own: { lasting: string; pod: string };
+  self: { stable: string; pod: string };
   /** The same for all other nodes whose pods are running. */
-  others: readonly { lasting: string; pod: string }[];
+  others: readonly { stable: string; pod: string }[];
 }
 
 /**
@@ -18,7 +18,7 @@ export interface Addresses {
  *
  * The rules run first on ingress and last on egress, so firewalls, faults and conntrack only see the stable addresses.
  */
-export function natScript({ range, own: self, others }: Addresses): string {
+export function natScript({ range, self, others }: Addresses): string {
   const map = (name: string, pairs: readonly (readonly [string, string])[]) =>
     `map ${name} { type ipv4_addr : ipv4_addr; ${pairs.length > 0 ? `elements = { ${pairs.map((pair) => pair.join(" : ")).join(", ")} }; ` : ""}}`;
   return `table ip ${TABLE} {
@@ -27,19 +27,19 @@ delete table ip ${TABLE}
 table ip ${TABLE} {
   ${map(
     "stable",
-    others.map(({ lasting: stable, pod }) => [pod, stable]),
+    others.map(({ stable, pod }) => [pod, stable]),
   )}
   ${map(
     "current",
-    others.map(({ lasting: stable, pod }) => [stable, pod]),
+    others.map(({ stable, pod }) => [stable, pod]),
   )}
   chain arriving {
     type filter hook prerouting priority -450; policy accept;
-    ip daddr ${self.pod} ip saddr set ip saddr map @stable ip daddr set ${self.lasting}
+    ip daddr ${self.pod} ip saddr set ip saddr map @stable ip daddr set ${self.stable}
   }
   chain sources {
     type nat hook postrouting priority 70; policy accept;
-    oifname != "lo" ip daddr ${range} ip saddr != ${self.lasting} snat to ${self.lasting}
+    oifname != "lo" ip daddr ${range} ip saddr != ${self.stable} snat to ${self.stable}
   }
   chain leaving {
     type filter hook postrouting priority 450; policy accept;

@@ -74,7 +74,7 @@ ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.
   const second = { lasting: "10.200.0.12", pod: "10.1.0.2" };
   const configure = (space: ChildProcess, self: typeof first, other: typeof first) => {
     inside(space, `ip address replace ${self.lasting}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${self.lasting}`);
-    inside(space, "nft -f -", natScript({ range: RANGE, own: self, others: [other] }));
+    inside(space, "nft -f -", natScript({ range: RANGE, self, others: [other] }));
   };
   configure(one, first, second);
   configure(two, second, first);

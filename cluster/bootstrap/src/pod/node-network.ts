@@ -44,37 +44,37 @@ export function checkOuterConflicts(ranges: Readonly<Record<string, string>>, ou
 
 /** Assigns this node's stable address, and tracks the pod IPs of its peers. */
 export class NodeNetwork {
-  private readonly ports: { clock: Clock; log: Logger; find: () => Promise<readonly Peer[]> };
+  private readonly deps: { clock: Clock; log: Logger; find: () => Promise<readonly Peer[]> };
   private readonly addresses: Omit<Addresses, "others">;
   private written = "";
   /** The other nodes whose pods are running. */
   others: readonly Peer[] = [];
   private timer: Timer | undefined;
 
-  constructor(deps: NodeNetwork["ports"], addresses: NodeNetwork["addresses"]) {
-    this.ports = deps;
+  constructor(deps: NodeNetwork["deps"], addresses: NodeNetwork["addresses"]) {
+    this.deps = deps;
     this.addresses = addresses;
   }
 
   async start({ dev, gateway }: Pick<EgressRoute, "dev" | "gateway">): Promise<void> {
-    const { range, own: self } = this.addresses;
+    const { range, self } = this.addresses;
     const via = gateway ? `via ${gateway} dev ${dev} onlink` : `dev ${dev}`;
-    await ip("", `address replace ${self.lasting}/32 dev ${dev}`, `route replace ${range} ${via} src ${self.lasting}`);
+    await ip("", `address replace ${self.stable}/32 dev ${dev}`, `route replace ${range} ${via} src ${self.stable}`);
     await this.write([]);
-    await this.look();
+    await this.poll();
   }
 
   close(): void {
     this.timer?.cancel();
   }
 
-  private async look(): Promise<void> {
-    const { clock, log, find } = this.ports;
+  private async poll(): Promise<void> {
+    const { clock, log, find } = this.deps;
     // While DNS is unavailable, keep the last result.
     await find()
       .then((others) => this.write(others))
       .catch((error) => log.warn("could not discover the other nodes", { error: (error as Error).message }));
-    this.timer = clock.setTimeout(() => void this.look(), POLL_INTERVAL_MS);
+    this.timer = clock.setTimeout(() => void this.poll(), POLL_INTERVAL_MS);
   }
 
   private async write(others: readonly Peer[]): Promise<void> {
@@ -83,6 +83,6 @@ export class NodeNetwork {
     await runNft(script);
     this.written = script;
     this.others = others;
-    this.ports.log.info("peers changed", { others });
+    this.deps.log.info("peers changed", { others });
   }
 }

@@ -3,7 +3,7 @@ import { addressOf, type NodeOrdinal, parseOrdinal } from "./ordinals.ts";
 
 /** Another node, with its stable address and its current pod IP. */
 export interface Peer {
-  lasting: string;
+  stable: string;
   pod: string;
   role: NodeOrdinal["role"];
 }

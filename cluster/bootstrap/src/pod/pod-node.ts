@@ -56,14 +56,14 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
     ...{ name, address, place: ordinal, ...readJoinCredentials(flags["join-dir"]) },
     ...{ endpoint: flags.endpoint, podSubnet: flags["pod-cidr"], serviceSubnet: flags["service-cidr"] },
     certificateNames: ["localhost", "127.0.0.1"],
-    otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ lasting: stable }) => stable),
+    otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ stable }) => stable),
   };
   if (isMember()) {
     await renewCredentials(deps, layout, machine);
     // The pod may have a newer image than last time.
     await installNode(layout, deps.dist);
     supervise();
-  } else await firstStart({ ...deps, keep: supervise }, layout, machine);
+  } else await firstStart({ ...deps, supervise }, layout, machine);
   const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
   const stopSync = isFirst ? syncJoinCredentials(deps, () => readJoinCredentials(flags["join-dir"])) : () => {};
   return {
@@ -92,7 +92,7 @@ async function startNetwork(
   checkOuterConflicts({ machines: range, pods: flags["pod-cidr"], services: flags["service-cidr"] }, [egress.prefsrc, ...dns.getServers()]);
   const service = `${flags["machines-service"]}.${namespaceDomain(readFileSync("/etc/resolv.conf", "utf8"))}`;
   const find = () => findPeers(dns, service, PORT_NAME, range, name);
-  const network = new NodeNetwork({ ...deps, find }, { range, own: { lasting: address, pod: egress.prefsrc } });
+  const network = new NodeNetwork({ ...deps, find }, { range, self: { stable: address, pod: egress.prefsrc } });
   await network.start(egress);
   return network;
 }

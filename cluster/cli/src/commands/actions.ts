@@ -24,13 +24,13 @@ export function actCommands(program: Command, context: CommandContext): void {
       .description(`${summary}.\n${TARGETS}`)
       .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: from your kubectl context)")
       .action((given: string, options) =>
-        context.withCluster(options, async ({ control, settings, meantNamespace: resolveNamespace }) => {
+        context.withCluster(options, async ({ control, settings, resolveNamespace }) => {
           const pod = /^pod\/([^/]+)$/.exec(given)?.[1];
           const target = pod === undefined ? given : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
           const reply = await control.call(ControlService.act, { action, target });
           if (settings.output === "json")
             context.print(`${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`);
-          else context.print(context.spell(`${reply.message}\n`));
+          else context.print(context.rewriteHints(`${reply.message}\n`));
         }),
       );
   }

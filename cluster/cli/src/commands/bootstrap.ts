@@ -32,7 +32,7 @@ export function hostCommands(program: Command, context: Context): void {
         const { code } = await runLocal([...argv, ...words], true);
         process.exitCode = code;
       });
-  const { dist } = context.around;
+  const { dist } = context.hostEnv;
   for (const [name, summary] of Object.entries(COMMANDS)) add(name, summary, [process.execPath, join(dist, "bootstrap.mjs"), name]);
   add(HOSTS, "Create simulated hosts to try init and join", ["sh", join(dist, "../examples/hosts/hosts.sh")]);
 }

@@ -23,9 +23,9 @@ const reportsOf = ({ stateDir }: Settings, given?: string): string => resolve(gi
 
 const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
 /** The command that runs an experiment on this cluster, without the file argument. */
-const runCommand = ({ name }: Settings, { around: hostEnv }: Context): string =>
+const runCommand = ({ name }: Settings, { hostEnv }: Context): string =>
   `${hostEnv.command} chaos run${name === DEFAULT_NAME ? "" : ` --name ${name}`}`;
-const examplesOf = ({ around: hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
+const examplesOf = ({ hostEnv: hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
 const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
 
 /** Adds `flotilla chaos` with its subcommands. */
@@ -49,7 +49,7 @@ function experimentCommands(chaos: Command, context: Context): void {
     options: { report?: string; runs?: number; seed?: number },
   ) => {
     const reports = reportsOf(settings, options.report);
-    const code = await runChaos(context.around.dist, [
+    const code = await runChaos(context.hostEnv.dist, [
       ...files.map((file) => `--file=${experimentFile(file, examplesOf(context))}`),
       `--control-socket=${settings.controlSocket}`,
       `--kubeconfig=${kubeconfigOf(settings)}`,
@@ -59,8 +59,8 @@ function experimentCommands(chaos: Command, context: Context): void {
       ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
       ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
     ]);
-    const outside = containerCommands(context.around, reports);
-    if (outside) context.tell(`Reports are in the container. Copy them with: ${outside.copy}\n`);
+    const outside = containerCommands(context.hostEnv, reports);
+    if (outside) context.printErr(`Reports are in the container. Copy them with: ${outside.copy}\n`);
     return code;
   };
 
@@ -88,7 +88,7 @@ function experimentCommands(chaos: Command, context: Context): void {
           (await api.list(Deployments, { namespace: "default" })).items.some(({ metadata }) => metadata.name === "webui"),
         );
         if (!hasApplication)
-          context.tell("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
+          context.printErr("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
         process.exitCode = await runExperiments(settings, hasApplication ? [onCluster, onApplication] : [onCluster], options);
       }),
     );
@@ -107,9 +107,9 @@ function experimentCommands(chaos: Command, context: Context): void {
     .option("--recovery <duration>", "maximum recovery time")
     .option("--experiment <name>", "the name of the experiment")
     .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
-      const settings = settingsOf(options, context.around);
+      const settings = settingsOf(options, context.hostEnv);
       const answers = ["break", "namespace", "app", "path", "how", "for", "load", "gap", "recovery", "experiment"];
-      process.exitCode = await runChaos(context.around.dist, [
+      process.exitCode = await runChaos(context.hostEnv.dist, [
         "--new",
         ...(file ? [`--output=${resolve(file)}`] : []),
         `--kubeconfig=${kubeconfigOf(settings)}`,
@@ -126,9 +126,9 @@ function reportCommands(chaos: Command, context: Context): void {
     .option("--report <dir>", "directory of the reports (default: .reports next to the cluster directories)")
     .option("--open", "open the latest HTML report in the browser")
     .action(async (experiment: string | undefined, options: CommonOptions & { report?: string; open?: boolean }) => {
-      const settings = settingsOf(options, context.around);
+      const settings = settingsOf(options, context.hostEnv);
       const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
-      process.exitCode = await runChaos(context.around.dist, [
+      process.exitCode = await runChaos(context.hostEnv.dist, [
         ...args,
         ...(experiment ? [`--experiment=${experiment}`] : []),
         ...(options.open ? ["--open"] : []),
@@ -143,8 +143,12 @@ function reportCommands(chaos: Command, context: Context): void {
     .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
       const missing = [a, b].find((report) => !existsSync(report));
       if (missing) throw new UsageError(`${missing}: no such file`);
-      const dir = reportsOf(settingsOf(options, context.around), options.report);
-      process.exitCode = await runChaos(context.around.dist, [`--compare=${resolve(a)}`, `--compare=${resolve(b)}`, `--report-dir=${dir}`]);
+      const dir = reportsOf(settingsOf(options, context.hostEnv), options.report);
+      process.exitCode = await runChaos(context.hostEnv.dist, [
+        `--compare=${resolve(a)}`,
+        `--compare=${resolve(b)}`,
+        `--report-dir=${dir}`,
+      ]);
     });
 }
 
@@ -167,7 +171,7 @@ function objectCommands(chaos: Command, context: Context): void {
         const experiments = readRunning<{ experiment: string; since: string }>(runningOf(settings));
         // Faults can be listed and healed even if the API server is down.
         const objects = await objectsOf(settings, context).catch((error: Error) => {
-          context.tell(`Objects can't be listed: ${error.message}\n`);
+          context.printErr(`Objects can't be listed: ${error.message}\n`);
           return [];
         });
         if (settings.output === "json") return context.print(`${JSON.stringify({ experiments, faults, objects }, null, 2)}\n`);

@@ -26,20 +26,20 @@ export function clusterCommands(program: Command, context: Context): void {
 
   powerCommands(program, context, {
     stopped: async (options) => {
-      const { controlSocket, stateDir } = settingsOf(options, context.around);
+      const { controlSocket, stateDir } = settingsOf(options, context.hostEnv);
       await waitForDaemonExit(context, controlSocket);
       return stateDir;
     },
-    started: async (options, kubeconfig) => void (await addContext(settingsOf(options, context.around), kubeconfig, context.clock)),
+    started: async (options, kubeconfig) => void (await addContext(settingsOf(options, context.hostEnv), kubeconfig, context.clock)),
   });
 }
 
 async function down(context: Context, options: any): Promise<void> {
-  const settings = settingsOf(options, context.around);
+  const settings = settingsOf(options, context.hostEnv);
   const clusters = clustersIn(dirname(settings.stateDir));
   // Otherwise the container would keep running without a cluster.
-  if (!options.name && context.around.removal) {
-    throw new UsageError(`this cluster is in a container. Remove both, outside of it, with: ${context.around.removal}`);
+  if (!options.name && context.hostEnv.removal) {
+    throw new UsageError(`this cluster is in a container. Remove both, outside of it, with: ${context.hostEnv.removal}`);
   }
   if (!options.name && clusters.length > 1) {
     throw new UsageError(
@@ -51,15 +51,15 @@ async function down(context: Context, options: any): Promise<void> {
       "this host belongs to a multi-host cluster; leave it with `flotilla reset`. To delete a local cluster, specify its --name",
     );
   }
-  context.meant.cluster = settings.name;
+  context.selected.cluster = settings.name;
   const ownership = ownershipOf(settings.stateDir, CLUSTER_DIRECTORY);
   if (ownership === "foreign") throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
   const existed = clusterExists(settings);
   const warnings = await removeContexts(settings, existed, context.clock);
-  if (existed) context.tell(" • Deleting nodes, containers and data\n");
-  if (ownership === "owned") warnings.push(...(await runRemoval(settings, context.around)));
-  for (const warning of warnings) context.tell(`Warning: ${warning}\n`);
-  context.tell(existed ? `Cluster "${settings.name}" deleted.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
+  if (existed) context.printErr(" • Deleting nodes, containers and data\n");
+  if (ownership === "owned") warnings.push(...(await runRemoval(settings, context.hostEnv)));
+  for (const warning of warnings) context.printErr(`Warning: ${warning}\n`);
+  context.printErr(existed ? `Cluster "${settings.name}" deleted.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
 }
 
 const EXIT_TIMEOUT_MS = 5000;

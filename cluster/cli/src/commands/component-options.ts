@@ -56,7 +56,7 @@ const camelCase = (option: string): string => option.replaceAll(/-(.)/g, (_, let
 export interface ConfigFile {
   text: string;
   /** The base directory for relative paths in the file. */
-  folder: string;
+  dir: string;
   /** The cluster's name, if the file contains one. */
   name: string | undefined;
 }
@@ -65,7 +65,7 @@ export interface ConfigFile {
 export function readConfigFile(path: string): ConfigFile {
   try {
     const text = readFileSync(path === "-" ? 0 : path, "utf8");
-    return { text, folder: path === "-" ? resolve(".") : dirname(resolve(path)), name: nameIn(text) };
+    return { text, dir: path === "-" ? resolve(".") : dirname(resolve(path)), name: nameIn(text) };
   } catch (error) {
     throw new UsageError(`--config ${path}: ${(error as Error).message}`, { cause: error });
   }

@@ -41,7 +41,7 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
         };
         const fault = await control.call(ControlService.break, { ...request, owner: "flotilla chaos inject" });
         if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
-        else context.print(context.spell(`${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`));
+        else context.print(context.rewriteHints(`${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`));
       }),
     );
 

@@ -19,8 +19,8 @@ interface MemberOptions extends CommonOptions {
 
 /** Returns the state directory of the federation selected by --name, or of the only one. */
 function federationDir(options: CommonOptions, context: Context): string {
-  if (options.name) return settingsOf(options, context.around).stateDir;
-  const { stateDir } = settingsOf({ ...options, name: "any" }, context.around);
+  if (options.name) return settingsOf(options, context.hostEnv).stateDir;
+  const { stateDir } = settingsOf({ ...options, name: "any" }, context.hostEnv);
   const dir = dirname(stateDir);
   const found = clustersIn(dir).filter((name) => {
     const { spec } = JSON.parse(readFileSync(joinPath(dir, name, "cluster.json"), "utf8")) as { spec?: { federation?: true } };
@@ -47,7 +47,7 @@ const memberOptions = (command: Command): Command =>
 
 /** Adds the commands federation join and federation unjoin. */
 export function federationCommands(program: Command, context: Context): void {
-  const { clock, print, tell: printErr } = context;
+  const { clock, print, printErr } = context;
   const federation = program.command("federation").summary("Manage several clusters through one API (up --federation; experimental)");
   memberOptions(federation.command("join <cluster>"))
     .summary("add a cluster to the federation")

@@ -48,8 +48,8 @@ export function imageCommands(program: Command, context: Context): void {
     .summary("pull an image for all process-runtime clusters on this host, or into the host's Docker")
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
-        if (await usesDocker(control)) process.exitCode = await docker(context.around, "pull", name);
-        else await control.follow(ControlService.pullImage, { name }, display(context));
+        if (await usesDocker(control)) process.exitCode = await docker(context.hostEnv, "pull", name);
+        else await control.callWithProgress(ControlService.pullImage, { name }, display(context));
       }),
     );
 
@@ -87,7 +87,7 @@ export function imageCommands(program: Command, context: Context): void {
       if (!existsSync(archive)) throw new UsageError(`${archive}: there is no such file`);
       return withControl(context, options, async ({ control }) => {
         if (await usesDocker(control)) {
-          process.exitCode = await docker(context.around, "load", "-i", archive);
+          process.exitCode = await docker(context.hostEnv, "load", "-i", archive);
           return;
         }
         const { images } = await control.call(ControlService.loadImages, { path: resolve(archive) });
@@ -116,7 +116,7 @@ function environment(pairs: string[]): Record<string, string> {
 }
 
 /** Runs the host's docker command. With the Docker runtime, workers share the host's images, so this is all that is needed. */
-function docker(hostEnv: Context["around"], ...args: string[]): Promise<number> {
+function docker(hostEnv: Context["hostEnv"], ...args: string[]): Promise<number> {
   return new Promise((done, reject) => {
     const env = { PATH: hostEnv.path, HOME: hostEnv.home, ...(hostEnv.dockerHost ? { DOCKER_HOST: hostEnv.dockerHost } : {}) };
     const child = spawn("docker", args, { stdio: "inherit", env });

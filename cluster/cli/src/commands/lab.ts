@@ -13,11 +13,11 @@ interface LabCommand {
   usage: string;
   summary: string;
   /** Whether the command works without a cluster. */
-  alone?: true;
+  offline?: true;
 }
 
 const COMMANDS: LabCommand[] = [
-  { usage: "ls", summary: "list the labs and your progress", alone: true },
+  { usage: "ls", summary: "list the labs and your progress", offline: true },
   { usage: "start <lab>", summary: "set up and start a lab, given its number, name or directory" },
   { usage: "check", summary: "show your progress and the next step" },
   { usage: "answer <answers...>", summary: "answer questions: leader=cp2 seconds=1" },
@@ -25,15 +25,15 @@ const COMMANDS: LabCommand[] = [
   { usage: "reset", summary: "restart the current lab" },
   { usage: "stop", summary: "stop the lab and revert its changes" },
   { usage: "follow", summary: "for integrations: list and run labs over JSON Lines" },
-  { usage: "results", summary: "export your results to a file for your teacher", alone: true },
-  { usage: "verify <files...>", summary: "for teachers: verify the result files of a class", alone: true },
+  { usage: "results", summary: "export your results to a file for your teacher", offline: true },
+  { usage: "verify <files...>", summary: "for teachers: verify the result files of a class", offline: true },
   { usage: "test [labs...]", summary: "for authors: run the solutions, and fail if a check is wrong" },
 ];
 
 /** Adds `flotilla lab`. Its subcommands delegate to the lab runner, a separate binary. */
 export function labCommands(program: Command, context: Context): void {
   const lab = program.command("lab").summary("Learn with guided labs: predict, break, observe, explain");
-  for (const { usage, summary, alone: offline } of COMMANDS) {
+  for (const { usage, summary, offline } of COMMANDS) {
     const command = common(lab.command(usage))
       .summary(summary)
       .description(`${summary[0]!.toUpperCase()}${summary.slice(1)}.`)
@@ -49,9 +49,9 @@ export function labCommands(program: Command, context: Context): void {
       const run = async () => {
         process.exitCode = await spawnLabRunner(context, name, args, options);
       };
-      const outside = containerCommands(context.around, "");
+      const outside = containerCommands(context.hostEnv, "");
       if (name === "start" && outside) {
-        context.tell(`In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${outside.shell}\n\n`);
+        context.printErr(`In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${outside.shell}\n\n`);
       }
       if (offline) return run();
       return withControl(context, options, ({ settings }) => {
@@ -63,12 +63,7 @@ export function labCommands(program: Command, context: Context): void {
 }
 
 /** Spawns the lab runner on the user's terminal. Resolves to its exit code. */
-function spawnLabRunner(
-  { around: hostEnv }: Context,
-  command: string,
-  args: readonly string[],
-  options: Record<string, any>,
-): Promise<number> {
+function spawnLabRunner({ hostEnv }: Context, command: string, args: readonly string[], options: Record<string, any>): Promise<number> {
   const settings = settingsOf(options as Parameters<typeof settingsOf>[0], hostEnv);
   // The dashboard's terminals use the last file.
   const kubeconfigs = [settings.kubeconfigFiles.join(":"), ...contextFiles(settings), join(settings.stateDir, "admin.conf")];

@@ -22,8 +22,8 @@ export function nodeExecCommands(program: Command, context: Context): void {
         const machine = machines.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
         if (!machine) throw new Error("no control plane node is running; see: flotilla status");
         const enter = await control.call(ControlService.enter, { machine });
-        const etcdctl = [process.execPath, join(context.around.dist, "etcdctl.mjs")];
-        process.exitCode = await runOnNode({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.around.path);
+        const etcdctl = [process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
+        process.exitCode = await runOnNode({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.hostEnv.path);
       });
     });
 
@@ -34,7 +34,7 @@ export function nodeExecCommands(program: Command, context: Context): void {
       const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control }) => {
         const enter = await control.call(ControlService.enter, { machine });
-        process.exitCode = await runOnNode(enter, command, context.around.path);
+        process.exitCode = await runOnNode(enter, command, context.hostEnv.path);
       });
     });
 }

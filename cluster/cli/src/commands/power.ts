@@ -17,9 +17,9 @@ export function powerCommands(program: Command, context: CommandContext, hooks: 
     .summary("Stop a cluster or a node, keeping its data")
     .action((machine: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
-        await control.follow(ControlService.stop, { machine: machine ?? "" }, display(context));
+        await control.callWithProgress(ControlService.stop, { machine: machine ?? "" }, display(context));
         const startCommand = machine ? `flotilla start ${machine}` : "flotilla start";
-        context.tell(
+        context.printErr(
           machine
             ? `Start it with: ${startCommand}\n`
             : `Stopped; its data is in ${await hooks.stopped(options)}. Start it with: ${startCommand}\n`,
@@ -33,7 +33,7 @@ export function powerCommands(program: Command, context: CommandContext, hooks: 
     .action((machine: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
         const request = { machine: machine ?? "", timeoutMs: options.timeout * 1000 };
-        await control.follow(ControlService.start, request, display(context));
+        await control.callWithProgress(ControlService.start, request, display(context));
         if (machine) return;
         const { yaml } = await control.call(ControlService.kubeconfig, {});
         await hooks.started(options, yaml);

@@ -14,14 +14,14 @@ export function serviceCommand(program: Command, context: CommandContext): void 
     .option("-n, --namespace <namespace>", "the service's namespace (default: from your kubectl context)")
     .option("--url", "print only the URL")
     .action((name: string, options) =>
-      context.withCluster(options, async ({ control, settings, meantNamespace: resolveNamespace }) => {
+      context.withCluster(options, async ({ control, settings, resolveNamespace }) => {
         const namespace = await resolveNamespace(options.namespace);
         const { urls } = await control.call(ControlService.serviceUrl, { namespace, name, beside: false });
         if (settings.output === "json") context.print(`${JSON.stringify({ urls })}\n`);
         else if (options.url) context.print(`${urls.join("\n")}\n`);
         else {
           context.print(table([["NAMESPACE", "NAME", "URL"], ...urls.map((url) => [namespace, name, url])]));
-          context.tell("This works until the cluster is stopped, and again when it is started again.\n");
+          context.printErr("This works until the cluster is stopped, and again when it is started again.\n");
         }
       }),
     );

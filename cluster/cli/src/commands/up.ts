@@ -73,9 +73,9 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     apiPort: options.apiPort ?? 0,
     servicesPort: options.servicesPort ?? 0,
     etcdProgram: options.etcdProgram ?? "",
-    dockerEndpoint: context.around.dockerHost ?? DEFAULT_DOCKER,
+    dockerEndpoint: context.hostEnv.dockerHost ?? DEFAULT_DOCKER,
     configFile: clusterFile?.text ?? "",
-    folder: clusterFile?.folder ?? "",
+    folder: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
     federation: options.federation === true,
     flags: componentChanges(options),
@@ -98,7 +98,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       const config = configOf(context, settings.name, options, clusterFile);
       const start_ms = context.clock.monotonic();
       const failure = await control
-        .follow(ControlService.up, { config, timeoutMs: options.timeout * 1000 }, display(context))
+        .callWithProgress(ControlService.up, { config, timeoutMs: options.timeout * 1000 }, display(context))
         .catch((error) => error);
       if (failure && !clusterExists(settings)) throw failure;
       // The kubeconfig is also written if some nodes did not become ready in time, because the user needs kubectl to find out
@@ -129,7 +129,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
         return;
       }
       const started = { name: settings.name, kubeconfig, file, elapsed_s, services, page, isFederation: options.federation === true };
-      context.print(nextSteps(started, context.around.command, context.around.removal));
+      context.print(nextSteps(started, context.hostEnv.command, context.hostEnv.removal));
     },
     true,
   );

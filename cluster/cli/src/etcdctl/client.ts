@@ -70,7 +70,7 @@ export class EtcdClient {
   }
 
   /** Returns the given endpoints or, with `--cluster`, those of all members. */
-  async chosen(cluster: boolean): Promise<Endpoint[]> {
+  async selectEndpoints(cluster: boolean): Promise<Endpoint[]> {
     if (!cluster) return this.endpoints;
     const { members } = await this.call(ClusterService.memberList, { linearizable: true });
     for (const { channel } of this.endpoints) channel.close();

@@ -8,7 +8,7 @@ import type { Format } from "./output.ts";
 export interface CtlDeps {
   clock: Clock;
   print: (text: string | Buffer) => void;
-  tell: (text: string) => void;
+  printErr: (text: string) => void;
   /** Reads stdin to EOF. */
   input: () => Promise<Buffer>;
   /** Runs a command with additional environment variables. Resolves to its exit code. */

@@ -23,10 +23,10 @@ async function forEndpoints<T>(
   what: string,
   request: (endpoint: Endpoint) => Promise<T>,
 ): Promise<[string, T][]> {
-  const { client, tell: printErr } = session;
+  const { client, printErr } = session;
   let last: Error | undefined;
   const found: [string, T][] = [];
-  for (const endpoint of await client.chosen(cluster)) {
+  for (const endpoint of await client.selectEndpoints(cluster)) {
     try {
       found.push([endpoint.address, await request(endpoint)]);
     } catch (error) {
@@ -79,8 +79,8 @@ export function addEndpointCommands(program: Command, add: Add): void {
     .option("--rev <revision>", "maximum revision to hash (default: all revisions)", "0");
 
   add(endpoint, "health", "Checks the healthiness of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
-    const { client, clock, print, tell: printErr } = session;
-    const requested = (await client.chosen(cluster)).map(async ({ address, channel }) => {
+    const { client, clock, print, printErr } = session;
+    const requested = (await client.selectEndpoints(cluster)).map(async ({ address, channel }) => {
       const start_ms = clock.monotonic();
       const problem = await client.callAt(channel, KVService.range, RangeRequest.create({ key: Buffer.from("health") })).then(
         () => undefined,

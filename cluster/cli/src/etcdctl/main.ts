@@ -21,7 +21,7 @@ const code = await runEtcdctl(
   {
     clock: systemClock,
     print: (text) => void process.stdout.write(text),
-    tell: (text) => void process.stderr.write(text),
+    printErr: (text) => void process.stderr.write(text),
     input: () => buffer(process.stdin),
     run,
     save: saveFile,

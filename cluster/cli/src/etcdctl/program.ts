@@ -90,14 +90,14 @@ export function commandFirst(program: Command, argv: readonly string[]): string[
 export async function runEtcdctl(deps: CtlDeps, argv: readonly string[]): Promise<number> {
   const program = createProgram(deps);
   const everything = (command: Command): Command[] => [command, ...command.commands.flatMap(everything)];
-  for (const command of everything(program)) command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.tell });
+  for (const command of everything(program)) command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
   try {
     await program.parseAsync(commandFirst(program, argv), { from: "user" });
     return 0;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
     const timedOut = error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED;
-    deps.tell(`Error: ${timedOut ? "context deadline exceeded" : (error as Error).message}\n`);
+    deps.printErr(`Error: ${timedOut ? "context deadline exceeded" : (error as Error).message}\n`);
     return error instanceof CtlError ? error.exit : 1;
   }
 }

@@ -10,7 +10,7 @@ const INTERRUPTED = 5;
 /** Adds `watch`, which prints events until it is interrupted or etcd cancels the watch. */
 export function addWatchCommand(program: Command, add: Add): void {
   add(program, "watch <key> [range_end]", "Watches events stream on keys or prefixes", async (session, args, options) => {
-    const { client, print, tell: printErr, format, interruption } = session;
+    const { client, print, printErr, format, interruption } = session;
     const request = {
       ...rangeOf(args, options, "watch"),
       startRevision: Number(options["rev"]),

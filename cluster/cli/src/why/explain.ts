@@ -27,7 +27,7 @@ export interface Named {
  */
 export async function explainTarget(
   { clock, api, rest }: ExplainDeps,
-  { control, meantNamespace: resolveNamespace }: CommandSession,
+  { control, resolveNamespace }: CommandSession,
   named: Named | undefined,
   requested: string | undefined,
 ): Promise<{ snapshot: ClusterSnapshot; found: Explanation[]; warnings: readonly string[] }> {

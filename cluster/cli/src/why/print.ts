@@ -37,7 +37,7 @@ export interface PrintOptions {
   /** Whether to show field managers and untruncated evidence. */
   verbose: boolean;
   /** Rewrites a command so that the user can copy it. */
-  spell: (command: string) => string;
+  rewriteHints: (command: string) => string;
 }
 
 /** Writes explanations as text: one paragraph for each object, and the evidence below each sentence. */
@@ -54,7 +54,7 @@ export function explanationText(explanations: readonly Explanation[], options: P
     lines.push(`  ${MARKS[weight]} ${text[options.language]}${alike > 0 ? ` ${words.alike(alike)}` : ""}`);
     const shown = evidence.filter(({ kind }) => options.verbose || kind !== "manager");
     for (const item of shown) lines.push(`      ${evidenceText(item, options)}`);
-    if (next && weight !== "fact") lines.push(`      → ${options.spell(next)}`);
+    if (next && weight !== "fact") lines.push(`      → ${options.rewriteHints(next)}`);
   }
   return lines.map((line) => `${line}\n`).join("");
 }

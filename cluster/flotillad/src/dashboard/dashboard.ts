@@ -26,9 +26,9 @@ export class Dashboard {
   constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: DashboardDeps, options: DashboardOptions = {}) {
     const { clock } = deps;
     this.frame = new DashboardServer(layout.state, deps, options);
-    const { observation } = this.frame;
+    const { observer: observation } = this.frame;
     const { live, recording } = observation;
-    this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observation.stir() });
+    this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observation.boost() });
     const steps = () => new Steps(clock, () => {});
     const { faults } = daemon;
     const backend: CommandBackend = {
@@ -40,8 +40,8 @@ export class Dashboard {
     };
     this.content = {
       assets: assetsOf(install),
-      answers: {
-        ...sharedRoutes({ clock, layout, install, observation, backend, cluster: () => daemon.cluster().spec.name }),
+      routes: {
+        ...sharedRoutes({ clock, layout, install, observer: observation, backend, cluster: () => daemon.cluster().spec.name }),
         ...logHandlers(daemon, live),
       },
       sockets: {
@@ -74,6 +74,6 @@ export class Dashboard {
 
   /** Makes the collectors poll faster, so that the first effects of a fault are recorded. */
   beforeFault(): void {
-    this.frame.observation.stir();
+    this.frame.observer.boost();
   }
 }

@@ -49,14 +49,14 @@ export class Resolver {
     const service = await this.find(wanted);
     const all = tcpPorts(service);
     const ports = all.filter(({ port }) => wanted.port === undefined || port === wanted.port);
-    const named = wanted.part === undefined ? undefined : findPort(ports, wanted.part);
+    const named = wanted.portOrPod === undefined ? undefined : findPort(ports, wanted.portOrPod);
     const port = named ?? mainPort(ports, secure);
     const names = all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
     if (!port) throw new ProxyError(404, `Service "${wanted.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
-    if (named || wanted.part === undefined) return this.serviceBackend(service, port);
-    const pods = await this.endpoints(service, port, wanted.part);
-    if (pods.length > 0) return this.serviceBackend(service, port, wanted.part);
-    const message = `Service "${wanted.name}" has no port and no ready pod "${wanted.part}". It has these ports: ${names}.`;
+    if (named || wanted.portOrPod === undefined) return this.serviceBackend(service, port);
+    const pods = await this.endpoints(service, port, wanted.portOrPod);
+    if (pods.length > 0) return this.serviceBackend(service, port, wanted.portOrPod);
+    const message = `Service "${wanted.name}" has no port and no ready pod "${wanted.portOrPod}". It has these ports: ${names}.`;
     throw new ProxyError(404, message, [describe(service)]);
   }
 

@@ -11,7 +11,7 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
     name: "api-probe",
     watched_ms: 500,
     idle_ms: 10_000,
-    async look(cluster) {
+    async poll(cluster) {
       const begun = clock.now();
       const read = (signal: AbortSignal) => cluster.apiClient().get(Services, "kubernetes", { namespace: "default", signal });
       const succeeded = await withTimeout(clock, TIMEOUT_MS, read).then(

@@ -7,7 +7,7 @@ export function clusterState({ live, unknown }: Sources): Collector<AnyCluster> 
     name: "cluster",
     watched_ms: 200,
     idle_ms: 5000,
-    look({ spec, state, servicesPort }) {
+    poll({ spec, state, servicesPort }) {
       hasResponded ||= !unknown.has("objects");
       live.set(`cluster/${spec.name}`, {
         name: spec.name,

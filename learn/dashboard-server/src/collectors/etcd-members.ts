@@ -70,7 +70,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     name: "members",
     watched_ms: 150,
     idle_ms: 5000,
-    look({ spec }) {
+    poll({ spec }) {
       const machines = controlPlanesOf(spec).map(({ name }) => name);
       for (const machine of machines) runner.run(machine, () => pollMember(machine, spec.etcd !== undefined));
       for (const [key] of [...entriesOf(live.table, "member")]) if (!machines.includes(key.slice("member/".length))) live.delete(key);

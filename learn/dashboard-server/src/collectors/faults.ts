@@ -13,7 +13,7 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
     name: "faults",
     watched_ms: 250,
     idle_ms: 2000,
-    async look() {
+    async poll() {
       const found = await faults.leases.list();
       const present = new Set(found.map(({ id }): Key => `fault/${id}`));
       for (const fault of found) {

@@ -16,7 +16,7 @@ export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluste
     name: "leaders",
     watched_ms: 1000,
     idle_ms: 15_000,
-    async look(cluster) {
+    async poll(cluster) {
       const pollLease = async (component: (typeof COMPONENTS)[number], signal: AbortSignal) => {
         const { spec } = await cluster.apiClient().get(Leases, component, { namespace: "kube-system", signal });
         const key: Key<"leader"> = `leader/${component}`;

@@ -15,7 +15,7 @@ import { WORKLOADS } from "../objects/workloads.ts";
 export function objects(sources: Sources): Collector<AnyCluster> {
   const { clock, random, log, live } = sources;
   const views = [pods, nodes, ...WORKLOADS, ingresses, reports].map((make) => make(sources));
-  const watches = [...views, ...services(sources)].map((view) => new ViewWatch(view, sources.keep));
+  const watches = [...views, ...services(sources)].map((view) => new ViewWatch(view, sources.recordObject));
   let open: AbortController | undefined;
   let silent = new Set<string>();
   const close = () => {
@@ -26,7 +26,7 @@ export function objects(sources: Sources): Collector<AnyCluster> {
     name: "objects",
     watched_ms: 200,
     idle_ms: 5000,
-    look(cluster) {
+    poll(cluster) {
       // A watch stays half-open and silent if its API server is paused or its packets are dropped.
       const now = new Set([...pausedServers(), ...networkFaults()]);
       if ([...now].some((key) => !silent.has(key))) close();
@@ -36,7 +36,7 @@ export function objects(sources: Sources): Collector<AnyCluster> {
       open = new AbortController();
       for (const watch of watches) watch.open({ client, clock, random, log }, open.signal);
     },
-    rest: close,
+    suspend: close,
     close,
   };
 

@@ -9,7 +9,7 @@ export function usage({ nodes }: Sources): Collector<AnyCluster> {
     name: "usage",
     watched_ms: 5000,
     idle_ms: undefined,
-    async look(cluster) {
+    async poll(cluster) {
       const { items } = await cluster.apiClient().list(NodeMetricsResource, { signal: AbortSignal.timeout(TIMEOUT_MS) });
       for (const { metadata, usage } of items) {
         const node = nodes.get(metadata.name);

@@ -30,7 +30,7 @@ test("during a write outage, probes back off, never overlap on one object, and m
   const probe = writeProbe(sources);
   const poll = async (for_ms: number) => {
     for (let passed = 0; passed < for_ms; passed += probe.watched_ms) {
-      await probe.look({ apiClient: () => client as unknown as ApiClient } as AnyCluster);
+      await probe.poll({ apiClient: () => client as unknown as ApiClient } as AnyCluster);
       await clock.advanceAsync(probe.watched_ms);
     }
   };
@@ -48,7 +48,7 @@ test("during a write outage, probes back off, never overlap on one object, and m
   );
   const measured_ms = reports[1]!.at - reports[0]!.at;
   assert.ok(measured_ms >= DOWN_MS && measured_ms <= DOWN_MS * 1.1 + 2 * probe.watched_ms, `${measured_ms} ms were measured`);
-  probe.rest!();
+  probe.suspend!();
   assert.equal(new Set(deleted).size, deleted.length);
   assert.ok(deleted.length > 1);
 });
@@ -73,7 +73,7 @@ test("the end of an outage is recorded even if the dashboard is closed", async (
   const cluster = { apiClient: () => client } as unknown as AnyCluster;
   const probe = writeProbe(sources);
   const poll = async () => {
-    await probe.look(cluster);
+    await probe.poll(cluster);
     await clock.advanceAsync(1000);
   };
 

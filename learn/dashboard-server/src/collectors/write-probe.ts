@@ -45,7 +45,7 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
     return isEventful() ? 0 : NORMAL_INTERVAL_MS;
   };
   const suspend = () => {
-    writes.forget();
+    writes.reset();
     for (const name of leases.keys()) client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // best-effort cleanup
     leases.clear();
     client = undefined;
@@ -54,11 +54,11 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
     name: "write-probe",
     watched_ms: 50,
     idle_ms: 2000,
-    look(cluster) {
+    poll(cluster) {
       // The recording must contain the end of an outage. Otherwise the dashboard would show writes as unavailable from then on.
       if (!isWatched() && writes.since === undefined) return suspend();
       client = cluster.apiClient();
-      writes.look(clock.now());
+      writes.check(clock.now());
       const lease = freeLease();
       if (!lease || clock.monotonic() - begun_ms < interval_ms()) return;
       begun_ms = clock.monotonic();
@@ -72,6 +72,6 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
         )
         .finally(() => leases.set(lease, false));
     },
-    rest: suspend,
+    suspend,
   };
 }

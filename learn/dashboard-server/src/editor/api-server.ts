@@ -5,7 +5,7 @@ import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
 import { query, resourcePath } from "@flotilla/client/rest/paths.ts";
 
 /** This client's requests appear on the timeline, unlike those of flotillad itself. */
-const CLIENT = "live-page";
+const CLIENT = "dashboard";
 
 /** A REST client with cluster admin permissions. All methods throw ApiError. */
 export interface ApiServer {

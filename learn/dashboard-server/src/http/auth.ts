@@ -23,24 +23,24 @@ export class Authenticator {
   private readonly session: string;
   /** Single-use tokens. */
   private tickets: string[] = [];
-  private readonly outer: URL | undefined;
+  private readonly external: URL | undefined;
 
   /** @param externalOrigin the origin behind a proxy, such as "https://cluster.example.com" */
   constructor(token: string, externalOrigin?: string) {
     const derive = (what: string) => createHmac("sha256", token).update(what).digest("base64url");
     this.token = token;
-    this.outer = externalOrigin === undefined ? undefined : new URL(externalOrigin);
+    this.external = externalOrigin === undefined ? undefined : new URL(externalOrigin);
     this.path = `/${derive("path").slice(0, 22)}/`;
     this.session = derive("cookie");
   }
 
   /** Registers a single-use token. */
-  admitOnce(ticket: string): void {
+  addTicket(ticket: string): void {
     this.tickets = [...this.tickets.slice(1 - TICKETS_MAX), ticket];
   }
 
   /** Returns the response headers that log a browser in, if the request has a valid token. */
-  enter(request: IncomingMessage): Record<string, string> | undefined {
+  login(request: IncomingMessage): Record<string, string> | undefined {
     const { path, query } = splitTarget(request);
     const given = query.get("token") ?? "";
     const ticket = this.tickets.find((one) => constantTimeEqual(given, one));
@@ -55,8 +55,8 @@ export class Authenticator {
   }
 
   /** Returns why a request is rejected, or undefined if it is allowed. */
-  refusal(request: IncomingMessage): Rejection | undefined {
-    const crossSite = this.foreign(request);
+  checkRequest(request: IncomingMessage): Rejection | undefined {
+    const crossSite = this.checkOrigin(request);
     if (crossSite) return crossSite;
     const given = new RegExp(`(?:^|; )${COOKIE}=([^;]*)`).exec(request.headers.cookie ?? "")?.[1] ?? "";
     const isInside = request.url?.startsWith(this.path) ?? false;
@@ -66,16 +66,16 @@ export class Authenticator {
   }
 
   /** Rejects cross-site requests and unknown Host headers. */
-  foreign({ headers, method }: IncomingMessage): Rejection | undefined {
+  checkOrigin({ headers, method }: IncomingMessage): Rejection | undefined {
     const host = headers.host ?? "";
-    const isExternal = host === this.outer?.host;
+    const isExternal = host === this.external?.host;
     if (!isExternal && !HOSTS.has(host.replace(/:\d+$/, ""))) {
-      const names = ["127.0.0.1", "localhost", ...(this.outer ? [this.outer.host] : [])].join(", ");
+      const names = ["127.0.0.1", "localhost", ...(this.external ? [this.external.host] : [])].join(", ");
       return { code: 403, message: `The dashboard is only served at these hostnames: ${names}\n` };
     }
     const isRead = (method === "GET" || method === "HEAD") && headers.upgrade === undefined;
     // A proxy that terminates TLS forwards requests over plain HTTP.
-    const expectedOrigin = isExternal ? this.outer.origin : `http://${host}`;
+    const expectedOrigin = isExternal ? this.external.origin : `http://${host}`;
     if (headers.origin === undefined ? isRead : headers.origin === expectedOrigin) return undefined;
     return { code: 403, message: "Cross-origin requests are not allowed\n" };
   }

@@ -23,7 +23,7 @@ const server = new HttpServer(
   {
     access,
     assets: dir,
-    answers: {
+    routes: {
       "GET table": async (query) => ({ at: query.get("at") }),
       "POST act": async (_query, body) => {
         throw new UsageError(`no ${JSON.stringify(body)}`);
@@ -81,7 +81,7 @@ test("the link with the token sets a cookie for a secret path and redirects ther
 });
 
 test("a ticket works only once", async () => {
-  access.admitOnce("ticket");
+  access.addTicket("ticket");
   assert.equal((await send("/?token=ticket")).code, 200);
   assert.equal((await send("/?token=ticket")).code, 401);
 });
@@ -116,7 +116,7 @@ test("rejects requests without the token, from other origins, or for another hos
 test("a proxy's external host name is also allowed", () => {
   const behindProxy = new Authenticator(TOKEN, "https://cluster.example.com");
   const codeFor = (headers: http.IncomingHttpHeaders, method = "POST") =>
-    behindProxy.foreign({ headers, method } as http.IncomingMessage)?.code;
+    behindProxy.checkOrigin({ headers, method } as http.IncomingMessage)?.code;
   const host = "cluster.example.com";
   assert.equal(codeFor({ host }, "GET"), undefined);
   assert.equal(codeFor({ host, origin: "https://cluster.example.com" }), undefined);

@@ -29,14 +29,14 @@ export interface HttpServerConfig {
   /** The directory with the dashboard's bundle. */
   assets: string;
   /** Handlers by method and first path segment: "GET history", "DELETE faults". */
-  answers: Record<string, RouteHandler>;
+  routes: Record<string, RouteHandler>;
   /** WebSocket handlers by path. */
   sockets: Record<string, (socket: WebSocket, query: URLSearchParams) => void>;
 }
 
 /** The dashboard's HTTP server. `Authenticator` checks every request first. */
 export class HttpServer {
-  private readonly parts: HttpServerConfig;
+  private readonly config: HttpServerConfig;
   private readonly log: Logger;
   private readonly host: string;
   private readonly server: Server;
@@ -50,7 +50,7 @@ export class HttpServer {
 
   constructor(config: HttpServerConfig, log: Logger, host = "127.0.0.1") {
     this.host = host;
-    this.parts = config;
+    this.config = config;
     this.log = log;
     this.server = createServer((request, response) => {
       this.serve(request, response).catch((error) => this.fail(response, error));
@@ -72,13 +72,13 @@ export class HttpServer {
 
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     for (const [name, value] of Object.entries(SECURITY)) response.setHeader(name, value);
-    const { access, assets, answers: routes } = this.parts;
-    const crossSite = access.foreign(request);
-    const loginHeaders = crossSite ? undefined : access.enter(request);
+    const { access, assets, routes } = this.config;
+    const crossSite = access.checkOrigin(request);
+    const loginHeaders = crossSite ? undefined : access.login(request);
     if (loginHeaders) return void response.writeHead(200, loginHeaders).end();
     // Browsers request this icon right after opening the link, before they have the cookie.
     if (!crossSite && request.url === "/favicon.ico") return void response.writeHead(204).end();
-    const rejection = crossSite ?? access.refusal(request);
+    const rejection = crossSite ?? access.checkRequest(request);
     if (rejection) return text(response, rejection.code, rejection.message);
     this.connections.markAuthenticated(request.socket);
 
@@ -101,9 +101,9 @@ export class HttpServer {
 
   private upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on("error", () => {});
-    const rejection = this.parts.access.refusal(request);
+    const rejection = this.config.access.checkRequest(request);
     const { path, query } = this.target(request);
-    const accept = this.parts.sockets[path];
+    const accept = this.config.sockets[path];
     if (rejection || !accept) {
       const [code, message] = rejection ? [rejection.code, rejection.message] : [404, "there is no such WebSocket\n"];
       return void socket.end(
@@ -120,7 +120,7 @@ export class HttpServer {
 
   private target(request: IncomingMessage): { path: string; query: URLSearchParams } {
     const { path, query } = splitTarget(request);
-    return { path: path.slice(this.parts.access.path.length), query };
+    return { path: path.slice(this.config.access.path.length), query };
   }
 
   private fail(response: ServerResponse, error: unknown): void {

@@ -24,7 +24,7 @@ export class FrameStream {
   private readonly clock: Clock;
   private readonly live: LiveTable;
   private readonly viewers = new Set<Viewer>();
-  private readonly followers = new Set<FrameListener>();
+  private readonly listeners = new Set<FrameListener>();
 
   constructor(clock: Clock, live: LiveTable) {
     this.clock = clock;
@@ -35,18 +35,18 @@ export class FrameStream {
     const viewer: Viewer = { socket, isBehind: false };
     this.viewers.add(viewer);
     socket.on("close", () => this.viewers.delete(viewer));
-    this.write(viewer, this.whole());
+    this.write(viewer, this.fullTable());
   }
 
   /** Calls `listener` with the full table and then with each frame. Returns a function that unsubscribes. */
-  follow(listener: FrameListener): () => void {
+  subscribe(listener: FrameListener): () => void {
     listener(this.live.full(this.clock.now()));
-    this.followers.add(listener);
-    return () => void this.followers.delete(listener);
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
   }
 
   send(frame: Frame): void {
-    for (const listener of this.followers) listener(frame);
+    for (const listener of this.listeners) listener(frame);
     if (this.viewers.size === 0) return;
     const text = JSON.stringify(frame);
     for (const viewer of this.viewers) {
@@ -59,11 +59,11 @@ export class FrameStream {
     viewer.socket.send(text, (error) => {
       if (error || !viewer.isBehind || viewer.socket.bufferedAmount > 0) return;
       viewer.isBehind = false;
-      this.write(viewer, this.whole());
+      this.write(viewer, this.fullTable());
     });
   }
 
-  private whole(): string {
+  private fullTable(): string {
     return JSON.stringify(this.live.full(this.clock.now()));
   }
 }

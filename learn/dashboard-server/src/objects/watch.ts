@@ -8,14 +8,14 @@ import type { ObjectView } from "./view.ts";
  */
 export class ViewWatch {
   private readonly view: ObjectView;
-  private readonly keep: (key: string, object: unknown) => void;
+  private readonly recordObject: (key: string, object: unknown) => void;
   /** Each object's UID, resourceVersion and recording key. */
   private readonly known = new Map<string, { uid: string; version: string; recorded: string | undefined }>();
   private isFirst = true;
 
-  constructor(view: ObjectView, keep: (key: string, object: unknown) => void) {
+  constructor(view: ObjectView, recordObject: (key: string, object: unknown) => void) {
     this.view = view;
-    this.keep = keep;
+    this.recordObject = recordObject;
   }
 
   /** Lists and watches until the signal aborts. Call it again to reconnect. */
@@ -48,7 +48,7 @@ export class ViewWatch {
     const recorded = this.view.keyOf?.(object);
     this.known.set(key, { uid, version, recorded });
     this.view.set(object, at, this.isFirst);
-    if (recorded) this.keep(recorded, object);
+    if (recorded) this.recordObject(recorded, object);
   }
 
   private delete(key: string, at: number): void {
@@ -57,6 +57,6 @@ export class ViewWatch {
     this.known.delete(key);
     const { namespace = "", name } = splitKey(key);
     this.view.delete(namespace, name, at);
-    if (before.recorded) this.keep(before.recorded, undefined);
+    if (before.recorded) this.recordObject(before.recorded, undefined);
   }
 }

@@ -44,6 +44,6 @@ export class FakeExperiments {
     this.written.unshift({ experiment, date, verdict, runs: 1, page });
     this.text += `${END.replace("PASSED", verdict.toUpperCase())}\nReport: /home/me/.flotilla/.reports/${page}\n`;
     this.running = undefined;
-    return { command: "Ctrl+C", message: `${experiment} heals its faults and ends` };
+    return { command: "Ctrl+C", message: `${experiment} is healing its faults and exiting` };
   }
 }

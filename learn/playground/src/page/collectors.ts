@@ -34,7 +34,7 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Site> {
     name: "processes",
     watched_ms: 50,
     idle_ms: 50,
-    look({ cluster }) {
+    poll({ cluster }) {
       const now = clock.now();
       for (const [at, part] of partsOf(cluster).entries()) {
         const { pid, state, restarts, machine, component } = statusOf(part, at);
@@ -65,7 +65,7 @@ function members({ clock, live, unknown }: Sources): Collector<Site> {
     name: "members",
     watched_ms: 20,
     idle_ms: 20,
-    look({ cluster }) {
+    poll({ cluster }) {
       for (const [machine, member] of cluster.members) {
         const key: Key<"member"> = `member/${machine}`;
         const before = live.get(key);
@@ -93,7 +93,7 @@ function traffic({ clock, live }: Sources): Collector<Site> {
     name: "traffic",
     watched_ms: 1000,
     idle_ms: undefined,
-    async look({ servers }) {
+    async poll({ servers }) {
       for (const [machine, { metrics }] of servers) {
         const counters = await Promise.all(COUNTED.map((name) => countersOf(metrics.registry, name)));
         const counts = { ...requestCounts(counters.flat()), at_ms: clock.monotonic() };

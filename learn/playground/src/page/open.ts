@@ -46,7 +46,7 @@ export function openCluster({ scenario, saved, seed, now_ms, speed }: Wanted): O
   const states = scenario.seed === undefined ? [] : noteStates(simulator, site.cluster);
   const answers = { ...answersOf(site, speed), "GET states": async () => states };
   // With somebody who always watches, the cluster is observed in the same way whenever a page opens.
-  site.observation.follow(() => {});
+  site.observation.subscribe(() => {});
   site.start();
   const { clock, observation } = site;
   return { simulator, site, answers, states, happened: runScenario({ clock, live: observation.live, answers }, scenario) };

@@ -21,7 +21,7 @@ test("a page that is slow gets fewer frames, but all that has happened", async (
   streamTo(
     { send: (text) => void frames.push(JSON.parse(text)), on: (event, listener) => void listeners.set(event, () => listener("")) },
     {
-      follow(follower) {
+      subscribe(follower) {
         tell = follower;
         follower({
           at: 0,

@@ -26,7 +26,7 @@ export function streamTo(socket: PageSocket, observation: Pick<Observer, "follow
     void send();
   };
   socket.on("read", () => markRead());
-  const leave = observation.follow((frame) => {
+  const leave = observation.subscribe((frame) => {
     if (news) extendFrame(news, frame);
     else news = { ...frame, entries: { ...frame.entries }, events: [...frame.events] };
     void send();

@@ -45,7 +45,7 @@ const metadata = { name: AUTOSCALER, namespace: "kube-system", labels: { "k8s-ap
 export const autoscalerAccount = { metadata };
 
 /** Adds and removes cloud instances. Upstream's cluster-autoscaler can replace it, with the same `--cloud-config`. */
-export function autoscaler({ machines, installFolders: installDirs, image, spec }: AddonConfig): Deployment {
+export function autoscaler({ machines, installDirs, image, spec }: AddonConfig): Deployment {
   const credentials = join(dirname(machines), "cloud/autoscaler");
   const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
   const fastFlags = ["--scan-interval=2s", "--scale-down-unneeded-time=1m", "--scale-down-delay-after-add=1m"];

@@ -85,11 +85,11 @@ export const ENCRYPTION_KEY = "pod-network-key";
 export interface PodNetworkConfig {
   spec: ClusterSpec;
   image: (component: string) => string;
-  installFolders: readonly string[];
+  installDirs: readonly string[];
 }
 
 /** The DaemonSet that connects the pods of different hosts. Users delete it to install another network addon. */
-export function podNetwork({ spec, image, installFolders: installDirs }: PodNetworkConfig, flags: readonly string[] = []): DaemonSet {
+export function podNetwork({ spec, image, installDirs }: PodNetworkConfig, flags: readonly string[] = []): DaemonSet {
   const key = spec.onHosts?.encryptPodNetwork ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }] : [];
   const access = accountAccess("pod-network", installDirs, key);
   const encryption = key.map(() => "--encryption-key-file=/var/lib/pod-network/key");

@@ -17,7 +17,7 @@ export interface AddonConfig {
   machines: string;
   image: (component: string) => string;
   /** Directories with Node.js and the bundles. DNS pods mount them, because their root may not include every host file system. */
-  installFolders: readonly string[];
+  installDirs: readonly string[];
   spec: ClusterSpec;
   dnsReplicas: number;
   /** The upstream DNS server (host:port). Defaults to those in the node's resolv.conf. */
@@ -33,7 +33,7 @@ export const runtimeClass = (handler: string) => ({
 
 export function kubeProxy(config: AddonConfig): DaemonSet {
   const access = config.spec.onHosts
-    ? accountAccess("kube-proxy", config.installFolders)
+    ? accountAccess("kube-proxy", config.installDirs)
     : {
         kubeconfig: `${escapeContainerArg(config.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
         pod: componentRuntime(config.spec),
@@ -64,8 +64,8 @@ const DNS_LABELS = { "k8s-app": "kube-dns" };
 export function dnsDeployment(config: AddonConfig): Deployment {
   const { onHosts } = config.spec;
   const { volumes, volumeMounts } = onHosts
-    ? hostPathMounts(config.installFolders, "DirectoryOrCreate")
-    : hostPathMounts([...config.installFolders, config.machines]);
+    ? hostPathMounts(config.installDirs, "DirectoryOrCreate")
+    : hostPathMounts([...config.installDirs, config.machines]);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",

@@ -6,7 +6,7 @@ export interface ServiceRef {
   namespace: string;
   name: string;
   /** The name or number of a port, or the name of a pod: the first label of "metrics.web.default.svc.localhost". */
-  part?: string;
+  portOrPod?: string;
   /** The port number, if it was given with the name. */
   port?: number;
 }
@@ -56,5 +56,5 @@ function serviceIn(text: string): ServiceRef | undefined {
   if (labels.length > 3 || !labels.every((label) => /^[a-z0-9_]([-a-z0-9_]*[a-z0-9])?$/.test(label))) return undefined;
   if (labels.length === 1) return { namespace: "default", name: labels[0]! };
   const [namespace, name, part] = labels.reverse() as [string, string, string?];
-  return { namespace, name, ...(part && { part }) };
+  return { namespace, name, ...(part && { portOrPod: part }) };
 }

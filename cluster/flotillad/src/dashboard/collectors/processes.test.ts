@@ -20,16 +20,16 @@ test("a process exit is reported even if it happens while the node's components 
   const machine = { name: "cp1", state: "running", context: { machine: {} }, components };
   const cluster = { all: () => [machine], machine: () => machine } as never;
 
-  collector.look(cluster);
+  collector.poll(cluster);
   respond();
   await nextTurn();
   now_ms += 10_000;
-  collector.look(cluster);
+  collector.poll(cluster);
   child.kill("SIGKILL");
   await once(child, "exit");
   respond();
   await nextTurn();
-  collector.look(cluster);
+  collector.poll(cluster);
 
   const exits = events.filter(({ type }) => type === "process-exited");
   assert.deepEqual(exits, [{ type: "process-exited", at: now_ms, process: "process/cp1/etcd", pid: child.pid }]);

@@ -25,7 +25,7 @@ export function processes(sources: Sources): Collector<Cluster> {
     name: "processes",
     watched_ms: 80,
     idle_ms: 2000,
-    look(cluster) {
+    poll(cluster) {
       table.poll(cluster);
       recordNodes(sources, cluster);
     },

@@ -16,7 +16,7 @@ export function requests({ live }: Sources): Collector<Cluster> {
     name: "requests",
     watched_ms: 100,
     idle_ms: 2000,
-    look({ spec, layout }) {
+    poll({ spec, layout }) {
       for (const { name } of controlPlanesOf(spec)) {
         const path = auditLogOf(spec.flags["kube-apiserver"], layout.machine(name));
         if (!path) continue;

@@ -59,10 +59,10 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     name: "traffic",
     watched_ms: 1000,
     idle_ms: undefined,
-    look(cluster) {
+    poll(cluster) {
       for (const { name } of controlPlanesOf(cluster.spec)) turns.run(name, () => scrape(cluster, name));
     },
-    rest,
+    suspend: rest,
     close: rest,
   };
 }

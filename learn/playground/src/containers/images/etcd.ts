@@ -87,7 +87,7 @@ export function etcdctl(process: Process, dial: Dial, args = process.args): Prom
   const ports: Parameters<typeof runEtcdctl>[0] = {
     ...{ clock: system.clock, dial },
     print: (text) => output.write(text.toString()),
-    tell: (text) => errors.write(text),
+    printErr: (text) => errors.write(text),
     input: async () => Buffer.from(await input.all()),
     run: (words, more) => shellOf(process, "sh").runProgram(words, { input, output, errors }, new Map(Object.entries(more))),
     async save(file, parts) {

@@ -9,7 +9,7 @@ import { controlOf } from "./connect.ts";
 export const sessionOf = (site: Site, output: "text" | "json" = "text"): CommandSession => ({
   settings: { name: "flotilla", output, stateDir: "" },
   control: new Control(controlOf(site)),
-  meantNamespace: async (given) => given ?? (namespaceOf(site.home) || "default"),
+  resolveNamespace: async (given) => given ?? (namespaceOf(site.home) || "default"),
 });
 
 /** What explanations are made from. */
