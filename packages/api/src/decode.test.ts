@@ -11,7 +11,7 @@ const POD = { schema: "core/v1.Pod", group: "", version: "v1", kind: "Pod" };
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const decode = (text: string, fieldValidation: FieldValidation = "Strict") => decodeAs(POD, bytes(text), { fieldValidation });
 
-test("bodies that can't be a pod are refused in upstream's words", () => {
+test("bodies that aren't a valid pod are rejected with upstream's messages", () => {
   const table: [string, string][] = [
     ['{"spec":{"containers":"x"}}', "json: cannot unmarshal string into Go struct field PodSpec.spec.containers of type []v1.Container"],
     [
@@ -28,7 +28,7 @@ test("bodies that can't be a pod are refused in upstream's words", () => {
   }
 });
 
-test("a value that reads itself is refused before others of a wrong type, as by Go's decoder", () => {
+test("errors from custom unmarshalers take precedence over type errors, as in Go's decoder", () => {
   const refused = (spec: string) => {
     try {
       decode(`{"spec":${spec}}`);
@@ -65,14 +65,14 @@ test("fields that Go always writes are present, also in items that were null", (
   });
 });
 
-test("Warn names unknown fields, and Ignore drops them silently", () => {
+test("Warn reports unknown fields, and Ignore drops them silently", () => {
   assert.deepEqual(decode('{"spec":{"foo":1}}', "Warn").warnings, ['unknown field "spec.foo"']);
   const ignored = decode('{"spec":{"foo":1}}', "Ignore");
   assert.deepEqual(ignored.warnings, []);
   assert.equal("foo" in (ignored.object["spec"] as object), false);
 });
 
-test("unknown and duplicate fields are named in the order of the text", () => {
+test("unknown and duplicate fields are reported in document order", () => {
   const text = '{"spec":{"foo":{"a":1,"a":2},"hostname":"a","hostname":"b","foo":1},"bar":[{"a":1}],"metadata":{"labels":{"x":"","x":""}}}';
   const problems = [
     'unknown field "spec.foo"',
@@ -83,7 +83,7 @@ test("unknown and duplicate fields are named in the order of the text", () => {
   assert.deepEqual(decode(text, "Warn").warnings, problems);
 });
 
-test("a key that YAML has twice is refused in upstream's words, and otherwise its last value counts", () => {
+test("a duplicate YAML key is rejected with upstream's message in strict mode; otherwise the last value wins", () => {
   const text = "metadata:\n  name: a\nspec:\n  zoo: 1\n  hostname: a\n  hostname: b\n  bar: 1\n";
   const read = (fieldValidation: FieldValidation) => decodeAs(POD, bytes(text), { contentType: "application/yaml", fieldValidation });
   const duplicate = 'line 6: key "hostname" already set in map';
@@ -96,7 +96,7 @@ test("a key that YAML has twice is refused in upstream's words, and otherwise it
   assert.deepEqual([object["spec"], warnings], [{ hostname: "b" }, []]);
 });
 
-test("colons, quotes and escapes inside of strings are no duplicate members", () => {
+test("colons, quotes and escapes inside strings aren't mistaken for duplicate keys", () => {
   const annotation = fc.string({ unit: fc.constantFrom(":", '"', "\\", "{", ",", "a") });
   fc.assert(
     fc.property(fc.dictionary(annotation, annotation), (annotations) => {
@@ -105,7 +105,7 @@ test("colons, quotes and escapes inside of strings are no duplicate members", ()
   );
 });
 
-test("a pod written as protobuf reads back the same", () => {
+test("a pod round-trips through protobuf", () => {
   const text = JSON.stringify({
     metadata: {
       name: "a",
@@ -163,7 +163,7 @@ test("a kind that several groups share is accepted with the apiVersion of each, 
   });
 });
 
-test("fields whose features are off are dropped silently, in JSON and in protobuf", () => {
+test("fields behind disabled feature gates are dropped silently, in JSON and protobuf", () => {
   const kind = { schema: "coordination/v1.Lease", group: "coordination.k8s.io", version: "v1", kind: "Lease" };
   const lease = {
     apiVersion: "coordination.k8s.io/v1",
@@ -180,7 +180,7 @@ test("fields whose features are off are dropped silently, in JSON and in protobu
   }
 });
 
-test("YAML is read as kubectl does: y is true, 010 is 8, and times are texts", () => {
+test("YAML is parsed like kubectl: y is true, 010 is 8, and timestamps are strings", () => {
   const text =
     "metadata: {creationTimestamp: 2025-01-01T00:00:00Z, generation: 010, annotations: {y: 12:30, a: 2025-01-01}}\nspec: {hostPID: on}";
   const { object } = decodeAs(POD, bytes(text), { contentType: "application/yaml", fieldValidation: "Strict" });
@@ -189,14 +189,14 @@ test("YAML is read as kubectl does: y is true, 010 is 8, and times are texts", (
   assert.equal((object["spec"] as { hostPID: boolean }).hostPID, true);
 });
 
-test("whole numbers in YAML keep all digits of 64 bits, in every notation", () => {
+test("YAML integers keep 64-bit precision in every notation", () => {
   const text =
     "[9223372036854775807, -9007199254740993, 0x7fffffffffffffff, 0o777777777777777777777, 0777777777777777777777, 9223372036854775808, 0_]";
   const most = 2n ** 63n - 1n;
   assert.deepEqual(parse(text, KUBERNETES_YAML), [most, -(2n ** 53n) - 1n, most, most, most, 2 ** 63, Number.NaN]);
 });
 
-test("a point and e5 are texts in YAML, and numbers need a digit before them", () => {
+test("a lone dot and e5 are strings in YAML, since numbers need a digit", () => {
   const text = '[., e5, "-", .5, 1., 1e3, .5e1, -1.5]';
   assert.deepEqual(parse(text, KUBERNETES_YAML), [".", "e5", "-", 0.5, 1, 1000, 5, -1.5]);
 });

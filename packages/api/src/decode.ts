@@ -48,9 +48,9 @@ export function decodeAs(expected: ExpectedKind, body: Uint8Array, options: Deco
   }
 }
 
-/** What is known about the text that a tree was parsed from: its problems, and how to word an error if the tree is unusable. */
+/** Information about the source of a parsed tree: problems found so far, and how to build the error if the tree is invalid. */
 export interface TreeSource {
-  /** Whether problems are named in the order of the fields' names, as for a text whose members were sorted. */
+  /** Whether problems are reported sorted by field name, as for a document with sorted keys. */
   sorted?: boolean;
   problems?: readonly string[];
   /** Whether upstream converts this tree instead of decoding it (see `conform`). */
@@ -80,7 +80,7 @@ function parseTree(expected: ExpectedKind, text: string): unknown {
   }
 }
 
-/** Returns the beginning of a body, for messages. */
+/** Returns the start of a body, for error messages. */
 function summary(text: string): string {
   const bytes = new TextEncoder().encode(text.slice(0, 60));
   if (bytes.length === 0) return "<empty>";
@@ -94,7 +94,12 @@ function fromTree(
   tree: unknown,
   text: string | undefined,
   mode: FieldValidation = "Ignore",
-  { problems: known = [], sorted = false, converted = false, refuse = (problem) => cannotHandle(expected, problem) }: TreeSource = {},
+  {
+    problems: known = [],
+    sorted = false,
+    converted = false,
+    refuse: reject = (problem) => cannotHandle(expected, problem),
+  }: TreeSource = {},
 ): Decoded {
   if (!isObject(tree)) {
     const shape = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
@@ -105,18 +110,18 @@ function fromTree(
     );
   }
   checkKind(expected, tree);
-  const found = conformTo(expected, tree, { text, converted, refuse }, mode);
+  const found = conformTo(expected, tree, { text, converted, refuse: reject }, mode);
   const problems = [...known, ...(sorted ? found.sort() : found)];
   const warnings = mode === "Warn" ? problems : [];
-  if (mode === "Strict" && problems.length > 0) throw refuse(`strict decoding error: ${problems.join(", ")}`);
+  if (mode === "Strict" && problems.length > 0) throw reject(`strict decoding error: ${problems.join(", ")}`);
   return { object: tree as KubeObject, warnings };
 }
 
-/** Checks the tree against the schema and words the messages about unknown and duplicate fields. */
+/** Checks the tree against the schema and returns the messages for unknown and duplicate fields. */
 function conformTo(
   expected: ExpectedKind,
   tree: Record<string, unknown>,
-  { text, converted, refuse }: { text: string | undefined; converted: boolean; refuse(problem: string): ApiError },
+  { text, converted, refuse: reject }: { text: string | undefined; converted: boolean; refuse(problem: string): ApiError },
   mode: FieldValidation,
 ): string[] {
   try {
@@ -124,11 +129,11 @@ function conformTo(
     if (mode === "Ignore") return [];
     const hasDuplicates = text !== undefined && countMembers(text) !== keys;
     if (hasDuplicates && !expected.custom) return fieldProblems(text, unknown);
-    // Custom resources are checked against their schema later, so their unknown fields are always named after the duplicate ones.
+    // Custom resources are checked against their schema later, so their unknown fields are always reported after the duplicates.
     const duplicates = hasDuplicates ? duplicateMembers(text) : [];
     return [...duplicates.map((path) => `duplicate field "${path}"`), ...unknown.map((path) => `unknown field "${path}"`)];
   } catch (error) {
-    if (error instanceof DecodeError) throw refuse(error.message);
+    if (error instanceof DecodeError) throw reject(error.message);
     throw error;
   }
 }
@@ -137,7 +142,7 @@ function cannotHandle(expected: ExpectedKind, problem: string): ApiError {
   return apiError("BadRequest", `${expected.kind} in version "${expected.version}" cannot be handled as a ${expected.kind}: ${problem}`);
 }
 
-/** Fills in a missing kind and apiVersion, and refuses wrong ones. */
+/** Fills in a missing kind and apiVersion, and rejects mismatches. */
 function checkKind(expected: ExpectedKind, tree: Record<string, unknown>): void {
   const { kind, apiVersion } = tree;
   const wantedVersion = groupVersion(expected.group, expected.version);
@@ -152,9 +157,9 @@ function checkKind(expected: ExpectedKind, tree: Record<string, unknown>): void 
 
 function wrongKind(expected: ExpectedKind, kind: string): ApiError {
   const { version } = expected;
-  const home = expected.schema.slice(0, expected.schema.lastIndexOf("."));
-  const inner = home.slice(0, home.indexOf("/"));
-  const problem = findStruct(`${home}.${kind}`)
+  const schemaPackage = expected.schema.slice(0, expected.schema.lastIndexOf("."));
+  const inner = schemaPackage.slice(0, schemaPackage.indexOf("/"));
+  const problem = findStruct(`${schemaPackage}.${kind}`)
     ? `converting (${version}.${kind}) to (${inner}.${expected.kind}): unknown conversion`
     : `no kind "${kind}" is registered for version "${groupVersion(expected.group, version)}" in scheme "flotilla"`;
   return apiError("BadRequest", `${kind} in version "${version}" cannot be handled as a ${expected.kind}: ${problem}`);

@@ -1,10 +1,9 @@
 /**
- * Defines each kind once. REST, gRPC, discovery, OpenAPI, Tables, defaults, validation, patches, protobuf and server-side
- * apply are all derived from this definition. To add a kind, write its file (or folder) kinds/<group>/<kind>, give it a type
- * and a handle in the group's types.ts, and name it in kinds/index.ts.
+ * Each kind is defined once. REST, gRPC, discovery, OpenAPI, Tables, defaulting, validation, patches, protobuf and server-side apply are
+ * all derived from its definition. To add a kind, write its file (or directory) kinds/<group>/<kind>, add a type and a handle to the
+ * group's types.ts, and register it in kinds/index.ts.
  *
- * For each request the API server calls these functions in this order. Storage, admission and transport are the API server's
- * own:
+ * For each request the API server calls these functions in this order. Storage, admission and transport belong to the API server:
  *
  *   create   decodeBody → applyDefaults → [mutating admission] → beforeCreate → [validating admission] → store
  *   update   decodeBody → applyDefaults → [mutating admission] → beforeUpdate(old) → … → store if changed
@@ -12,8 +11,7 @@
  *   delete   beforeDelete(live) → store or remove
  *   read     parseLabelSelector, parseFieldSelector → the objects as they are, or toTable
  *
- * All of these functions work on plain JSON objects. Those named before* change their argument in place. They fail with an
- * ApiError (status.ts).
+ * All of these functions work on plain JSON objects. Those named before* mutate their argument. They throw ApiError (status.ts).
  */
 
 import type { FieldErrors } from "./field-error.ts";
@@ -24,7 +22,7 @@ import type { Int64, KubeObject } from "./types.ts";
 
 export type Verb = "create" | "delete" | "deletecollection" | "get" | "list" | "patch" | "update" | "watch";
 
-/** What the functions of a strategy can know about the request. Times are in milliseconds since the epoch. */
+/** The request context passed to strategies. Times are in milliseconds since the epoch. */
 export interface WriteContext {
   readonly now_ms: number;
   /** Returns a new UUID for metadata.uid. */
@@ -34,7 +32,7 @@ export interface WriteContext {
   /** The namespace in the request's path, or "" for cluster-scoped kinds. */
   readonly namespace: string;
   readonly user?: { username: string; uid?: string; groups?: string[]; extra?: Record<string, string[]> };
-  /** Takes texts for Warning headers that the client gets even if the object is refused. */
+  /** Adds a Warning header, which the client receives even if the object is rejected. */
   warn?(text: string): void;
   /** The verb for which the request was authorized, such as "update" or "patch". */
   readonly verb?: string;
@@ -46,24 +44,24 @@ export interface WriteContext {
  */
 export interface UpdateStrategy<T = any> {
   /**
-   * Runs at last, also on create. It removes fields that upstream checks and counts as changes, but doesn't keep.
+   * Runs last, on create too. Removes fields that upstream validates and counts as changes, but doesn't persist.
    * @param old undefined for a new object
    */
   finish?(obj: T, old: T | undefined): void;
   prepareForUpdate?(obj: T, old: T, ctx: WriteContext): void;
   validateUpdate?(obj: T, old: T, errors: FieldErrors, ctx: WriteContext): void;
-  /** Returns texts for Warning headers. */
+  /** Returns messages for Warning headers. */
   warnings?(obj: T, old?: T): string[];
 }
 
 export interface Strategy<T = any> extends UpdateStrategy<T> {
-  /** @param warn takes a text for a Warning header, about what the client sent */
+  /** @param warn adds a Warning header about the submitted object */
   prepareForCreate?(obj: T, ctx: WriteContext, warn: (text: string) => void): void;
   /** Runs on create, and on update before validateUpdate. */
   validate?(obj: T, errors: FieldErrors): void;
   /**
-   * When the metadata of a new object is checked: before everything else (the default), after `validate`, or at last. At last means
-   * only if nothing else is wrong, and less strictly.
+   * When a new object's metadata is validated: first (the default), after `validate`, or last. "last" means only if there are no other
+   * errors, and less strictly.
    */
   readonly checksMetadata?: "first" | "second" | "last";
   /** On update, errors about immutable fields come first, then errors about the new value. */
@@ -71,38 +69,38 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
   /** Runs on create only. */
   validateCreate?(obj: T, errors: FieldErrors): void;
   /**
-   * Whether objects have a metadata.generation. It rises whenever `specChanged` returns true. It starts at 1, or with
-   * "changes" at 0, which objects don't show.
+   * Whether objects have a metadata.generation, which is incremented whenever `specChanged` returns true. It starts at 1, or with "changes"
+   * at 0, which is omitted.
    */
   readonly tracksGeneration?: boolean | "changes";
   /** Whether a new object keeps the status that the client sent. Nodes register themselves with their status. */
   readonly keepsStatusOnCreate?: boolean;
   /**
-   * Returns whether upstream has stored a new object without some defaults. It shows them at once, but the first update writes them,
-   * even if it changes nothing else. Watches see that.
+   * Returns whether upstream stores this new object without some defaults. Reads show them immediately, but the first update persists them
+   * even if it is otherwise a no-op, which causes a watch event.
    */
   isCompletedByUpdate?(obj: T): boolean;
-  /** Returns whether upstream writes this update even if it changes nothing that clients can read. Watches see that. */
+  /** Returns whether upstream persists this update even if nothing visible to clients changes, which causes a watch event. */
   isAlwaysWritten?(obj: T): boolean;
   /** Whether the fields of the spec have no field managers, since no update can change them. */
   readonly specHasNoManagers?: boolean;
-  /** Returns whether an update raises metadata.generation. By default, every change outside of metadata and status does. */
+  /** Returns whether an update increments metadata.generation. By default, any change outside metadata and status does. */
   specChanged?(obj: T, old: T): boolean;
-  /** Whether lists of any version (resourceVersion=0) come in pages, too, because upstream doesn't answer them from a cache. */
+  /** Whether lists with resourceVersion=0 are paginated too, because upstream doesn't serve them from the watch cache. */
   readonly isUncached?: boolean;
   /** Whether a PUT without metadata.resourceVersion is allowed (default true). */
   readonly allowUnconditionalUpdate?: boolean;
   /** Whether a PUT creates an object that doesn't exist (default false). */
   readonly allowCreateOnUpdate?: boolean;
-  /** Returns what is wrong with metadata.name. By default, it must be a DNS-1123 subdomain. */
+  /** Validates metadata.name. By default, it must be a DNS-1123 subdomain. */
   readonly nameErrors?: (name: string, prefix: boolean) => string[];
   /** Returns the grace period of an object in seconds, or 0 to remove it at once. Only pods have graceful deletion. */
-  gracePeriodSeconds?(obj: T, asked: Int64 | undefined): Int64;
+  gracePeriodSeconds?(obj: T, requested: Int64 | undefined): Int64;
   /** Whether a DELETE without propagation policy keeps the dependents, as in kinds older than garbage collection. */
   readonly orphansByDefault?: boolean;
   /** Whether the propagation policy of a DELETE is ignored. */
   readonly ignoresPropagation?: boolean;
-  /** A warning for clients that delete without saying what happens to the dependents. */
+  /** A warning for clients that delete without a propagation policy. */
   readonly deletionWarning?: string;
   /** Returns whether anything besides metadata.finalizers keeps a deleted object stored (a namespace's spec.finalizers). */
   holdsDeletion?(obj: T): boolean;
@@ -130,19 +128,19 @@ export interface SubresourceDefinition<T = any> {
    * - connect: log, exec, attach, portforward, proxy.
    */
   readonly style: "status" | "object" | "scale" | "create" | "connect";
-  /** Members of the status that get no field managers by this subresource, because only other subresources may change them. */
+  /** Status fields that this subresource can't own, because only other subresources may change them. */
   readonly unowned?: readonly string[];
-  /** Members of the metadata that an update of the status can't change. By default, it can change all that clients may write. */
+  /** Metadata fields that a status update can't change. By default, it can change all client-writable ones. */
   readonly fixedMetadata?: readonly WritableMetadata[];
   readonly strategy?: UpdateStrategy<T>;
 }
 
 /** Turns an object of a kind into an autoscaling/v1 Scale and back. */
 export interface ScaleView<T = any> {
-  /** Where the object has the number that the Scale has in spec.replicas, such as ["spec", "replicas"]. */
+  /** The path that maps to the Scale's spec.replicas, such as ["spec", "replicas"]. */
   readonly path: readonly string[];
   get(obj: T): KubeObject;
-  /** Says why a client can't read the object's Scale, although it can write one. Returns undefined if it can. */
+  /** Returns why the object's Scale can't be read (it can still be written), or undefined if it can. */
   whyUnreadable?(obj: T): string | undefined;
   /** Writes spec.replicas of `scale` into `obj`. */
   set(obj: T, scale: KubeObject): void;
@@ -165,11 +163,11 @@ export interface StorageView {
   toStored?(obj: KubeObject): KubeObject;
   fromStored?(obj: KubeObject): KubeObject;
   /**
-   * Converts the objects to a version and returns them in the same order. It is set if another program (a webhook) does the
-   * conversion. The API server then calls it instead of toStored and fromStored for objects of other versions.
+   * Converts the objects to a version, preserving order. Set if a conversion webhook is configured; the API server then calls it instead of
+   * toStored and fromStored for objects of other versions.
    */
   convert?(objects: readonly KubeObject[], version: string): Promise<readonly KubeObject[]>;
-  /** Returns a copy of a stored object that fits the present schema of its own version. `convert` gets this copy. */
+  /** Returns a copy of a stored object, pruned and defaulted by the current schema of its own version. `convert` receives this copy. */
   refresh?(obj: KubeObject): KubeObject;
 }
 
@@ -206,7 +204,7 @@ export interface CustomSchema {
   readonly shape: Shape;
   /** The schema that OpenAPI v3 publishes. OpenAPI v2 leaves out what it cannot express. */
   readonly openApi: Record<string, unknown>;
-  /** Calls `listener` when this definition is removed or replaced, so that its watches can end. Returns how to stop that. */
+  /** Calls `listener` when this definition is removed or replaced, so that its watches can be closed. Returns an unsubscribe function. */
   onRetired?(listener: () => void): () => void;
 }
 
@@ -221,11 +219,11 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
   readonly verbs: readonly Verb[];
-  /** The verbs that discovery names, if these are fewer. */
+  /** The verbs that discovery advertises, if only a subset. */
   readonly advertisedVerbs?: readonly Verb[];
   /** Name of the schema, such as "core/v1.Pod". */
   readonly schema: string;
-  /** Set for custom resources, whose schema comes from their definition and not from the folder `schema`. */
+  /** Set for custom resources, whose schema comes from their CRD instead of the `schema` directory. */
   readonly custom?: CustomSchema;
   /** Undefined if nothing is stored, because objects can only be created (reviews, bindings). */
   readonly storage: StorageView | undefined;
@@ -240,18 +238,18 @@ export interface ResourceDefinition<T extends KubeObject = any> {
    * itself, which is never changed.
    */
   withoutHidden?(obj: T): T;
-  /** Says why clients should not use this kind any more. Every response has this text as a Warning header. */
+  /** The deprecation message, sent as a Warning header with every response. */
   readonly deprecation?: string;
   readonly columns: readonly Column[];
   /** Returns the cells in the order of `columns`. */
   row(obj: T, now_ms: number): Cell[];
   rowConditions?(obj: T): RowCondition[] | undefined;
-  /** Fills in the fields that the user left out, as upstream's SetDefaults_X does. A second call changes nothing. */
+  /** Sets defaults, like upstream's SetDefaults_X. Idempotent. */
   readonly defaults: (obj: T) => void;
   readonly strategy: Strategy<T>;
   /** Functions that read the fields which a fieldSelector may name, besides metadata.name and metadata.namespace. */
   readonly selectableFields: Readonly<Record<string, (obj: T) => string>>;
-  /** Words the error about any other field in a fieldSelector, if the kind has its own words for that. */
+  /** Returns the error message for an unsupported field in a fieldSelector, if the kind has a custom one. */
   unselectable?(label: string): string;
 }
 
@@ -281,7 +279,7 @@ export interface DecodeOptions {
 
 export interface Decoded<T extends KubeObject = KubeObject> {
   object: T;
-  /** Texts for Warning headers (fieldValidation=Warn). */
+  /** Messages for Warning headers (fieldValidation=Warn). */
   warnings: string[];
 }
 
@@ -291,7 +289,7 @@ export interface PatchRequest {
   type: PatchType;
   body: Uint8Array;
   fieldValidation?: FieldValidation;
-  /** Called with warnings that clients get even though the patch is refused. */
+  /** Receives warnings that are sent to the client even if the patch is rejected. */
   warn?(problem: string): void;
 }
 
@@ -313,7 +311,7 @@ export interface ManagedWrite {
 
 export interface LabelMatcher {
   readonly empty: boolean;
-  /** A label that must have this value, if the selector demands one. Lists use an index then. */
+  /** A label that the selector requires to have exactly this value, if any. Lists can then use an index. */
   readonly exact: { readonly label: string; readonly value: string } | undefined;
   matches(labels: Record<string, string> | undefined): boolean;
   toString(): string;
@@ -322,7 +320,7 @@ export interface LabelMatcher {
 export interface FieldMatcher {
   readonly empty: boolean;
   matches(obj: KubeObject): boolean;
-  /** Returns the value that the selector demands by "=" for a label such as "metadata.name". Lists can use an index then. */
+  /** Returns the value that the selector requires with "=" for a field such as "metadata.name". Lists can then use an index. */
   exact(label: string): string | undefined;
   toString(): string;
 }

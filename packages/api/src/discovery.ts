@@ -1,4 +1,4 @@
-/** Makes the discovery documents from the definitions of all kinds: the aggregated ones (KEP-3352) and the older lists. */
+/** Builds the discovery documents from the resource definitions: aggregated discovery (KEP-3352) and the legacy lists. */
 import type { Definitions, ResourceDefinition, SubresourceDefinition, Verb } from "./definition.ts";
 
 const byName =

@@ -3,7 +3,7 @@ import { escapedAsInGo } from "./json-text.ts";
 import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "./limits.ts";
 import { type ApiError, apiError, type StatusCause } from "./status.ts";
 
-/** The types of errors (upstream: field.ErrorType), with the words that their messages start with. */
+/** The error types (upstream: field.ErrorType) and their message prefixes. */
 const TYPES = {
   FieldValueNotFound: "Not found",
   FieldValueRequired: "Required value",
@@ -22,13 +22,13 @@ export type FieldErrorType = keyof typeof TYPES;
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
-  /** The error doesn't count in an update if the stored object has one of these values at this path. Those in `instead` count then. */
+  /** On update, the error is tolerated if the stored object has one of these values at this path. The errors in `instead` then apply. */
   readonly mayStay?: { path: readonly string[]; values: readonly unknown[]; instead?: readonly FieldError[] };
   /** The message without the field, such as `Invalid value: "x": must be …`. */
   readonly message: string;
 }
 
-/** Stands for an error beyond those that a response can show. It counts like any other, but takes no time or memory to describe. */
+/** A placeholder for errors beyond the response limit. It counts like any other, but costs nothing to format. */
 const OMITTED: FieldError = { type: "FieldValueInvalid", field: "<nil>", message: "Invalid value: further errors are omitted" };
 
 /** More than MESSAGES_MAX, because an update tolerates some errors that the stored object has, too. */
@@ -42,9 +42,9 @@ export class FieldErrors {
   private chars = 0;
   private readonly giveUp: (() => Error) | undefined;
 
-  /** @param giveUp returns the error with which validation is aborted when it has found far more errors than a response can show */
-  constructor(giveUp?: () => Error) {
-    this.giveUp = giveUp;
+  /** @param abortError returns the error that aborts validation once it has found far more errors than a response can hold */
+  constructor(abortError?: () => Error) {
+    this.giveUp = abortError;
   }
 
   /** Whether further errors are only counted, so that their messages needn't be prepared. */
@@ -82,14 +82,14 @@ export class FieldErrors {
     this.add("FieldValueInvalid", field, () => tail(detail));
   }
 
-  /** Adds an Invalid error for each text. */
+  /** Adds an Invalid error for each detail. */
   invalidEach(field: string, value: unknown, details: readonly string[]): void {
     for (const detail of details) this.invalid(field, value, detail);
   }
 
   /**
-   * Adds Invalid errors about a text or number that older servers accepted.
-   * @param path says where it is, if `field` doesn't
+   * Adds Invalid errors for a string or number that older servers accepted.
+   * @param path the value's path, if it can't be derived from `field`
    * @see withoutStored
    */
   invalidIfNew(field: string, value: string | number, details: readonly string[], path: readonly string[] = namesIn(field)): void {
@@ -100,8 +100,8 @@ export class FieldErrors {
   }
 
   /**
-   * Checks a field of which some values need a feature that is off. Only the `supported` values are allowed, unless the stored object
-   * uses the field already. An update may then set any value in `all`.
+   * Validates a field some of whose values are behind a disabled feature gate. Only the `supported` values are allowed, unless the stored
+   * object already uses the field; an update may then set any value in `all`.
    */
   oneOfIfUnused(field: string, value: string | undefined, supported: readonly string[], all: readonly string[]): void {
     if (value === undefined || supported.includes(value)) return;
@@ -111,7 +111,7 @@ export class FieldErrors {
     this.list.push({ ...this.list.pop()!, mayStay: { path: namesIn(field), values: all, instead: ifUsed.list } });
   }
 
-  /** Returns the errors that count in an update of the object `old`. Wrong values that it already had may stay. */
+  /** Returns the errors that apply to an update of `old`. Invalid values that it already had are tolerated (ratcheting). */
   withoutStored(old: unknown): FieldErrors {
     const kept = new FieldErrors();
     const stored = new Map<string, Set<unknown>>();
@@ -127,7 +127,7 @@ export class FieldErrors {
     return kept;
   }
 
-  /** Adds errors that upstream finds before it comes to those that `isLater` chooses. */
+  /** Inserts errors before the first one that matches `isLater`, to reproduce upstream's order. */
   insert({ list }: FieldErrors, isLater: (error: FieldError) => boolean): void {
     if (list.length === 0) return;
     const at = this.list.length > ORDERED_MAX ? -1 : this.list.findIndex(isLater);
@@ -141,7 +141,7 @@ export class FieldErrors {
     for (const error of errors) this.list.push(error);
   }
 
-  /** The message lists the supported values in the given order, which is upstream's and not always that of the alphabet. */
+  /** The message lists the supported values in the given order, which is upstream's and not always alphabetical. */
   notSupported(field: string, value: unknown, supported: readonly string[]): void {
     const values = () => (supported.length > 0 ? `: supported values: ${supported.map((s) => JSON.stringify(s)).join(", ")}` : "");
     this.add("FieldValueNotSupported", field, () => `: ${show(value)}${values()}`);
@@ -152,7 +152,7 @@ export class FieldErrors {
   }
 
   /**
-   * Adds an error about a text that is too long.
+   * Adds a TooLong error.
    * @param max in bytes, as upstream counts
    */
   tooLong(field: string, max: number): void {
@@ -206,7 +206,7 @@ function show(value: unknown): string {
 
 const MAPS = new Set(["annotations", "labels", "matchLabels", "nodeSelector"]);
 
-/** Go prints the members of structures in the order of their declaration, and those of maps by name. */
+/** Go prints struct fields in declaration order, and map entries sorted by key. */
 function sorted(name: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if ("matchExpressions" in value && "matchLabels" in value) {

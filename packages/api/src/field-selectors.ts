@@ -14,7 +14,8 @@ interface Term {
 export function parseFieldSelector(def: ResourceDefinition, text: string): FieldMatcher {
   const parts = splitTerms(text).filter((part) => part !== "");
   if (parts.length > REQUIREMENTS_MAX) throw apiError("BadRequest", `the selector has more than ${REQUIREMENTS_MAX} requirements`);
-  // The order decides which of several mistakes is named. Upstream sorts the terms, and reads all before it looks at their fields.
+  // The order determines which of several errors is reported. Upstream sorts the terms, and parses all of them before it checks their
+  // fields.
   const terms = parts
     .sort()
     .map((part) => splitTerm(text, part))
@@ -42,7 +43,7 @@ function splitTerms(text: string): string[] {
   return parts;
 }
 
-/** Returns whether the text is a field selector, whatever the fields are. */
+/** Returns whether the string is a syntactically valid field selector. */
 export function isFieldSelector(text: string): boolean {
   try {
     for (const part of splitTerms(text)) if (part !== "") splitTerm(text, part);
@@ -76,10 +77,10 @@ function readerOf(def: ResourceDefinition, label: string): Term["read"] {
 }
 
 function unescapeValue(raw: string): string {
-  return raw.replace(/\\(.?)|([,=])/gs, (whole, escaped: string | undefined, bare: string | undefined) => {
+  return raw.replace(/\\(.?)|([,=])/gs, (match, escaped: string | undefined, bare: string | undefined) => {
     if (bare !== undefined) throw apiError("BadRequest", `invalid field selector: unescaped character in value: ${bare.charCodeAt(0)}`);
     if (escaped === "\\" || escaped === "," || escaped === "=") return escaped;
-    throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${whole}`);
+    throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${match}`);
   });
 }
 

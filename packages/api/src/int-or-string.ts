@@ -8,8 +8,8 @@ export function isPercent(value: IntOrString): value is string {
 }
 
 /**
- * Returns a number as it is, and a percentage as a part of `total`, rounded up or down.
- * @throws Error for other strings, which validation has refused before
+ * Returns a number unchanged, and a percentage scaled to `total`, rounded up or down.
+ * @throws Error for other strings, which validation has already rejected
  */
 export function scaledValue(value: IntOrString, total: number, round: "up" | "down"): number {
   if (typeof value === "number") return value;

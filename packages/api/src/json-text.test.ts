@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { indentJson, jsonText } from "./json-text.ts";
 import { encodeProtobuf } from "./protobuf/envelope.ts";
 
-test("JSON has Go's escapes, and reads back as it was", () => {
+test("JSON uses Go's escapes and round-trips", () => {
   const value = { "a&b": "<sh -c 'x > y'>", lines: "\u2028\u2029", plain: 'ü"\\\n' };
   const text = jsonText(value);
   assert.equal(text, String.raw`{"a\u0026b":"\u003csh -c 'x \u003e y'\u003e","lines":"\u2028\u2029","plain":"ü\"\\\n"}`);

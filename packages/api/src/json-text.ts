@@ -7,11 +7,11 @@ const escapeOf = (char: string): string => `\\u${char.charCodeAt(0).toString(16)
  */
 export const jsonText = (value: unknown): string => escapedAsInGo(JSON.stringify(value));
 
-/** Escapes a JSON text as Go does. These characters occur only inside of strings, so the whole text can be searched. */
+/** Escapes JSON as Go does. These characters occur only inside strings, so a global replace is safe. */
 export const escapedAsInGo = (json: string): string => json.replace(ESCAPED_BY_GO, escapeOf);
 
-/** The parts of a JSON text: strings, empty objects and arrays, single marks, and other values. Spaces between them are left out. */
-const PARTS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+/** JSON tokens: strings, empty objects and arrays, punctuation, and other literals. Whitespace is skipped. */
+const TOKENS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /** Deeper values aren't indented any further, because the output would grow with their number times their depth. */
 const INDENTS = Array.from({ length: 65 }, (_, depth) => `\n${"  ".repeat(depth)}`);
@@ -21,12 +21,12 @@ const indentAt = (depth: number): string => INDENTS[Math.min(depth, INDENTS.leng
 export function indentJson(text: string): string {
   const out: string[] = [];
   let depth = 0;
-  for (const [part] of text.matchAll(PARTS)) {
-    if (part === "{" || part === "[") out.push(part, indentAt(++depth));
-    else if (part === "}" || part === "]") out.push(indentAt(--depth), part);
-    else if (part === ",") out.push(part, indentAt(depth));
-    else if (part === ":") out.push(": ");
-    else out.push(part[0] === "{" ? "{}" : part[0] === "[" ? "[]" : part);
+  for (const [token] of text.matchAll(TOKENS)) {
+    if (token === "{" || token === "[") out.push(token, indentAt(++depth));
+    else if (token === "}" || token === "]") out.push(indentAt(--depth), token);
+    else if (token === ",") out.push(token, indentAt(depth));
+    else if (token === ":") out.push(": ");
+    else out.push(token[0] === "{" ? "{}" : token[0] === "[" ? "[]" : token);
   }
   return out.join("");
 }

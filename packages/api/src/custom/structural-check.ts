@@ -176,14 +176,14 @@ function isDefined(part: JsonSchema, schema: JsonSchema | undefined, path: strin
 const UNSUPPORTED = ["id", "$schema", "$ref", "patternProperties", "dependencies", "additionalItems", "definitions"];
 
 /** Returns why the schema can't be read as a structural one at all, or undefined if it can. */
-export function unreadable(schema: JsonSchema): string | undefined {
+export function unsupportedSchemaError(schema: JsonSchema): string | undefined {
   const isBlank = (value: unknown) => isEmpty(value) || (isObject(value) && Object.keys(value).length === 0);
   const keyword = UNSUPPORTED.find((key) => (key === "additionalItems" ? schema[key] !== undefined : !isBlank(schema[key])));
   if (keyword) return `OpenAPIV3Schema '${keyword.replace("$s", "s")}' is not supported`;
   if (Array.isArray(schema["items"])) return "OpenAPIV3Schema 'items' must be a schema, but is an array";
   if (schema[PRESERVE] === false) return `internal error: '${PRESERVE}' must be true or undefined`;
   for (const inner of innerSchemas(schema)) {
-    const problem = unreadable(inner);
+    const problem = unsupportedSchemaError(inner);
     if (problem) return problem;
   }
   return undefined;

@@ -1,4 +1,4 @@
-/** Checks x-kubernetes-list-type and x-kubernetes-map-type in schemas, by which apply, ratcheting and rules tell items apart. */
+/** Validates x-kubernetes-list-type and x-kubernetes-map-type, which apply, ratcheting and CEL rules use to identify list items. */
 
 import type { FieldErrors } from "../field-error.ts";
 import { internalItems } from "../internal/form.ts";
@@ -20,7 +20,7 @@ export function validateListTypes(schema: JsonSchema, path: string, errors: Fiel
   }
   if (listType !== undefined) {
     const isArray = mustBe("array", "x-kubernetes-list-type is specified", schema, path, errors);
-    if (isArray && listType === "set" && isObject(items)) oneValueEach(items, `${path}.items`, errors);
+    if (isArray && listType === "set" && isObject(items)) validateAtomicItems(items, `${path}.items`, errors);
     if (!LIST_TYPES.includes(listType)) errors.notSupported(`${path}.x-kubernetes-list-type`, listType, LIST_TYPES);
   }
   if (keys.length > 0 && listType !== "map") {
@@ -29,7 +29,7 @@ export function validateListTypes(schema: JsonSchema, path: string, errors: Fiel
     else errors.invalid(`${path}.x-kubernetes-list-type`, listType, why);
   }
   if (listType === "map") validateKeys(keys, items ?? asSent(schema, "items"), path, errors);
-  if ((listType === "map" || listType === "set") && isObject(items)) neverNull(listType, keys, items, `${path}.items`, errors);
+  if ((listType === "map" || listType === "set") && isObject(items)) validateNotNullable(listType, keys, items, `${path}.items`, errors);
 }
 
 function mustBe(type: string, condition: string, schema: JsonSchema, path: string, errors: FieldErrors): boolean {
@@ -41,7 +41,7 @@ function mustBe(type: string, condition: string, schema: JsonSchema, path: strin
 }
 
 /** Items of a set must be atomic, because they are compared as a whole. */
-function oneValueEach(items: JsonSchema, path: string, errors: FieldErrors): void {
+function validateAtomicItems(items: JsonSchema, path: string, errors: FieldErrors): void {
   const why = "must be atomic as item of a list with x-kubernetes-list-type=set";
   const { type, "x-kubernetes-list-type": listType, "x-kubernetes-map-type": mapType } = items;
   if (type === "array" && listType !== undefined && listType !== "atomic") errors.invalid(`${path}.x-kubernetes-list-type`, listType, why);
@@ -49,7 +49,7 @@ function oneValueEach(items: JsonSchema, path: string, errors: FieldErrors): voi
   if (type === "object" && mapType !== "atomic") errors.invalid(`${path}.x-kubernetes-map-type`, listType, why);
 }
 
-/** The keys of a list map must be scalars that every item has, so that they tell the items apart. */
+/** The keys of a list map must be scalars that every item has, so that they identify the items. */
 function validateKeys(keys: readonly string[], items: unknown, path: string, errors: FieldErrors): void {
   if (keys.length === 0) errors.required(`${path}.${KEYS}`, "must not be empty if x-kubernetes-list-type is map");
   if (items === undefined) return errors.required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map");
@@ -73,7 +73,7 @@ function validateKeys(keys: readonly string[], items: unknown, path: string, err
 }
 
 /** Checks that items and their keys always have a value. */
-function neverNull(listType: string, keys: readonly string[], items: JsonSchema, path: string, errors: FieldErrors): void {
+function validateNotNullable(listType: string, keys: readonly string[], items: JsonSchema, path: string, errors: FieldErrors): void {
   const { nullable, properties = {}, required = [] } = items;
   if (nullable) errors.forbidden(`${path}.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`);
   if (listType !== "map") return;

@@ -2,7 +2,7 @@
 import type { FieldErrors } from "../field-error.ts";
 import { ruleFieldPath } from "./rule-field-path.ts";
 import { type JsonSchema, type Rule, structuralOf } from "./structural.ts";
-import { unreadable } from "./structural-check.ts";
+import { unsupportedSchemaError } from "./structural-check.ts";
 
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 const LINE_BREAK = /[\n\r]/;
@@ -13,18 +13,18 @@ export function validateRules(schema: JsonSchema, path: string, errors: FieldErr
   const structural = structuralOf(schema);
   for (const [index, rule] of rules.entries()) {
     const at = `${path}.x-kubernetes-validations[${index}]`;
-    validateTexts(rule, at, errors);
+    validateRuleStrings(rule, at, errors);
     const { reason, fieldPath = "" } = rule;
     if (reason !== undefined && !REASONS.includes(reason)) errors.notSupported(`${at}.reason`, reason, REASONS);
     if (fieldPath === "") continue;
     if (fieldPath.trim() === "") errors.invalid(`${at}.fieldPath`, fieldPath, "must be non-empty if specified");
     if (LINE_BREAK.test(fieldPath)) errors.invalid(`${at}.fieldPath`, fieldPath, "must not contain line breaks");
-    if (unreadable(schema) === undefined && ruleFieldPath(structural, fieldPath) === undefined)
+    if (unsupportedSchemaError(schema) === undefined && ruleFieldPath(structural, fieldPath) === undefined)
       errors.invalid(`${at}.fieldPath`, fieldPath, "must be a valid path");
   }
 }
 
-function validateTexts({ rule, message = "", messageExpression = "" }: Partial<Rule>, at: string, errors: FieldErrors): void {
+function validateRuleStrings({ rule, message = "", messageExpression = "" }: Partial<Rule>, at: string, errors: FieldErrors): void {
   const [expression, text] = [rule?.trim() ?? "", message.trim()];
   if (expression === "") errors.required(`${at}.rule`, "rule is not specified");
   else if (message !== "" && text === "") errors.invalid(`${at}.message`, message, "must be non-empty if specified");

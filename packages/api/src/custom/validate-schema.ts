@@ -8,13 +8,15 @@ import { ROOT, validateKeywords } from "./keyword-check.ts";
 import { type CheckedPart, checkedParts, schemaPath } from "./schema-paths.ts";
 import { validateSelectableFields } from "./selectable-fields.ts";
 import { type JsonSchema, structuralOf } from "./structural.ts";
-import { unreadable, validateStructural } from "./structural-check.ts";
+import { unsupportedSchemaError, validateStructural } from "./structural-check.ts";
 
 const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 const COLUMN_TYPES = ["boolean", "date", "integer", "number", "string"];
 const SIMPLE_PATH = "must be a simple json path starting with .";
-/** With the subresource status, the schema of the status is also used alone. So the root may only have what isn't lost then. */
-const BESIDE_STATUS = new Set([
+/**
+ * With the status subresource, the status schema is also used on its own. So the root may only have keywords that aren't lost in that case.
+ */
+const ALLOWED_AT_ROOT_WITH_STATUS = new Set([
   ..."description type format title maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern".split(" "),
   ..."maxItems minItems uniqueItems multipleOf required items properties externalDocs example".split(" "),
   "x-kubernetes-preserve-unknown-fields",
@@ -23,7 +25,7 @@ const BESIDE_STATUS = new Set([
 /** Returns the name of a keyword in upstream's messages, such as XValidations. */
 const goName = (keyword: string): string =>
   keyword.replace("x-kubernetes", "x").replace(/(?:^|-)([a-z])/g, (_, letter: string) => letter.toUpperCase());
-const isSaid = (value: unknown): boolean => value !== undefined && value !== "" && value !== false;
+const isSet = (value: unknown): boolean => value !== undefined && value !== "" && value !== false;
 /** These keywords count as used even if they are empty or false. */
 const COUNTS_EMPTY = [
   ..."$ref default enum allOf anyOf oneOf additionalProperties additionalItems patternProperties dependencies definitions".split(" "),
@@ -31,7 +33,7 @@ const COUNTS_EMPTY = [
   "x-kubernetes-list-type",
   "x-kubernetes-map-type",
 ];
-/** Upstream looks at the fields in a certain order and names the first wrong one. These come before the type. */
+/** Upstream checks the fields in a fixed order and reports the first invalid one. These come before the type. */
 const BEFORE_TYPE = new Set(["id", "$schema", "$ref"]);
 
 /** Checks the schemas, columns, subresources and selectable fields of all versions. */
@@ -54,9 +56,9 @@ export function validateParts({ at, parts, hasStatus }: CheckedPart, errors: Fie
     validateColumn(column, `${at}.additionalPrinterColumns[${index}]`, errors);
   if (selectableFields.length === 0) return;
   const field = `${at}.selectableFields`;
-  const problem = root && unreadable(root);
+  const problem = root && unsupportedSchemaError(root);
   if (problem) errors.invalid(`${at}.schema.openAPIV3Schema`, "", problem);
-  // Upstream looks for the schema where the selectable fields are. So versions that share one must share the other.
+  // Upstream expects the schema at the same level as the selectable fields, so versions that share one must share the other.
   if (root || (at === "spec" && schema)) validateSelectableFields({ selectableFields }, structuralOf(root ?? {}), field, errors);
   else if (at === "spec") errors.invalid(field, "", "may only be set when validations.schema is included");
   else errors.invalid(field, "", "may only be set when `version.schema.openAPIV3Schema` is not included");
@@ -82,23 +84,23 @@ function replicasPath(path: string | undefined, field: string, parents: readonly
 
 function validateRoot(schema: JsonSchema, path: string, hasStatus: boolean, errors: FieldErrors): void {
   const before = errors.list.length;
-  if (hasStatus) besideStatus(schema, path, errors);
+  if (hasStatus) validateRootWithStatus(schema, path, errors);
   if (schema["nullable"]) errors.forbidden(`${path}.nullable`, "nullable cannot be true at the root");
-  const problem = unreadable(schema);
+  const problem = unsupportedSchemaError(schema);
   if (!problem) errors.append(structuralErrors(schema, path).list);
   validateKeywords(schema, path, ROOT, errors);
   if (problem && errors.list.length === before) errors.invalid(path, "", problem);
 }
 
-/** Checks the root of a schema whose objects have the subresource status. */
-function besideStatus(schema: JsonSchema, path: string, errors: FieldErrors): void {
-  const used = [...Object.keys(schema).filter((key) => isSaid(schema[key])), ...COUNTS_EMPTY.filter((key) => isSent(schema, key))];
+/** Validates the root of a schema that has the status subresource enabled. */
+function validateRootWithStatus(schema: JsonSchema, path: string, errors: FieldErrors): void {
+  const used = [...Object.keys(schema).filter((key) => isSet(schema[key])), ...COUNTS_EMPTY.filter((key) => isSent(schema, key))];
   const { type } = schema;
   if (type && type !== "object" && !used.some((key) => BEFORE_TYPE.has(key))) {
     const why = 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
     errors.invalid(`${path}.type`, type, why);
-  } else if (used.some((key) => !BESIDE_STATUS.has(key))) {
-    const allowed = [...BESIDE_STATUS].map(goName).join(" ");
+  } else if (used.some((key) => !ALLOWED_AT_ROOT_WITH_STATUS.has(key))) {
+    const allowed = [...ALLOWED_AT_ROOT_WITH_STATUS].map(goName).join(" ");
     errors.invalid(
       path,
       internalForm("apiextensions/v1.JSONSchemaProps", schema),
@@ -115,4 +117,5 @@ function structuralErrors(schema: JsonSchema, path: string): FieldErrors {
 }
 
 /** Returns whether rules can be checked: the schema is structural, and it allows its own defaults. */
-export const isStructural = (schema: JsonSchema): boolean => unreadable(schema) === undefined && structuralErrors(schema, "").empty;
+export const isStructural = (schema: JsonSchema): boolean =>
+  unsupportedSchemaError(schema) === undefined && structuralErrors(schema, "").empty;

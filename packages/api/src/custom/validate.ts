@@ -10,44 +10,44 @@ import { matchesPattern } from "./regex.ts";
 import type { JsonSchema } from "./structural.ts";
 
 interface Options {
-  /** The value before an update. What the update leaves as it was may stay wrong (KEP-4008). */
+  /** The value before an update. Unchanged values may stay invalid (ratcheting, KEP-4008). */
   old?: unknown;
   /** Whether the value is a schema's default. Upstream doesn't ignore unknown formats there, and allows any type for an int-or-string. */
   isDefault?: boolean;
 }
 
-/** Collects what one validation finds. */
-class Run {
+/** The result of one validation. */
+class ValidationResult {
   readonly errors = new FieldErrors();
   readonly isDefault: boolean;
-  /** Grows with each check. Of alternatives that all fail, upstream explains the one that has the most points. */
+  /** Incremented by each check. If all alternatives fail, upstream reports the one with the highest score. */
   points = 0;
 
   constructor(isDefault: boolean) {
     this.isDefault = isDefault;
   }
 
-  take({ errors, points }: Run): void {
+  take({ errors, points }: ValidationResult): void {
     for (const error of errors.list) this.errors.list.push(error);
     this.points += points;
   }
 }
 
-/** The points that a value of each type gets for being checked at all. */
-const POINTS: Record<string, number> = { null: 0, boolean: 4, string: 5, object: 5, integer: 6, number: 6, array: 6 };
+/** The base score of a value of each type. */
+const SCORES: Record<string, number> = { null: 0, boolean: 4, string: 5, object: 5, integer: 6, number: 6, array: 6 };
 
 /**
- * Checks the value and adds what is wrong to `errors`.
+ * Validates the value and appends to `errors`.
  * @param path path of the value, or "" for the object itself
  */
 export function validateValue(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, options: Options = {}): void {
   let run = attempt(schema, value, undefined, path, options.isDefault);
-  // Finding the previous versions of all parts takes time, and most values are right anyway.
+  // Correlating old values is expensive and most values are valid, so it is only done after a failure.
   if (!run.errors.empty && options.old !== undefined) run = attempt(schema, value, options.old, path, options.isDefault);
   for (const error of run.errors.list) errors.list.push(error);
 }
 
-/** Checks a value whose schema upstream uses alone. The fields of the errors start with `path` then, but their texts don't. */
+/** Validates a value against a subschema that upstream uses on its own. Field paths are prefixed with `path`, but messages aren't. */
 export function validatePart(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors, options: Options): void {
   const found = new FieldErrors();
   validateValue(schema, value, "", found, options);
@@ -55,19 +55,19 @@ export function validatePart(schema: JsonSchema, value: unknown, path: string, e
     errors.list.push({ type, message, field: field === "" || field === "<nil>" ? path : `${path}.${field}` });
 }
 
-function attempt(schema: JsonSchema, value: unknown, old: unknown, path: string, isDefault = false): Run {
-  const run = new Run(isDefault);
+function attempt(schema: JsonSchema, value: unknown, old: unknown, path: string, isDefault = false): ValidationResult {
+  const run = new ValidationResult(isDefault);
   validateNode(schema, value, old, path, run);
   return run;
 }
 
-function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: string, run: Run): void {
+function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: string, run: ValidationResult): void {
   const { errors } = run;
   const known = errors.list.length;
   const type = schema["x-kubernetes-int-or-string"] ? "" : (schema["type"] ?? "");
   const format = schema["format"] && (run.isDefault || isKnownFormat(type, schema["format"])) ? schema["format"] : "";
   if (!run.isDefault || !schema["x-kubernetes-int-or-string"]) validateType(schema, format, value, path, errors);
-  run.points += POINTS[typeOf(value)]!;
+  run.points += SCORES[typeOf(value)]!;
   if (type || format) run.points += errors.list.length === known ? 2 : 1;
   if (format && typeof value === "string") run.points++;
   if (value !== null) validateLogic(schema, value, path, run);
@@ -93,24 +93,24 @@ const GO_FORMATS: Record<string, string> = { integer: "int64", number: "float64"
 function validateType(schema: JsonSchema, format: string, value: unknown, path: string, errors: FieldErrors): void {
   const type = typeOf(value);
   const wanted: string[] = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : schema["type"] ? [schema["type"]] : [];
-  const refuse = (expected: string, actual: string) =>
+  const reject = (expected: string, actual: string) =>
     errors.typeInvalid(path, actual, `${path} in body must be of type ${expected}: ${JSON.stringify(actual)}`);
   if (value === null) {
-    if (wanted.length > 0 && !schema["nullable"]) refuse(wanted.join(), "null");
+    if (wanted.length > 0 && !schema["nullable"]) reject(wanted.join(), "null");
     return;
   }
-  const isRight = wanted.includes(type) || (type === "integer" && wanted.includes("number"));
-  if (isRight || (wanted.length === 0 && format === "")) return;
+  const isValidType = wanted.includes(type) || (type === "integer" && wanted.includes("number"));
+  if (isValidType || (wanted.length === 0 && format === "")) return;
   const isString = type === "string" || type === "array";
-  if (format === "") refuse(wanted.join(), type);
-  // With a format, upstream names that instead of the type. It accepts texts and lists, unless a number is wanted.
-  else if (!isString && format !== GO_FORMATS[type]) refuse(format, GO_FORMATS[type] ?? "");
-  else if (!isString || wanted.includes("number") || wanted.includes("integer")) refuse(wanted.join(), type);
+  if (format === "") reject(wanted.join(), type);
+  // With a format, upstream reports the format instead of the type. It accepts strings and lists, unless a number is expected.
+  else if (!isString && format !== GO_FORMATS[type]) reject(format, GO_FORMATS[type] ?? "");
+  else if (!isString || wanted.includes("number") || wanted.includes("integer")) reject(wanted.join(), type);
 }
 
 function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {
   const values: unknown[] | undefined = schema["enum"];
-  // As in upstream, null is refused even if it is one of the values.
+  // As in upstream, null is rejected even if it is in the enum.
   if (!values || (value !== null && values.some((allowed) => jsonEqual(allowed, value)))) return;
   const shown = values.map((allowed) => (typeof allowed === "string" ? allowed : JSON.stringify(allowed)));
   errors.notSupported(path, value, shown);
@@ -136,7 +136,7 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
     errors.invalid("<nil>", "", `${what} value must be of type ${type} ${shown} in ${path}`);
     return false;
   };
-  // A limit that doesn't fit the type, such as 1.5 for an integer, refuses every value.
+  // A bound that doesn't fit the type, such as 1.5 for an integer, rejects every value.
   const limit = (what: string, given: Int64 | undefined) => (given === undefined || !fits(what, given) ? given : limitOf(given, value));
   fits("Checked", value);
   const multipleOf = limit("MultipleOf", schema["multipleOf"]);
@@ -156,21 +156,21 @@ function validateMultiple(value: Int64, multipleOf: Int64, path: string, errors:
   else if (!isMultiple(value, multipleOf)) errors.invalid(path, value, `${path} in body should be a multiple of ${multipleOf}`);
 }
 
-/** Returns a limit in the form in which upstream compares it: limits are floating-point, but those of whole numbers lose their fraction. */
+/** Returns a bound as upstream compares it: bounds are floats, but are truncated when the value is an integer. */
 function limitOf(limit: Int64, value: Int64): Int64 {
   if (typeof value === "number" && !Number.isInteger(value)) return Number(limit);
-  const whole = Math.trunc(Number(limit));
-  return Math.abs(whole) <= 2 ** 63 ? wholeNumber(BigInt(whole)) : whole;
+  const integer = Math.trunc(Number(limit));
+  return Math.abs(integer) <= 2 ** 63 ? wholeNumber(BigInt(integer)) : integer;
 }
 
 function isMultiple(value: Int64, of: Int64): boolean {
   if ([value, of].every((one) => typeof one === "bigint" || Number.isInteger(one))) return BigInt(value) % BigInt(of) === 0n;
   const quotient = Number(value) / Number(of);
-  const whole = Math.round(quotient);
-  return quotient === whole || Math.abs(quotient - whole) < 1e-9 * Math.abs(whole);
+  const integer = Math.round(quotient);
+  return quotient === integer || Math.abs(quotient - integer) < 1e-9 * Math.abs(integer);
 }
 
-function validateList(schema: JsonSchema, value: unknown[], old: unknown, path: string, run: Run): void {
+function validateList(schema: JsonSchema, value: unknown[], old: unknown, path: string, run: ValidationResult): void {
   const { maxItems, minItems, uniqueItems, items } = schema;
   const { errors } = run;
   const oldItem = oldItems(schema, old);
@@ -185,7 +185,7 @@ function validateList(schema: JsonSchema, value: unknown[], old: unknown, path: 
 
 const child = (path: string, name: string): string => (path === "" ? name : `${path}.${name}`);
 
-function validateMembers(schema: JsonSchema, value: Record<string, unknown>, old: unknown, path: string, run: Run): void {
+function validateMembers(schema: JsonSchema, value: Record<string, unknown>, old: unknown, path: string, run: ValidationResult): void {
   const { maxProperties, minProperties, required = [], additionalProperties } = schema;
   const { errors } = run;
   const names = Object.keys(value);
@@ -200,32 +200,36 @@ function validateMembers(schema: JsonSchema, value: Record<string, unknown>, old
   for (const name of required as string[]) if (ownMember(value, name) === undefined) errors.required(child(path, name));
 }
 
-/** The parts of allOf, anyOf, oneOf and not know nothing of the old value. So their errors only go if the whole value is unchanged. */
-function validateLogic(schema: JsonSchema, value: unknown, path: string, run: Run): void {
+/**
+ * The subschemas of allOf, anyOf, oneOf and not aren't correlated with the old value, so their errors are ratcheted only if the entire
+ * value is unchanged.
+ */
+function validateLogic(schema: JsonSchema, value: unknown, path: string, run: ValidationResult): void {
   const { allOf, anyOf, oneOf, not } = schema;
   const tryPart = (part: JsonSchema) => attempt(part, value, undefined, path);
-  const refuse = (problem: string) => run.errors.invalid("<nil>", "", `${JSON.stringify(path)} must ${problem}`);
+  const reject = (problem: string) => run.errors.invalid("<nil>", "", `${JSON.stringify(path)} must ${problem}`);
   if (anyOf?.length) {
     const attempts = (anyOf as JsonSchema[]).map(tryPart);
     const valid = attempts.find(isValid);
-    if (!valid) refuse("validate at least one schema (anyOf)");
+    if (!valid) reject("validate at least one schema (anyOf)");
     run.take(valid ?? closest(attempts));
   }
   if (oneOf?.length) {
     const attempts = (oneOf as JsonSchema[]).map(tryPart);
     const valid = attempts.filter(isValid);
     const found = valid.length === 0 ? "Found none valid" : `Found ${valid.length} valid alternatives`;
-    if (valid.length !== 1) refuse(`validate one and only one schema (oneOf). ${found}`);
+    if (valid.length !== 1) reject(`validate one and only one schema (oneOf). ${found}`);
     if (valid.length <= 1) run.take(valid[0] ?? closest(attempts));
   }
   if (allOf?.length) {
     const attempts = (allOf as JsonSchema[]).map(tryPart);
     for (const one of attempts) run.take(one);
-    if (!attempts.every(isValid)) refuse(`validate all the schemas (allOf)${attempts.some(isValid) ? "" : ". None validated"}`);
+    if (!attempts.every(isValid)) reject(`validate all the schemas (allOf)${attempts.some(isValid) ? "" : ". None validated"}`);
   }
-  if (not && isValid(tryPart(not))) refuse("not validate the schema (not)");
+  if (not && isValid(tryPart(not))) reject("not validate the schema (not)");
 }
 
-const isValid = ({ errors }: Run): boolean => errors.empty;
+const isValid = ({ errors }: ValidationResult): boolean => errors.empty;
 
-const closest = (attempts: Run[]): Run => attempts.reduce((best, next) => (next.points > best.points ? next : best));
+const closest = (attempts: ValidationResult[]): ValidationResult =>
+  attempts.reduce((best, next) => (next.points > best.points ? next : best));

@@ -52,7 +52,7 @@ const ROUTES: Record<string, (spec: any) => KubeObject> = {
     applyServerSide(things!, undefined, { body: bytes(JSON.stringify(thing(spec))), manager: "m", force: false, now_ms: 0 }).object,
 };
 for (const [route, store] of Object.entries(ROUTES)) {
-  test(`a custom resource keeps whole numbers of 64 bits: ${route}`, () => {
+  test(`a custom resource preserves 64-bit integers: ${route}`, () => {
     fc.assert(
       fc.property(specs, (spec) => {
         const stored = store(spec);
@@ -65,7 +65,7 @@ for (const [route, store] of Object.entries(ROUTES)) {
   });
 }
 
-test("a field of a built-in kind refuses what has more than 64 bits, and 1e18 becomes a whole number", () => {
+test("a built-in kind's field rejects values beyond 64 bits, and 1e18 becomes an integer", () => {
   const jobs = builtinDefinitions().find("batch", "v1", "jobs")!;
   const deadline = (text: string): unknown =>
     (decodeBody(jobs, bytes(`{"spec":{"activeDeadlineSeconds":${text}}}`)).object["spec"] as Record<string, unknown>)[

@@ -24,7 +24,7 @@ export function parseJson(text: string, budget = new ValueBudget()): unknown {
  * @throws DecodeError with Go's message if it is too deep; ApiError RequestEntityTooLarge
  */
 export function checkLimits(text: string, budget: ValueBudget): void {
-  // Each level and each value takes two characters, so short texts needn't be read. Most bodies are short.
+  // Each level and each value takes at least two characters, so short bodies, the common case, needn't be scanned.
   if (text.length <= 2 * DEPTH_MAX) return budget.charge(text.length >> 1);
   let depth = 0;
   let values = 1;
@@ -41,9 +41,9 @@ export function checkLimits(text: string, budget: ValueBudget): void {
   budget.charge(values);
 }
 
-/** Words a syntax error as Go does: `invalid character 'x' looking for beginning of value`, or `unexpected end of JSON input`. */
+/** Formats a syntax error like Go: `invalid character 'x' looking for beginning of value`, or `unexpected end of JSON input`. */
 function syntaxMessage(text: string, error: SyntaxError): string {
-  // V8's message has the position only for long texts. For short ones it quotes the character, which is searched for here.
+  // V8's message includes the position only for long inputs. For short ones it quotes the character, so search for that.
   const at = /position (\d+)/.exec(error.message)?.[1] ?? text.indexOf(/^Unexpected token '(.+?)', /su.exec(error.message)?.[1] ?? "\0");
   if (/end of JSON input|Unterminated/.test(error.message) || Number(at) < 0 || Number(at) >= text.length)
     return "unexpected end of JSON input";
@@ -78,7 +78,7 @@ export function duplicateMembers(text: string): string[] {
   return [...found];
 }
 
-/** Words the messages about unknown and duplicate members in the order of the text. Nothing is said about members of unknown ones. */
+/** Returns the messages for unknown and duplicate fields in document order. Children of unknown fields aren't reported. */
 export function fieldProblems(text: string, unknown: readonly string[]): string[] {
   const unknownPaths = new Set(unknown);
   const unknownLengths = new Set(unknown.map(({ length }) => length));
@@ -101,7 +101,7 @@ export function fieldProblems(text: string, unknown: readonly string[]): string[
       found.add(`duplicate field "${path}"`);
     }
   });
-  // Paths that were shortened or not compared have no place in the order.
+  // Paths that were truncated or not compared go last.
   for (const path of unknown) if (found.size < PROBLEMS_MAX) found.add(`unknown field "${path}"`);
   return [...found];
 }

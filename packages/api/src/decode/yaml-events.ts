@@ -14,7 +14,7 @@ export const YAML_NODES_MAX = 100_000;
 const LINES_MAX = 500_000;
 /** How many characters may be parsed again after indenting a line. */
 const REPARSED_CHARS_MAX = 1024 * 1024;
-/** Even the shortest text is parsed at most this many times. */
+/** The maximum number of parse attempts, however short the input. */
 const ATTEMPTS_MAX = 500;
 
 export interface YamlEvents {

@@ -38,10 +38,10 @@ export function plainScalar(text: string): YamlScalar {
 function integerOf(text: string): number | bigint {
   const digits = text.replace(/[-+_]/g, "").replace(/^0(?=[0-7]+$)/, "0o");
   const isNegative = text.startsWith("-");
-  const near = isNegative ? 0 - Number(digits) : Number(digits);
-  if (Number.isSafeInteger(near) || !Number.isFinite(near)) return near;
-  const whole = isNegative ? -BigInt(digits) : BigInt(digits);
-  return isInt64(whole) ? wholeNumber(whole) : near;
+  const approximate = isNegative ? 0 - Number(digits) : Number(digits);
+  if (Number.isSafeInteger(approximate) || !Number.isFinite(approximate)) return approximate;
+  const exact = isNegative ? -BigInt(digits) : BigInt(digits);
+  return isInt64(exact) ? wholeNumber(exact) : approximate;
 }
 
 const IS_OF_TYPE: Record<string, (value: YamlScalar) => boolean> = {

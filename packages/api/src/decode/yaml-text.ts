@@ -1,4 +1,4 @@
-/** Parses YAML bodies as Kubernetes does, and finds keys that a map has twice. */
+/** Parses YAML bodies as Kubernetes does, and detects duplicate keys. */
 import { firstMessages } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 import { apiError } from "../status.ts";
@@ -8,10 +8,7 @@ import { YamlTree } from "./yaml-tree.ts";
 
 export interface YamlText {
   tree: unknown;
-  /**
-   * A line for each key that is already in its map, in the words of upstream's parser: `line 9: key "foo" already set in map`. The last
-   * value of such a key counts.
-   */
+  /** One line per duplicate key, as upstream's parser reports it: `line 9: key "foo" already set in map`. The last value wins. */
   duplicates: string[];
 }
 
@@ -59,6 +56,6 @@ function* duplicateMessages(source: string, duplicates: YamlTree["duplicates"]):
   }
 }
 
-/** Upstream's error about duplicate keys, as one text. */
+/** Upstream's error message for duplicate keys. */
 export const duplicateKeysError = (duplicates: readonly string[]): string =>
   `yaml: unmarshal errors:\n${duplicates.map((line) => `  ${line}`).join("\n")}`;

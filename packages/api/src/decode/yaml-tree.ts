@@ -32,7 +32,7 @@ interface Anchored {
 }
 
 export class YamlTree {
-  /** Keys that a map has twice, with the position of the second value. */
+  /** Duplicate keys, with the position of the second value. */
   readonly duplicates: { key: unknown; position: number }[] = [];
   private readonly events: Event[];
   private readonly source: string;
@@ -52,7 +52,7 @@ export class YamlTree {
   }
 
   /**
-   * Returns the first document, or null if there is none. No two places in it share an object, because later steps change it in place.
+   * Returns the first document, or null if there is none. Aliases are copied, not shared, because later steps mutate the tree.
    * @throws DecodeError; ApiError RequestEntityTooLarge
    */
   document(): unknown {

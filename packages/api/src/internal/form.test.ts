@@ -25,7 +25,7 @@ test("metadata is a part of templates, and the host's namespaces belong to the s
   assert.match(shown, /"SecurityContext":\{"HostNetwork":true,"HostPID":false,"HostIPC":false,"ShareProcessNamespace":null,/);
 });
 
-test("differences have three lines around them", () => {
+test("diffs have three lines of context", () => {
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "8Gi" } } };
   const larger = { ...claim, resources: { requests: { a: "0", storage: "8Gi" } } };
   assert.equal(

@@ -1,6 +1,6 @@
 /**
- * Some of upstream's messages show values with the names of its internal types, such as `{"Name":"a","TopologyKeys":null}`. Clients
- * find these texts in errors, so this module builds the same ones.
+ * Some upstream errors print values as internal types, such as `{"Name":"a","TopologyKeys":null}`. Clients match on these messages, so this
+ * module reproduces them.
  */
 import { escapedAsInGo } from "../json-text.ts";
 import { inGoOrder } from "../patch/go-order.ts";
@@ -19,7 +19,7 @@ interface Member {
 
 const METADATA = "...ObjectMeta";
 
-/** Maps internal types such as core.PodSpec to the text about their members. They are read when a message first needs them. */
+/** Maps internal types such as core.PodSpec to their field lists. Parsed lazily, when a message first needs them. */
 let texts: Map<string, readonly string[]> | undefined;
 const layouts = new Map<StructType, readonly Member[]>();
 
@@ -31,7 +31,7 @@ export function internalForm(type: string, value: object | undefined): object | 
   return value === undefined ? null : struct(structOf(type), value as Record<string, unknown>);
 }
 
-/** Returns the differences between two values of this type, as upstream adds them to errors about immutable fields. */
+/** Returns the diff between two values of this type, as upstream appends it to errors about immutable fields. */
 export const internalDifference = (type: string, before: object, after: object): string =>
   unifiedDiff(indented(internalForm(type, before)), indented(internalForm(type, after)));
 

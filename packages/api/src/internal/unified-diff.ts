@@ -1,10 +1,10 @@
 /**
- * Compares texts line by line, and words the differences as `diff -u` does. Upstream's messages about immutable fields contain such
- * differences. So this follows the same algorithm (Ratcliff and Obershelp, as in Python's difflib), which isn't the shortest possible.
- * The `diff` package uses Myers' algorithm, whose hunks differ from upstream's as soon as an item is added to a list.
+ * Line diff in `diff -u` format, for upstream's errors about immutable fields. It uses the same algorithm as upstream (Ratcliff/Obershelp,
+ * as in Python's difflib), which isn't minimal. The `diff` package uses Myers' algorithm, whose hunks differ from upstream's as soon as an
+ * item is added to a list.
  */
 
-/** Equal lines: `size` lines from a[at] and b[to] on. */
+/** A matching block: `size` lines starting at a[at] and b[to]. */
 interface Match {
   readonly at: number;
   readonly to: number;
@@ -18,14 +18,14 @@ interface Range {
   readonly b: readonly [start: number, end: number];
 }
 
-/** So many equal lines are shown around each difference. */
+/** Lines of context around each change. */
 const CONTEXT = 3;
-/** In texts with so many lines, those that make up more than a hundredth don't begin a match. */
+/** In inputs of at least this many lines, a line that makes up more than 1% can't start a match. */
 const LONG_LINES = 200;
 /** The search takes cubic time at worst. After this many comparisons of lines, the remaining ranges count as different. */
 const STEPS_MAX = 1_000_000;
 
-/** Returns the differences with three equal lines around each, or "" if there are none. Each line ends with a line break. */
+/** Returns the diff with three lines of context, or "" if the inputs are equal. Each line ends with a newline. */
 export function unifiedDiff(before: string, after: string): string {
   const [a, b] = [before.split("\n"), after.split("\n")];
   return hunks(ranges(matches(a, b), a.length, b.length))
@@ -52,16 +52,16 @@ function position(start: number, end: number): string {
 
 /** Returns the matches in their order, the last of which is empty and at the end. */
 function matches(a: readonly string[], b: readonly string[]): Match[] {
-  const places = new Map<string, number[]>();
+  const positions = new Map<string, number[]>();
   for (const [index, line] of b.entries()) {
-    const known = places.get(line);
+    const known = positions.get(line);
     if (known) known.push(index);
-    else places.set(line, [index]);
+    else positions.set(line, [index]);
   }
-  const often = Math.floor(b.length / 100) + 1;
-  if (b.length >= LONG_LINES) for (const [line, all] of places) if (all.length > often) places.delete(line);
+  const popularThreshold = Math.floor(b.length / 100) + 1;
+  if (b.length >= LONG_LINES) for (const [line, all] of positions) if (all.length > popularThreshold) positions.delete(line);
   const found: Match[] = [];
-  const candidates = a.map((line) => places.get(line));
+  const candidates = a.map((line) => positions.get(line));
   const stepsBefore = [0];
   for (const each of candidates) stepsBefore.push(stepsBefore.at(-1)! + 1 + (each?.length ?? 0));
   let steps = 0;
@@ -91,12 +91,12 @@ function longest(
   let lengths: Map<number, number> | undefined;
   for (let line = aStart; line < aEnd; line++) {
     let next: typeof lengths;
-    for (const place of candidates[line] ?? []) {
-      if (place < bStart || place >= bEnd) continue;
-      const length = (lengths?.get(place - 1) ?? 0) + 1;
+    for (const index of candidates[line] ?? []) {
+      if (index < bStart || index >= bEnd) continue;
+      const length = (lengths?.get(index - 1) ?? 0) + 1;
       next ??= new Map();
-      next.set(place, length);
-      if (length > size) [at, to, size] = [line - length + 1, place - length + 1, length];
+      next.set(index, length);
+      if (length > size) [at, to, size] = [line - length + 1, index - length + 1, length];
     }
     lengths = next;
   }
@@ -112,7 +112,7 @@ function ranges(found: readonly Match[], aLength: number, bLength: number): Rang
   for (const { at, to, size } of found) {
     if (aAt < at || bAt < to) all.push({ equal: false, a: [aAt, at], b: [bAt, to] });
     const last = all.at(-1);
-    // Matches that follow each other directly are one.
+    // Merge adjacent matches.
     if (size > 0 && last?.equal) all[all.length - 1] = { equal: true, a: [last.a[0], at + size], b: [last.b[0], to + size] };
     else if (size > 0) all.push({ equal: true, a: [at, at + size], b: [to, to + size] });
     [aAt, bAt] = [Math.min(at + size, aLength), Math.min(to + size, bLength)];

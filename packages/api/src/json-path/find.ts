@@ -3,19 +3,19 @@ import { isObject } from "../schema/conform.ts";
 import type { Node, Part, Path } from "./parse.ts";
 
 export interface FindOptions {
-  /** Whether a path that leads nowhere is an error. */
+  /** Whether a missing key is an error. */
   readonly strict?: boolean;
 }
 
-/** Returns what each printed part of a template finds. @throws Error in the words of kubectl */
+/** Returns the results of each printed part of a template. @throws Error with kubectl's message */
 export function findAll(parts: readonly Part[], root: unknown, options: FindOptions = {}): unknown[][] {
   return parts.flatMap((part) => {
-    const found = follow(part.path, [root], options);
+    const found = evaluate(part.path, [root], options);
     return part.type === "print" ? [found] : found.flatMap((each) => findAll(part.parts, each, options));
   });
 }
 
-const follow = (path: Path, from: unknown[], options: FindOptions): unknown[] =>
+const evaluate = (path: Path, from: unknown[], options: FindOptions): unknown[] =>
   path.reduce((values, node) => step(node, values, options), from);
 
 function step(node: Node, values: unknown[], options: FindOptions): unknown[] {
@@ -33,7 +33,7 @@ function step(node: Node, values: unknown[], options: FindOptions): unknown[] {
     case "slice":
       return values.flatMap((value) => slice(node, value));
     case "union":
-      return node.paths.flatMap((path) => follow(path, values, options));
+      return node.paths.flatMap((path) => evaluate(path, values, options));
     case "filter":
       return values.flatMap((value) => filter(node, value, options));
     case "word":
@@ -73,9 +73,9 @@ function slice({ from, to, step: by = 1, single }: Extract<Node, { type: "slice"
 function filter({ left, operator, right }: Extract<Node, { type: "filter" }>, value: unknown, options: FindOptions): unknown[] {
   if (!Array.isArray(value)) throw new Error(`${JSON.stringify(value)} is not array or slice and cannot be filtered`);
   return value.filter((item) => {
-    const lefts = follow(left, [item], operator === "exists" ? {} : options);
+    const lefts = evaluate(left, [item], operator === "exists" ? {} : options);
     if (operator === "exists" || lefts.length === 0) return lefts.length > 0;
-    const rights = follow(right, [item], options);
+    const rights = evaluate(right, [item], options);
     if (lefts.length > 1 || rights.length > 1) throw new Error("can only compare one element at a time");
     if (rights.length === 0) return false;
     if (comparedAs(lefts[0], left) !== comparedAs(rights[0], right)) throw new Error("incompatible types for comparison");
@@ -102,9 +102,9 @@ function compare(operator: string, left: any, right: any): boolean {
   }
 }
 
-/** Names the type of a value that `path` has found. Go can't compare whole numbers with fractions, and `1.0` in a filter is a fraction. */
+/** Returns the comparison type of a value found by `path`. Go can't compare integers with floats, and `1.0` in a filter is a float. */
 function comparedAs(value: unknown, path: Path): string {
   const last = path.at(-1);
   const isDecimal = last?.type === "value" && last.decimal;
-  return typeof value === "bigint" || (Number.isInteger(value) && !isDecimal) ? "whole number" : typeof value;
+  return typeof value === "bigint" || (Number.isInteger(value) && !isDecimal) ? "integer" : typeof value;
 }

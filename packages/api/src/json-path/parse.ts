@@ -17,7 +17,7 @@ export type Path = readonly Node[];
 /** A part of a template: text, the results of a path, or a part that is repeated. */
 export type Part = { type: "print"; path: Path } | { type: "range"; path: Path; parts: readonly Part[] };
 
-/** @throws Error in the words of kubectl */
+/** @throws Error with kubectl's message */
 export function parseTemplate(template: string): Part[] {
   const paths: Path[] = [];
   for (let at = 0; at < template.length; ) {
@@ -58,7 +58,7 @@ const KEY = /^'([^']*)'$/;
 const SLICE = /^(-?\d*)(:-?\d*)?(:\d*)?$/;
 const COMPARISON = /^([^!<>=]+)([!<>=]+)(.+?)$/;
 
-/** Reads one action, from behind its opening brace to behind the closing one. */
+/** Parses one action, from after its opening brace through its closing brace. */
 class ActionReader {
   private readonly text: string;
   at: number;
@@ -166,8 +166,8 @@ function element(text: string): Node[] {
   const [, key] = KEY.exec(text) ?? [];
   // `['a.b']` is only another way to write `.a.b`, so a dot in a name needs a backslash here, too.
   if (key !== undefined) return key.split(/(?<!\\)\./).map((name) => ({ type: "field", name: name.replaceAll("\\", "") }));
-  const [whole, from = "", to, step] = SLICE.exec(text === "*" ? ":" : text) ?? [];
-  if (whole === undefined) throw new Error(`invalid array index ${text}`);
+  const [match, from = "", to, step] = SLICE.exec(text === "*" ? ":" : text) ?? [];
+  if (match === undefined) throw new Error(`invalid array index ${text}`);
   const number = (part: string | undefined) =>
     part === undefined || part === "" || part === ":" ? undefined : Number(part.replace(":", ""));
   return [{ type: "slice", from: number(from), to: number(to), step: number(step), single: to === undefined }];

@@ -1,4 +1,4 @@
-/** Checks what must be true of every kind, with objects that are made from its schema. */
+/** Property tests for every kind, with objects generated from its schema. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -79,7 +79,7 @@ function structArbitrary(type: StructType, depth: number): fc.Arbitrary<Record<s
 const bytes = (object: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(object));
 
 for (const def of definitions.all()) {
-  test(`${def.group}/${def.version} ${def.kind}: JSON and protobuf say the same, defaults settle`, () => {
+  test(`${def.group}/${def.version} ${def.kind}: JSON and protobuf agree, and defaulting is idempotent`, () => {
     const generated = structArbitrary(structOf(def.schema), 0);
     fc.assert(
       fc.property(generated, (raw) => holds(def, raw)),

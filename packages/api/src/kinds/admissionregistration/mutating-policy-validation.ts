@@ -9,7 +9,7 @@ import type { MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding } from "./
 
 type Mutation = NonNullable<NonNullable<MutatingAdmissionPolicy["spec"]>["mutations"]>[number];
 
-/** Operations for which a policy can change the object. DELETE is not among them, because the object is about to go. */
+/** The operations that a policy can mutate. DELETE is excluded, because the object is being removed. */
 const OPERATIONS = ["*", "CONNECT", "CREATE", "UPDATE"];
 const REINVOCATION_POLICIES = ["IfNeeded", "Never"];
 const PATCH_TYPES = ["ApplyConfiguration", "JSONPatch"];
@@ -42,9 +42,9 @@ function validateMutation({ patchType, applyConfiguration, jsonPatch }: Mutation
   if (!patchType) return errors.required(`${field}.patchType`);
   if (!PATCH_TYPES.includes(patchType)) return errors.notSupported(`${field}.patchType`, patchType, PATCH_TYPES);
   const parts = { applyConfiguration, jsonPatch };
-  const [mine, other] =
+  const [selected, other] =
     patchType === "JSONPatch" ? (["jsonPatch", "applyConfiguration"] as const) : (["applyConfiguration", "jsonPatch"] as const);
-  if (!parts[mine]) errors.required(`${field}.${mine}`, `must be specified when patchType is ${patchType}`);
-  else if (!parts[mine].expression?.trim()) errors.required(`${field}.${mine}.expression`);
+  if (!parts[selected]) errors.required(`${field}.${selected}`, `must be specified when patchType is ${patchType}`);
+  else if (!parts[selected].expression?.trim()) errors.required(`${field}.${selected}.expression`);
   if (parts[other]) errors.invalid(`${field}.${other}`, `{${other}}`, `must not be specified when patchType is ${patchType}`);
 }

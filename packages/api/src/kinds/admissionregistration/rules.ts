@@ -51,12 +51,12 @@ export function defaultMatchResources(match: MatchResources): void {
 
 export function validateRule(rule: AdmissionRule, field: string, errors: FieldErrors): void {
   const { operations = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule;
-  notBesideWildcard(operations, `${field}.operations`, "operations", errors);
+  validateWildcardExclusive(operations, `${field}.operations`, "operations", errors);
   operations.forEach((operation, index) => {
     if (!OPERATIONS.includes(operation)) errors.notSupported(`${field}.operations[${index}]`, operation, OPERATIONS);
   });
-  notBesideWildcard(apiGroups, `${field}.apiGroups`, "API groups", errors);
-  notBesideWildcard(apiVersions, `${field}.apiVersions`, "API versions", errors);
+  validateWildcardExclusive(apiGroups, `${field}.apiGroups`, "API groups", errors);
+  validateWildcardExclusive(apiVersions, `${field}.apiVersions`, "API versions", errors);
   apiVersions.forEach((version, index) => {
     if (version === "") errors.required(`${field}.apiVersions[${index}]`);
   });
@@ -64,7 +64,7 @@ export function validateRule(rule: AdmissionRule, field: string, errors: FieldEr
   if (scope !== undefined && !SCOPES.includes(scope)) errors.notSupported(`${field}.scope`, scope, SCOPES);
 }
 
-function notBesideWildcard(values: readonly string[], field: string, what: string, errors: FieldErrors): void {
+function validateWildcardExclusive(values: readonly string[], field: string, what: string, errors: FieldErrors): void {
   if (values.length === 0) errors.required(field);
   else if (values.length > 1 && values.includes("*")) {
     errors.invalid(field, values, `if '*' is present, must not specify other ${what}`);
@@ -93,7 +93,7 @@ function validateResources(resources: readonly string[], field: string, errors: 
   if (resources.length > 1 && resources.includes("*/*")) {
     errors.invalid(field, resources, "if '*/*' is present, must not specify other resources");
   }
-  // Upstream only looks at the last one without a subresource.
+  // Upstream only checks the last entry without a subresource.
   const last = resources.findLast((entry) => entry !== "" && !entry.includes("/"));
   if (resources.includes("*") && last !== "*") {
     errors.invalid(field, resources, "if '*' is present, must not specify other resources without subresources");

@@ -1,4 +1,4 @@
-/** Reviews answer questions about permissions. The answer is in the response to the create request, and nothing is stored. */
+/** Authorization reviews. The result is returned in the response to the create request, and nothing is stored. */
 import { defineResource } from "../../define.ts";
 import { LocalSubjectAccessReviews, SelfSubjectAccessReviews, SelfSubjectRulesReviews, SubjectAccessReviews } from "./types.ts";
 

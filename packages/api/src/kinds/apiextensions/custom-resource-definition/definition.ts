@@ -25,23 +25,23 @@ export const customResourceDefinitions = defineResource(CustomResourceDefinition
     allowUnconditionalUpdate: false,
     prepareForCreate(crd) {
       crd.status = emptyStatus();
-      noteStoredVersions(crd);
+      recordStoredVersions(crd);
     },
-    prepareForUpdate: noteStoredVersions,
+    prepareForUpdate: recordStoredVersions,
     validate: validateCrd,
     validateCreate: validateNewCrd,
     validateUpdate: validateCrdUpdate,
     warnings: formatWarnings,
-    // The definition's instances are deleted before it, so it can't leave the store before it is marked as deleted.
+    // The CRD's custom resources are deleted first, so it can't be removed from etcd before it is marked for deletion.
     holdsDeletion: ({ metadata }) => metadata.deletionTimestamp === undefined,
-    markDeleted: holdForInstances,
+    markDeleted: addCleanupFinalizer,
   },
 });
 
-/** The API server removes this finalizer when the last instance is gone. */
+/** The API server removes this finalizer once the last custom resource is deleted. */
 const INSTANCES_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
-function holdForInstances(crd: CustomResourceDefinition): void {
+function addCleanupFinalizer(crd: CustomResourceDefinition): void {
   const { metadata, status } = crd;
   delete metadata.deletionGracePeriodSeconds;
   const conditions = status?.conditions ?? [];
@@ -61,10 +61,10 @@ type Status = NonNullable<CustomResourceDefinition["status"]>;
 const emptyStatus = (): Status => ({ acceptedNames: { plural: "", kind: "" }, storedVersions: [] });
 
 /**
- * Adds the storage version to status.storedVersions, which lists every version that objects may still be stored in. A program
- * that migrates the objects removes the old versions from the list.
+ * Adds the storage version to status.storedVersions, which lists every version that objects may still be stored in. A storage migration
+ * removes old versions from the list.
  */
-function noteStoredVersions(crd: CustomResourceDefinition): void {
+function recordStoredVersions(crd: CustomResourceDefinition): void {
   const status = { ...emptyStatus(), ...crd.status };
   const stored = new Set(status.storedVersions);
   const current = crd.spec?.versions?.find(({ storage }) => storage);

@@ -80,7 +80,7 @@ const isAfterSpec = ({ field, message }: FieldError): boolean =>
   field.includes(APPROVAL_ANNOTATION) ||
   (field === "spec.preserveUnknownFields" && message.includes("cannot set"));
 
-/** Where schemas can have further ones, also those that no definition may use. */
+/** The keywords that hold subschemas, including unsupported ones. */
 const INNER = ["items", "additionalItems", "additionalProperties", "not", "allOf", "anyOf", "oneOf"];
 const INNER_BY_NAME = ["properties", "patternProperties", "definitions", "dependencies"];
 
@@ -101,10 +101,7 @@ function validateGroup(group: string, errors: FieldErrors): void {
   else if (!group.includes(".")) errors.invalid("spec.group", group, "should be a domain with at least one dot");
 }
 
-/**
- * Groups below k8s.io and kubernetes.io need an annotation about their approval: a URL, or a text that begins with
- * "unapproved" (KEP-1111).
- */
+/** Groups under k8s.io and kubernetes.io need an approval annotation: a URL, or a string that starts with "unapproved" (KEP-1111). */
 function validateApproval(value: string | undefined, errors: FieldErrors): void {
   const field = `metadata.annotations[${APPROVAL_ANNOTATION}]`;
   const see = "see https://github.com/kubernetes/enhancements/pull/1111";
@@ -211,7 +208,7 @@ function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: Fiel
   if (isConditionTrue(old.status?.conditions, "Established")) {
     const bundle = caBundleOf(spec);
     const problem = bundleProblem(bundle);
-    // A placeholder that was there before may stay, since another program is expected to replace it.
+    // An existing placeholder is tolerated, since another component is expected to replace it.
     if (problem && !bundleProblem(caBundleOf(before)))
       errors.invalid("spec.conversion.webhookClientConfig.caBundle", bundle, `unable to load root certificates: ${problem}`);
     immutable("spec.scope", spec.scope, before.scope, errors);
@@ -224,7 +221,7 @@ function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: Fiel
 const caBundleOf = ({ conversion }: Spec): string | undefined =>
   conversion?.strategy === "Webhook" ? conversion.webhook?.clientConfig?.caBundle : undefined;
 
-/** Says why a bundle in Base64 can't be used. One block with a certificate is enough, and its content isn't checked. */
+/** Returns why a base64 CA bundle is unusable. One certificate block is enough, and its content isn't checked. */
 function bundleProblem(bundle: string | undefined): string | undefined {
   if (!bundle) return undefined;
   const text = atob(bundle);

@@ -48,7 +48,7 @@ export const daemonSets = defineResource(DaemonSets, {
       spec.updateStrategy.rollingUpdate.maxUnavailable ??= 1;
     }
     if (spec.updateStrategy.rollingUpdate) {
-      // With the type "OnDelete", upstream has no default, but its own form can't do without these numbers.
+      // With type "OnDelete" upstream sets no default, but these fields aren't optional in its internal type.
       spec.updateStrategy.rollingUpdate.maxUnavailable ??= 0;
       spec.updateStrategy.rollingUpdate.maxSurge ??= 0;
     }
@@ -59,7 +59,7 @@ export const daemonSets = defineResource(DaemonSets, {
     checksUpdateFirst: true,
     prepareForCreate(set) {
       set.status = withCounts<NonNullable<DaemonSet["status"]>>(undefined, COUNTS);
-      // A set that is restored from a backup goes on counting.
+      // A DaemonSet restored from a backup keeps its template generation.
       const given = templateGeneration(set);
       setTemplateGeneration(set, Number.isSafeInteger(given) && given > 1 ? given : 1);
     },

@@ -1,12 +1,12 @@
-/** Old versions of the API had a field that asked for a rollback. In apps/v1 an annotation holds its revision. */
+/** Old API versions had a field that requested a rollback. In apps/v1 an annotation holds its revision. */
 import { annotatedNumber, dropAnnotations } from "../../../meta/annotations.ts";
 import type { Deployment } from "../types.ts";
 
 export const ROLLBACK_TO = "deprecated.deployment.rollback.to";
 
 /**
- * Writes the revision in its usual form, and removes an empty annotation.
- * @throws ApiError BadRequest if the revision is no number
+ * Normalizes the revision, and removes an empty annotation.
+ * @throws ApiError BadRequest if the revision isn't a number
  */
 export function normalizeRollback({ metadata }: Deployment): void {
   const text = metadata.annotations?.[ROLLBACK_TO];

@@ -1,4 +1,4 @@
-/** Checks Deployments, and the numbers of a roll-out that DaemonSets have as well. */
+/** Validates Deployments (upstream: pkg/apis/apps/validation). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import type { IntOrString } from "../../../int-or-string.ts";

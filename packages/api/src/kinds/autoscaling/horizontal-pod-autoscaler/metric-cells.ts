@@ -1,4 +1,4 @@
-/** Shows the present values and the targets of an autoscaler's metrics, such as "cpu: 10%/50%, memory: 1Gi/2Gi + 1 more...". */
+/** Formats the current and target values of an autoscaler's metrics, such as "cpu: 10%/50%, memory: 1Gi/2Gi + 1 more...". */
 import { firstFew, NONE } from "../../cells.ts";
 import type { HorizontalPodAutoscaler } from "../types.ts";
 import type { MetricSpec } from "./validation.ts";
@@ -31,7 +31,7 @@ function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): strin
   }
 }
 
-/** Upstream's cells tell an unknown metric from one whose status lacks the value. */
+/** Upstream distinguishes an unknown metric from one whose status lacks the value. */
 const shown = (current: Current | undefined, name: "value" | "averageValue"): string =>
   current === undefined ? UNKNOWN : (current[name] ?? "<nil>");
 

@@ -34,7 +34,7 @@ const V2: HorizontalPodAutoscaler = {
   },
 };
 
-test("v2 seen as v1 and back is the same", () => assert.deepEqual(toV2(fromV2(V2)), V2));
+test("v2 round-trips through v1", () => assert.deepEqual(toV2(fromV2(V2)), V2));
 
 test("v1 shows CPU as fields and keeps the rest in annotations", () => {
   const { spec, status, metadata } = fromV2(V2);

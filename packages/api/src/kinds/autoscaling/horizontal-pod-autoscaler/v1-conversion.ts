@@ -69,7 +69,7 @@ const isCpuUtilization = ({ type, resource }: MetricSpec): boolean =>
 const showsCpuUtilization = ({ type, resource }: MetricStatus): boolean =>
   type === "Resource" && resource?.name === "cpu" && resource.current.averageUtilization !== undefined;
 
-/** An annotation must be the same text whichever order the client wrote the fields in. Otherwise it would seem to change. */
+/** The annotation must not depend on the order in which the client wrote the fields, or it would appear to change. */
 const ordered = <T extends object>(type: string, list: readonly T[]): T[] =>
   list.map((item) => inGoOrder(structOf(`autoscaling/v2.${type}`), item as Json) as T);
 

@@ -23,8 +23,8 @@ function keepAnnotations(keys: readonly string[], { metadata }: HorizontalPodAut
   else delete metadata.annotations;
 }
 
-/** The current use of the processor is shown in an annotation, too. As in upstream, who writes the field also owns that annotation. */
-function annotateUse(autoscaler: HorizontalPodAutoscalerV1): void {
+/** The current CPU utilization also appears in an annotation. As in upstream, the field's manager also owns that annotation. */
+function annotateUtilization(autoscaler: HorizontalPodAutoscalerV1): void {
   const { metadata, status } = autoscaler;
   if (status?.currentCPUUtilizationPercentage === undefined) return;
   metadata.annotations = { ...fromV2(toV2({ ...autoscaler, metadata: {} })).metadata.annotations, ...metadata.annotations };
@@ -57,7 +57,7 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   })),
   defaults(autoscaler) {
     dropAnnotations(autoscaler.metadata, UNUSED_ANNOTATIONS);
-    annotateUse(autoscaler);
+    annotateUtilization(autoscaler);
     const { spec } = autoscaler;
     if (!spec) return;
     spec.minReplicas ??= 1;

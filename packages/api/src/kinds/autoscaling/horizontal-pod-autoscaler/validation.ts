@@ -77,7 +77,7 @@ function validateTargetVersion(reference: Spec["scaleTargetRef"] | undefined, er
   if (problem) errors.invalid("spec.scaleTargetRef.apiVersion", version, problem);
 }
 
-/** The order in which upstream looks for a source. It only checks the first one that is there. */
+/** The order in which upstream checks the sources. It validates only the first one that is set. */
 const CHECKED = ["object", "external", "pods", "resource", "containerResource"] as const;
 
 function validateMetric(metric: MetricSpec, field: string, errors: FieldErrors): void {

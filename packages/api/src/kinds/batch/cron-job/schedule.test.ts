@@ -24,7 +24,7 @@ const BAD: [string, string][] = [
   ["TZ=Nowhere/Land 0 * * * *", "provided bad location Nowhere/Land: unknown time zone Nowhere/Land"],
 ];
 for (const [text, message] of BAD) {
-  test(`cron "${text}" is refused`, () =>
+  test(`cron "${text}" is rejected`, () =>
     assert.throws(
       () => parseCron(text),
       (error) => error instanceof CronError && error.message === message,

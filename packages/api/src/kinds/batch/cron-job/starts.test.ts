@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Schedule } from "./starts.ts";
 
-/** Schedule, time zone, a time, and the next start after it. Changes to and from summer time behave as in robfig/cron. */
+/** Schedule, time zone, a time, and the next scheduled time after it. Daylight saving transitions behave as in robfig/cron. */
 const NEXT: [schedule: string, zone: string | undefined, after: string, next: string | undefined][] = [
   ["*/5 * * * *", undefined, "2026-01-01T00:04:59Z", "2026-01-01T00:05:00Z"],
   ["*/5 * * * *", undefined, "2026-01-01T00:05:00Z", "2026-01-01T00:10:00Z"],
@@ -19,7 +19,7 @@ const NEXT: [schedule: string, zone: string | undefined, after: string, next: st
   ["30 2 * * *", "Europe/Berlin", "2026-10-24T12:00:00Z", "2026-10-25T00:30:00Z"], // 02:30 occurs twice on the 25th of October
   ["30 2 * * *", "Europe/Berlin", "2026-10-25T00:30:00Z", "2026-10-25T01:30:00Z"],
   ["0 * 5 * *", "America/Havana", "2026-03-04T12:00:00Z", "2026-03-05T05:00:00Z"],
-  ["0 * 8 * *", "America/Havana", "2026-03-07T12:00:00Z", "2026-03-08T05:00:00Z"], // midnight is skipped when summer time begins
+  ["0 * 8 * *", "America/Havana", "2026-03-07T12:00:00Z", "2026-03-08T05:00:00Z"], // midnight is skipped when daylight saving time begins
 ];
 for (const [text, zone, after, expected] of NEXT) {
   test(`${text} ${zone ?? ""} after ${after}`, () => {

@@ -3,7 +3,7 @@ import { type LocalTime, Zone } from "./zone.ts";
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60_000;
-/** Some schedules have no next start, such as "30 February". The search ends after this many years, as in robfig/cron. */
+/** Some schedules never fire, such as "30 February". The search stops after this many years, as in robfig/cron. */
 const YEARS_MAX = 5;
 /** If more starts than this were missed, an event warns the user. */
 const MISSED_MAX = 100;

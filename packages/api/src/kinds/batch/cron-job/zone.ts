@@ -8,10 +8,10 @@ export interface LocalTime {
   minute: number;
 }
 
-/** The time zone database has this zone for machines that nobody has set up yet. It is the same as UTC, but Intl doesn't know it. */
+/** The time zone database's placeholder for unconfigured systems. It is equivalent to UTC, but Intl doesn't support it. */
 export const FACTORY_ZONE = "Factory";
 
-/** Converts between UTC and the local time of one time zone, including summer time. */
+/** Converts between UTC and the local time of one time zone, including daylight saving time. */
 export class Zone {
   private readonly format: Intl.DateTimeFormat;
 
@@ -44,8 +44,8 @@ export class Zone {
   }
 
   /**
-   * Returns the first moment of a day. It is later than midnight if summer time begins at midnight. Days and months may be too
-   * large and then continue in the next month or year.
+   * Returns the first instant of a day, which is after midnight if daylight saving time begins at midnight. Out-of-range days and months
+   * roll over.
    */
   startOfDay_ms(year: number, month: number, day: number): number {
     const wanted_ms = Date.UTC(year, month - 1, day);

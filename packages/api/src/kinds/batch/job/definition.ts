@@ -40,7 +40,7 @@ export const jobs = defineResource(Jobs, {
   selectableFields: { "status.successful": (job) => String(job.status?.succeeded ?? 0) },
 });
 
-/** Without manualSelector a job selects its pods by its own uid, so that it never takes another job's pods. */
+/** Without manualSelector a Job selects its pods by its own UID, so that it never adopts another Job's pods. */
 function generateSelector(job: Job): void {
   const { spec, metadata } = job;
   if (!spec?.template || spec.manualSelector) return;

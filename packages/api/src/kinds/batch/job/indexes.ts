@@ -1,6 +1,9 @@
-/** Reads texts such as "0-2,5", in which Jobs name the indexes of their pods. */
+/** Parses the index lists of Indexed Jobs, such as "0-2,5". */
 
-/** Returns how many indexes a text such as "0-2,5" names (here 4), or what is wrong with it. They must be ascending and below `completions`. */
+/**
+ * Returns the number of indexes in a list such as "0-2,5" (here 4), or an error message. They must be ascending and less than
+ * `completions`.
+ */
 export function countIndexes(text: string, completions: number): number | string {
   if (text === "") return 0;
   let last = -1;
@@ -16,7 +19,7 @@ export function countIndexes(text: string, completions: number): number | string
   return total;
 }
 
-/** Returns the first index that both texts name. Parts that are no indexes are left out, since `countIndexes` reports them. */
+/** Returns the first index that is in both lists. Malformed intervals are skipped, since `countIndexes` reports them. */
 export function firstShared(one: string, other: string, completions: number): number | undefined {
   const [a, b] = [intervalsOf(one, completions), intervalsOf(other, completions)];
   let [i, j] = [0, 0];
@@ -39,7 +42,7 @@ const intervalsOf = (text: string, completions: number): Interval[] =>
     .map((part) => parseInterval(part, completions))
     .filter((interval) => typeof interval !== "string");
 
-/** Reads a part such as "0-2" or "5", or returns what is wrong with it. */
+/** Parses an interval such as "0-2" or "5", or returns an error message. */
 function parseInterval(part: string, completions: number): Interval | string {
   const limits = part.split("-");
   if (limits.length > 2)

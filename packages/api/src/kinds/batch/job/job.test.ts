@@ -6,7 +6,7 @@ import { context, defOf, make, type Tree, update } from "../../testing/causes.ts
 const template = { metadata: { labels: { a: "b" } }, spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
 const job = (spec: Tree) => ({ spec: { template, ...spec } });
 
-test("a job's template may only change while the job is suspended and has no pods, and then not everywhere", () => {
+test("some template fields are mutable, and only while the job is suspended and has no pods", () => {
   const changed = (spec: Tree, change: (container: any) => void) =>
     update("Job", job(spec), (each) => change(each.spec.template.spec.containers[0])).causes.map((cause) => cause.split(":")[0]);
   const more = (container: any) => void (container.resources = { requests: { cpu: "2" } });
@@ -31,7 +31,7 @@ test("a job gets labels and a selector of its own", () => {
   });
 });
 
-test("a job that is deleted without a propagation policy leaves its pods behind", () => {
+test("deleting a job without a propagation policy orphans its pods", () => {
   const finalizers = (options: object) => {
     const decision = beforeDelete(defOf("Job"), make("Job", job({})), options, context);
     return decision.action === "none" ? undefined : decision.object.metadata.finalizers;

@@ -1,4 +1,4 @@
-/** Checks the rules by which a job gives up (KEP-3329) or succeeds early (KEP-3998). */
+/** Validates a Job's pod failure policy (KEP-3329) and success policy (KEP-3998). */
 
 import { zip } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
@@ -103,7 +103,7 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
   });
 }
 
-/** Returns how many indexes the text names, or 0 if it can't be read. */
+/** Returns the number of indexes in the list, or 0 if it fails to parse. */
 function validateIndexes(text: string, completions: number, field: string, errors: FieldErrors): number {
   if (byteLength(text) > INDEXES_BYTES_MAX) errors.tooLong(field, INDEXES_BYTES_MAX);
   const total = countIndexes(text, completions);

@@ -9,7 +9,7 @@ const COMPLETE = { ...DONE, conditions: TRUE("SuccessCriteriaMet", "Complete") }
 const INDEXED = { completionMode: "Indexed", completions: 5, parallelism: 1 };
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
 
-/** Returns what is wrong with the change from one status of a Job to another. */
+/** Returns the validation errors for a Job status transition. */
 function causes(before: Tree, after: Tree, spec: Tree = {}): string[] {
   const def = defOf("Job");
   const job = make("Job", { spec: { template, ...spec } });
@@ -25,7 +25,7 @@ test("a status as the job controller writes it is accepted", () => {
   assert.deepEqual(causes({}, { completedIndexes: "0-2,4" }, INDEXED), []);
 });
 
-test("a finished job has ended, and stays so", () => {
+test("a finished job must have a consistent status, and stays finished", () => {
   for (const [before, after, problem] of [
     [COMPLETE, { ...COMPLETE, succeeded: 0 }, "status.succeeded: Invalid value: 0: cannot decrease the succeeded counter"],
     [{}, { ...COMPLETE, active: 1 }, "status.active: Invalid value: 1: active>0 is invalid for finished job"],
@@ -55,6 +55,6 @@ test("an index is either completed or failed", () => {
   assert.deepEqual(causes({}, { completedIndexes: "7" }, spec), [
     'status.completedIndexes: Invalid value: "7": error parsing completedIndexes: too large index: "7"',
   ]);
-  // What was wrong before isn't reported again.
+  // Existing errors aren't reported again.
   assert.deepEqual(causes({ completedIndexes: "7" }, { completedIndexes: "7", active: 1 }, spec), []);
 });

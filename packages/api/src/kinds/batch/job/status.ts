@@ -1,6 +1,6 @@
 /**
- * Checks the status of Jobs (upstream: ValidateJobUpdateStatus). Controllers other than ours can write it, too, so it may not contradict
- * itself, and a finished job must stay finished (KEP-4368). Parts that stay as they were aren't checked again.
+ * Validates Job status updates (upstream: ValidateJobUpdateStatus). External controllers can write the status too, so it must be
+ * consistent, and a finished Job must stay finished (KEP-4368). Unchanged fields aren't revalidated.
  */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
@@ -37,7 +37,7 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
       return !jsonEqual(status[name as keyof Status] ?? 0, old.status?.[name as keyof Status] ?? 0);
     });
   const transition = { spec, status, now, changed };
-  validateEnd(transition, errors);
+  validateCompletion(transition, errors);
   validatePods(transition, errors);
   validateIndexes(transition, errors);
   validateCounts(transition, errors);
@@ -76,12 +76,12 @@ function validateUncounted({ uncountedTerminatedPods: pods }: Status, errors: Fi
   }
 }
 
-function validateEnd({ status, now, changed }: Transition, errors: FieldErrors): void {
+function validateCompletion({ status, now, changed }: Transition, errors: FieldErrors): void {
   const { startTime, completionTime } = status;
-  const refuse = (problem: string) => errors.invalidWhole("status.conditions", problem);
-  if (now.Complete && now.Failed && changed("Complete", "Failed")) refuse("cannot set Complete=True and Failed=true conditions");
+  const reject = (problem: string) => errors.invalidWhole("status.conditions", problem);
+  if (now.Complete && now.Failed && changed("Complete", "Failed")) reject("cannot set Complete=True and Failed=true conditions");
   if (now.Complete && now.FailureTarget && changed("Complete", "FailureTarget"))
-    refuse("cannot set Complete=True and FailureTarget=true conditions");
+    reject("cannot set Complete=True and FailureTarget=true conditions");
   if (changed("Complete", "completionTime")) {
     if (completionTime && !now.Complete)
       errors.invalid("status.completionTime", completionTime, "cannot set completionTime when there is no Complete=True condition");
@@ -90,9 +90,9 @@ function validateEnd({ status, now, changed }: Transition, errors: FieldErrors):
   if (startTime && completionTime && Date.parse(completionTime) < Date.parse(startTime) && changed("startTime", "completionTime"))
     errors.invalid("status.completionTime", completionTime, "must be equal to or after `startTime`");
   if (now.Failed && !now.FailureTarget && changed("Failed", "failedIndexes"))
-    refuse("cannot set Failed=True condition without the FailureTarget=true condition");
+    reject("cannot set Failed=True condition without the FailureTarget=true condition");
   if (now.Complete && !now.SuccessCriteriaMet && changed("Complete", "SuccessCriteriaMet"))
-    refuse("cannot set Complete=True condition without the SuccessCriteriaMet=true condition");
+    reject("cannot set Complete=True condition without the SuccessCriteriaMet=true condition");
 }
 
 /** A finished job has no pods left that run or that must still be counted. */
@@ -137,14 +137,14 @@ function validateCounts({ status, now, changed }: Transition, errors: FieldError
 }
 
 function validateSuccess({ spec, now }: Transition, errors: FieldErrors): void {
-  const refuse = (problem: string) => errors.invalidWhole("status.conditions", problem);
-  if (now.SuccessCriteriaMet && now.Failed) refuse("cannot set SuccessCriteriaMet=True and Failed=true conditions");
-  if (now.SuccessCriteriaMet && now.FailureTarget) refuse("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
+  const reject = (problem: string) => errors.invalidWhole("status.conditions", problem);
+  if (now.SuccessCriteriaMet && now.Failed) reject("cannot set SuccessCriteriaMet=True and Failed=true conditions");
+  if (now.SuccessCriteriaMet && now.FailureTarget) reject("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
   if (spec.successPolicy && now.Complete && !now.SuccessCriteriaMet)
-    refuse("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
+    reject("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
 }
 
-/** Pods that have ended stay counted, and the times of a job are written once. */
+/** The succeeded and failed counters never decrease, and a Job's timestamps are set only once. */
 function validateProgress({ spec, status }: Transition, before: Status, errors: FieldErrors): void {
   const { failed = 0, succeeded = 0, startTime, completionTime } = status;
   if (failed < (before.failed ?? 0)) errors.invalid("status.failed", failed, "cannot decrease the failed counter");
