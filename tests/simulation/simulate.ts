@@ -1,4 +1,4 @@
-import { allTurns, Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { flushAllMicrotasks, Simulator } from "@flotilla/etcd/virtual/simulator.ts";
 import { connect } from "@flotilla/playground/parts/access.ts";
 import { SimProcess } from "@flotilla/playground/world/process.ts";
 import { ViolationError } from "@flotilla/raft/testing/checker.ts";
@@ -68,7 +68,7 @@ class ClusterSimulation {
   private wrong: string | undefined;
 
   constructor({ seed, plant, print }: ClusterSimOptions) {
-    const simulator = new Simulator(seed, print, allTurns);
+    const simulator = new Simulator(seed, print, flushAllMicrotasks);
     this.simulator = simulator;
     this.written = new ObjectHistory(simulator);
     const onWrong = (what: string) => (this.wrong ??= what);

@@ -14,18 +14,18 @@ import { type GrpcJsClient, grpcJsClient } from "@flotilla/rpc/testing";
 import { until } from "@flotilla/testing";
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { ERRORS } from "./errors.ts";
-import { StoreClient, waitForLeader } from "./testing/client.ts";
-import { StoreCluster } from "./testing/processes.ts";
+import { EtcdClient, waitForLeader } from "./testing/client.ts";
+import { EtcdCluster } from "./testing/processes.ts";
 
 // The tests use grpc-js as the client.
-let cluster: StoreCluster;
+let cluster: EtcdCluster;
 let kv: GrpcJsClient<typeof KVService>;
 let watches: GrpcJsClient<typeof WatchService>;
 let leases: GrpcJsClient<typeof LeaseService>;
 
 before(async () => {
-  cluster = await StoreCluster.start("source", 1);
-  await waitForLeader([new StoreClient(cluster.members[0]!.clientUrl)]);
+  cluster = await EtcdCluster.start("source", 1);
+  await waitForLeader([new EtcdClient(cluster.members[0]!.clientUrl)]);
   const address = new URL(cluster.members[0]!.clientUrl).host;
   kv = grpcJsClient(KVService, address);
   watches = grpcJsClient(WatchService, address);

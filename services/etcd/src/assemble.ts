@@ -9,7 +9,7 @@ import { prepareStart } from "./bootstrap.ts";
 import { noFaults, withFaults } from "./faults/inject.ts";
 import { gateway } from "./gateway/gateway.ts";
 import { httpApi } from "./http.ts";
-import { createMember, shortestLease_s } from "./member.ts";
+import { createMember, minLeaseTtl_s } from "./member.ts";
 import { Metrics } from "./metrics.ts";
 import type { Replica } from "./node/replica.ts";
 import type { EtcdConfig } from "./options.ts";
@@ -39,7 +39,7 @@ export async function createEtcd(ports: EtcdDeps, config: EtcdConfig): Promise<C
   const peerTls = clientTls(config.peerTls, log);
   const onDiskFailure = (error: Error) => ports.exit(walFailure(error, config.dataDir), error);
   const values = openSlabFile(join(config.dataDir, "member"), log);
-  const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, shortestLease_s(config));
+  const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, minLeaseTtl_s(config));
   const { self, clusterId, machine, wal } = start;
 
   const metrics = new Metrics();

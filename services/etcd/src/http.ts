@@ -11,18 +11,18 @@ export const CORS = {
   "access-control-allow-origin": "*",
 };
 
-export interface HttpPorts {
+export interface HttpDeps {
   readonly replica: Replica;
   readonly metrics: () => string;
   readonly after: (fn: () => void, ms: number) => { cancel(): void };
   readonly checked: (healthy: boolean) => void;
 }
 
-/** One condition of a member's health. `done` gets undefined if it is met, otherwise the reason why not. */
-type Check = { name: string; run: (done: (problem: string | undefined) => void) => void };
+/** A health check. `done` gets undefined if it passes, otherwise the reason for the failure. */
+type Check = { name: string; run: (done: (failure: string | undefined) => void) => void };
 
 /** Serves /health, /livez, /readyz, /version and /metrics, as etcd does on its client and metrics URLs. */
-export function httpApi(ports: HttpPorts): RequestListener {
+export function httpApi(ports: HttpDeps): RequestListener {
   const { replica } = ports;
   const checks = checksOf(ports);
   return (request, response) => {
@@ -46,39 +46,39 @@ export function httpApi(ports: HttpPorts): RequestListener {
     }
   };
 
-  /** Answers /health. A member is healthy if it has no alarms except excluded ones, has a leader, and can read in time. */
+  /** Handles /health. A member is healthy if it has no alarms except excluded ones, has a leader, and can read within the timeout. */
   function health(query: URLSearchParams, response: ServerResponse): void {
-    const answer = (reason: string) => {
+    const respond = (reason: string) => {
       ports.checked(reason === "");
       json(response, reason ? 503 : 200, { health: reason ? "false" : "true", reason });
     };
     const excluded = new Set(query.getAll("exclude"));
     for (const set of replica.machine.alarms.values()) {
-      for (const alarm of set) if (!excluded.has(ALARM_NAMES[alarm]!)) return answer(`ALARM ${ALARM_NAMES[alarm]}`);
+      for (const alarm of set) if (!excluded.has(ALARM_NAMES[alarm]!)) return respond(`ALARM ${ALARM_NAMES[alarm]}`);
     }
     const serializable = query.get("serializable") === "true";
-    if (!serializable && replica.node.leader === 0) return answer("RAFT NO LEADER");
-    (serializable ? checks.serializable : checks.linearizable).run((problem) => answer(problem ? `QGET ERROR:${problem}` : ""));
+    if (!serializable && replica.node.leader === 0) return respond("RAFT NO LEADER");
+    (serializable ? checks.serializable : checks.linearizable).run((failure) => respond(failure ? `QGET ERROR:${failure}` : ""));
   }
 }
 
-function checksOf({ replica, after }: HttpPorts): Record<"corruption" | "serializable" | "linearizable", Check> {
+function checksOf({ replica, after }: HttpDeps): Record<"corruption" | "serializable" | "linearizable", Check> {
   return {
     corruption: {
       name: "data_corruption",
       run: (done) => done(replica.machine.hasAlarm(CORRUPT) ? "alarm activated: CORRUPT" : undefined),
     },
-    // A process that can answer this request can also read its own state.
+    // A process that can serve this request can also read its local state.
     serializable: { name: "serializable_read", run: (done) => done(undefined) },
     linearizable: {
       name: "linearizable_read",
       run(done) {
-        let over = false;
-        const finish = (problem: string | undefined) => {
-          if (over) return;
-          over = true;
+        let finished = false;
+        const finish = (failure: string | undefined) => {
+          if (finished) return;
+          finished = true;
           timer.cancel();
-          done(problem);
+          done(failure);
         };
         const timer = after(() => finish("context deadline exceeded"), HEALTH_TIMEOUT_MS);
         replica.linearizable((error) => finish(error?.message));
@@ -87,7 +87,7 @@ function checksOf({ replica, after }: HttpPorts): Record<"corruption" | "seriali
   };
 }
 
-/** Runs the checks one after the other. The answer lists them if one has failed or the query has `verbose`. */
+/** Runs the checks sequentially. The response lists them if one has failed or the query has `verbose`. */
 function probe(
   name: string,
   checks: Check[],
@@ -102,14 +102,14 @@ function probe(
     const shown = failed || query.has("verbose") ? lines.join("") : "";
     return send(response, failed ? 503 : 200, "text/plain; charset=utf-8", `${shown}${failed ? `${name} check failed\n` : "ok\n"}`);
   }
-  check.run((problem) => {
-    lines.push(problem === undefined ? `[+]${check.name} ok\n` : `[-]${check.name} failed: ${problem}\n`);
-    probe(name, rest, query, response, lines, failed || problem !== undefined);
+  check.run((failure) => {
+    lines.push(failure === undefined ? `[+]${check.name} ok\n` : `[-]${check.name} failed: ${failure}\n`);
+    probe(name, rest, query, response, lines, failed || failure !== undefined);
   });
 }
 
-function onGet(request: IncomingMessage, response: ServerResponse, answer: () => void): void {
-  if (request.method === "GET") return answer();
+function onGet(request: IncomingMessage, response: ServerResponse, respond: () => void): void {
+  if (request.method === "GET") return respond();
   response.setHeader("allow", "GET");
   send(response, 405, "text/plain; charset=utf-8", "Method Not Allowed\n");
 }

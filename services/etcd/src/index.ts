@@ -1,4 +1,4 @@
-/** For programs and tests that run a member of the store inside of their own process. `main.ts` is the program. */
+/** Embedded etcd: runs a member in the caller's process. `main.ts` is the standalone entry point. */
 import { type AddressInfo, createServer } from "node:net";
 import { type Logger, silentLogger } from "@flotilla/base";
 import { type Flags, parseFlags } from "@flotilla/process/flags.ts";
@@ -14,32 +14,32 @@ export type EtcdFlags = Partial<Flags<typeof FLAGS>>;
 export interface EtcdOptions {
   /** By default nothing is logged. */
   readonly log?: Logger;
-  /** Called when the member can't go on, for example because its disk has failed. By default this is an uncaught exception. */
+  /** Called on a fatal error, such as a disk failure. By default it becomes an uncaught exception. */
   readonly failed?: (error: Error) => void;
 }
 
 export interface Etcd {
-  /** Where clients reach the member, such as "http://127.0.0.1:41234". */
+  /** The client URL, such as "http://127.0.0.1:41234". */
   readonly url: string;
-  /** Transfers the leadership, if the member has it, and closes everything. The data directory stays. */
+  /** Transfers leadership if this member is the leader, and shuts down. The data directory is kept. */
   stop(): Promise<void>;
 }
 
 /**
- * Starts a member of the store. Unless the flags say otherwise, it is a cluster of its own that listens on free ports of 127.0.0.1.
- * @throws FlagError if a flag is wrong; Error if the data directory or an address can't be used
+ * Starts an etcd member. By default it is a single-member cluster that listens on free ports of 127.0.0.1.
+ * @throws FlagError if a flag is invalid; Error if the data directory or an address can't be used
  */
 export async function startEtcd(flags: EtcdFlags, options: EtcdOptions = {}): Promise<Etcd> {
   const [client, peer] = await freeUrls(2);
-  const own = { "listen-client-urls": [client!], "listen-peer-urls": [peer!], "initial-advertise-peer-urls": [peer!] };
-  const config = configOf(parseFlags(FLAGS, argumentsOf({ ...own, ...flags })));
+  const defaults = { "listen-client-urls": [client!], "listen-peer-urls": [peer!], "initial-advertise-peer-urls": [peer!] };
+  const config = configOf(parseFlags(FLAGS, argumentsOf({ ...defaults, ...flags })));
   const failed = options.failed ?? crash;
-  const exit = (reason: string, cause?: Error) => failed(new Error(`the member of the store can't go on: ${reason}`, { cause }));
+  const exit = (reason: string, cause?: Error) => failed(new Error(`etcd member failed: ${reason}`, { cause }));
   const member = await createEtcd({ clock: systemClock, random: systemRandom, log: options.log ?? silentLogger, exit }, config);
   return { url: config.advertiseClientUrls[0]!, stop: () => member.stop() };
 }
 
-/** The error is thrown in a turn of its own, because code that has noticed the failure might catch it. */
+/** Throws on a later event loop iteration, so that the code that reported the failure can't catch it. */
 const crash = (error: Error): void =>
   void setImmediate(() => {
     throw error;
@@ -50,7 +50,7 @@ const argumentsOf = (flags: EtcdFlags): string[] =>
     value === undefined ? [] : [`--${name}=${Array.isArray(value) ? value.join(",") : value}`],
   );
 
-/** Returns addresses on which nobody listens. */
+/** Returns URLs with free loopback ports. */
 async function freeUrls(count: number): Promise<string[]> {
   const servers = Array.from({ length: count }, () => createServer());
   await Promise.all(

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "@flotilla/testing";
-import { StoreClient, waitForEachMember, waitForLeader } from "./testing/client.ts";
-import { StoreCluster } from "./testing/processes.ts";
+import { EtcdClient, waitForEachMember, waitForLeader } from "./testing/client.ts";
+import { EtcdCluster } from "./testing/processes.ts";
 
 const WRITERS = 12;
 const KILLS = 3;
 const KILL_EVERY_MS = 1200;
-/** The load goes on until so many writes were acknowledged. */
+/** The load continues until this many writes were acknowledged. */
 const WRITES_MIN = 200;
 
 /** For one key, the last value whose write was acknowledged and the newest value that a client has tried to write. */
@@ -17,8 +17,8 @@ interface Written {
 }
 
 test("no acknowledged write is lost while first leaders and then all members are killed", async () => {
-  const cluster = await StoreCluster.start("source");
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start("source");
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     await waitForEachMember(clients);
     const keys = new Map<string, Written>();
@@ -74,11 +74,8 @@ test("no acknowledged write is lost while first leaders and then all members are
   }
 });
 
-/**
- * Makes one attempt to write. It has no short timeout, because a write that is still on its way could take effect after a later
- * one of the same writer.
- */
-async function attempt(client: StoreClient, key: string, value: string): Promise<boolean> {
+/** Attempts one write. It has no short timeout, because an in-flight write could take effect after a later one of the same writer. */
+async function attempt(client: EtcdClient, key: string, value: string): Promise<boolean> {
   try {
     await client.put(key, value);
     return true;

@@ -19,7 +19,7 @@ if ("exit" in line) {
 }
 process.argv.splice(2, Number.POSITIVE_INFINITY, ...line.argv);
 
-await runMain("etcd", "The store: etcd's v3 API on Flotilla's own Raft.", FLAGS, (flags, ports) => {
+await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft.", FLAGS, (flags, ports) => {
   const exit = (reason: string, error?: Error) => {
     ports.log.error(reason, { error });
     process.exit(1);

@@ -12,22 +12,22 @@ import { SimpleTokens } from "./auth/simple-tokens.ts";
 import { autoCompact } from "./auto-compaction.ts";
 import type { InitialState } from "./bootstrap.ts";
 import { HeaderWriter } from "./codec/kv-responses.ts";
+import { DiskStallDetector, successor } from "./node/disk-stall.ts";
 import { LeaseExpiry } from "./node/lease-times.ts";
-import { loggedPublications } from "./node/logged-publications.ts";
 import { servePeers } from "./node/peer-service.ts";
+import { publishedDataIds } from "./node/published-data-ids.ts";
 import { Replica } from "./node/replica.ts";
 import { serveRole } from "./node/role-service.ts";
 import { Snapshots } from "./node/snapshots.ts";
 import type { PublishEntry } from "./node/state-machine.ts";
-import { StallWatch, successor } from "./node/step-aside.ts";
-import { calmTicksOf, tickOf } from "./node/tick.ts";
+import { tickBatchSize, tickInterval_ms } from "./node/tick.ts";
 import { Ticker } from "./node/ticker.ts";
 import type { EtcdConfig } from "./options.ts";
-import { withStrangers } from "./peer/strangers.ts";
+import { withRemotes } from "./peer/remotes.ts";
 import type { PeerTransport } from "./peer/transport.ts";
 
-/** What a member needs from outside. `assemble.ts` provides the real ports, and `virtual/` the simulated ones. */
-export interface MemberPorts {
+/** The dependencies of a member. `assemble.ts` provides the real ones, and `virtual/` the simulated ones. */
+export interface MemberDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -35,18 +35,18 @@ export interface MemberPorts {
   readonly bcrypt: Bcrypt;
   /** Runs `fn` after the events that are already waiting (setImmediate). */
   readonly defer: (fn: () => void) => void;
-  /** Called when the member cannot go on. */
+  /** Called on a fatal condition. */
   readonly exit: (reason: string, error?: Error) => void;
   /** Passes messages from another member on to `step`. Injected faults may drop or delay them. */
   readonly receive: (from: NodeId, messages: readonly Message[], step: (messages: readonly Message[]) => void) => void;
-  /** Tells whether calls from this member get through. */
+  /** Whether calls from this member get through, given the injected faults. */
   readonly hears: (from: NodeId) => boolean;
   readonly leaderChanged: (leader: NodeId) => void;
   /** Called after committed entries have been applied. */
   readonly applied?: (took_ms: number) => void;
   /** Called with the size of each batch of messages from another member. */
   readonly received?: (from: NodeId, bytes: number) => void;
-  /** Used by simulations to plant bugs in Raft's rules, or to keep so few log entries that followers need snapshots. */
+  /** Used by simulations to inject bugs into Raft's rules, or to keep so few log entries that followers need snapshots. */
   readonly tuning?: { readonly rules?: Partial<Rules>; readonly logEntries_max?: number };
 }
 
@@ -55,41 +55,41 @@ const GRPC_OVERHEAD_BYTES = 512 << 10;
 const PEER_MESSAGE_BYTES_MAX = 256 << 20;
 const REMOVED_GRACE_MS = 1000;
 
-/** Returns the shortest lease in whole seconds: one and a half election timeouts, as in etcd. */
-export const shortestLease_s = (config: EtcdConfig) => Math.ceil((config.election_ms * 1.5) / 1000);
+/** Returns the minimum lease TTL in seconds: 1.5 election timeouts, rounded up, as in etcd. */
+export const minLeaseTtl_s = (config: EtcdConfig) => Math.ceil((config.election_ms * 1.5) / 1000);
 
-/** One member of the store without its sockets: Raft, the state machine, the disk and the API. */
+/** An etcd member without its sockets: Raft, the state machine, storage and the API. */
 export interface Member {
   readonly replica: Replica;
-  /** The methods for clients. */
+  /** The client API. */
   readonly clients: Router;
-  /** The methods for other members. */
+  /** The peer API. */
   readonly peers: Router;
-  /** Starts to take part in the cluster. The methods in `peers` must be reachable by now. */
+  /** Starts participating in Raft. The peer API must be reachable by now. */
   start(): void;
   stop(): Promise<void>;
 }
 
-/** A member's replica of the store, and what connects it to the other members. */
-interface Parts {
+/** A member's replica, with its snapshotter and peer transport. */
+interface Components {
   readonly replica: Replica;
   readonly snapshots: Snapshots;
   readonly peers: PeerTransport;
 }
 
 /**
- * Makes a member from what it has read from its disk. Its parts live as long as the member, so none of them may keep `start` itself, which
- * has all entries of the log as they were at the start.
+ * Creates a member from the state on its disk. Its components live as long as the member, so none of them may retain `start` itself, which
+ * references all log entries that were read at startup.
  */
-export function createMember(ports: MemberPorts, config: EtcdConfig, start: InitialState): Member {
+export function createMember(ports: MemberDeps, config: EtcdConfig, start: InitialState): Member {
   const { clock } = ports;
   const { self, dataId, peers: known } = start;
-  const peers = withStrangers(ports.peers, self);
+  const peers = withRemotes(ports.peers, self);
   const replica = createReplica(ports, config, start, peers);
-  const parts: Parts = { replica, peers, snapshots: createSnapshots(ports, config, start, replica, peers) };
-  const clients = serveClients(ports, config, start, parts);
-  const members = serveMembers(ports, start, parts);
-  replica.events = replicaEvents(ports, config, parts, () => members.hangUpOnRemoved());
+  const components: Components = { replica, peers, snapshots: createSnapshots(ports, config, start, replica, peers) };
+  const clients = serveClients(ports, config, start, components);
+  const members = servePeerApi(ports, start, components);
+  replica.events = replicaEvents(ports, config, components, () => members.hangUpOnRemoved());
   let compaction: { cancel(): void } | undefined;
   return {
     replica,
@@ -104,17 +104,17 @@ export function createMember(ports: MemberPorts, config: EtcdConfig, start: Init
     async stop() {
       compaction?.cancel();
       clients.stop();
-      await handOver(replica, clock);
+      await transferLeadership(replica, clock);
       replica.stop();
       peers.close();
     },
   };
 }
 
-/** Makes the Raft node, and the replica that it decides for. */
-function createReplica(ports: MemberPorts, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
+/** Creates the Raft node and the replica that drives it. */
+function createReplica(ports: MemberDeps, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
   const { clock, random, log, defer } = ports;
-  const tick_ms = tickOf(config.heartbeat_ms, config.leaseReads);
+  const tick_ms = tickInterval_ms(config.heartbeat_ms, config.leaseReads);
   const node = new RawNode({
     id: start.self,
     random,
@@ -127,18 +127,18 @@ function createReplica(ports: MemberPorts, config: EtcdConfig, start: InitialSta
     rules: ports.tuning?.rules,
   });
   const boot = randomInt(random, 2 ** 20);
-  const ticker = new Ticker(clock, tick_ms, calmTicksOf(config.leaseReads));
+  const ticker = new Ticker(clock, tick_ms, tickBatchSize(config.leaseReads));
   const { wal, machine } = start;
   return new Replica({ clock, random, log, node, wal, peers, machine, defer, ticker }, boot, config.election_ms);
 }
 
-function createSnapshots(ports: MemberPorts, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
+function createSnapshots(ports: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
   const { wal, files, clusterId, snapshot } = start;
   return new Snapshots({
     ...{ replica, files, peers, clusterId },
     log: ports.log,
     snapshotCount: config.snapshotCount,
-    ttl_s_min: shortestLease_s(config),
+    ttl_s_min: minLeaseTtl_s(config),
     purgeWal: (index) => wal.purge(index),
     defer: ports.defer,
     from: snapshot.index,
@@ -146,11 +146,11 @@ function createSnapshots(ports: MemberPorts, config: EtcdConfig, start: InitialS
   });
 }
 
-/** Says what happens when something has changed in the replica. */
-function replicaEvents(ports: MemberPorts, config: EtcdConfig, parts: Parts, membersChanged: () => void): Replica["events"] {
+/** Returns the handlers for the replica's events. */
+function replicaEvents(ports: MemberDeps, config: EtcdConfig, components: Components, membersChanged: () => void): Replica["events"] {
   const { clock } = ports;
-  const { replica, snapshots } = parts;
-  const stalls = new StallWatch(config.election_ms);
+  const { replica, snapshots } = components;
+  const stalls = new DiskStallDetector(config.election_ms);
   const expiry = new LeaseExpiry(replica, clock.monotonic());
   return {
     sendSnapshot: (message) => snapshots.send(message),
@@ -162,7 +162,7 @@ function replicaEvents(ports: MemberPorts, config: EtcdConfig, parts: Parts, mem
     membersChanged,
     leaderChanged: ports.leaderChanged,
     ticked: (now_ms) => {
-      if (stalls.look(now_ms, replica.node)) stepAside(replica, ports.log);
+      if (stalls.look(now_ms, replica.node)) transferOnDiskStall(replica, ports.log);
       expiry.look(now_ms);
     },
     removed: () => void clock.setTimeout(() => ports.exit("the member has been permanently removed from the cluster"), REMOVED_GRACE_MS),
@@ -170,7 +170,7 @@ function replicaEvents(ports: MemberPorts, config: EtcdConfig, parts: Parts, mem
 }
 
 /** Serves the API of etcd to clients. */
-function serveClients(ports: MemberPorts, config: EtcdConfig, { self, clusterId, machine }: InitialState, { replica, peers }: Parts) {
+function serveClients(ports: MemberDeps, config: EtcdConfig, { self, clusterId, machine }: InitialState, { replica, peers }: Components) {
   const { clock, random } = ports;
   const memberId = String(self);
   const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
@@ -191,19 +191,19 @@ function serveClients(ports: MemberPorts, config: EtcdConfig, { self, clusterId,
   return { router, stop };
 }
 
-/** Serves the methods that other members call. */
-function serveMembers(ports: MemberPorts, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Parts) {
+/** Serves the peer API. */
+function servePeerApi(ports: MemberDeps, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Components) {
   const router = new Router(PEER_MESSAGE_BYTES_MAX);
   const step = (messages: readonly Message[]) => {
     // Another member may have used this address before, so messages for its id are ignored.
-    const own = messages.every((m) => m.to === self) ? messages : messages.filter((m) => m.to === self);
+    const forSelf = messages.every((m) => m.to === self) ? messages : messages.filter((m) => m.to === self);
     try {
-      replica.step(own);
+      replica.step(forSelf);
     } catch (error) {
       ports.exit("the member's log does not agree with its cluster: was its data directory changed or lost?", error as Error);
     }
   };
-  const logged = loggedPublications(entries);
+  const logged = publishedDataIds(entries);
   const service = servePeers(router, {
     replica,
     dataIdOf: (member) => replica.machine.members.get(member)?.dataId ?? logged.get(member),
@@ -220,15 +220,15 @@ function serveMembers(ports: MemberPorts, { self, clusterId, entries }: InitialS
   return { router, hangUpOnRemoved: () => service.hangUpOnRemoved() };
 }
 
-/** Gives the leadership to another member, because this member's disk no longer answers in time. */
-function stepAside(replica: Replica, log: Logger): void {
+/** Transfers leadership, because this member's disk is stalled. */
+function transferOnDiskStall(replica: Replica, log: Logger): void {
   const to = successor(replica.node);
   if (to === undefined || !replica.node.transferLeader(to)) return;
-  log.warn("own disk does not get on, handing leadership over", { to: replica.machine.members.get(to)?.name ?? to });
+  log.warn("disk is stalled, transferring leadership", { to: replica.machine.members.get(to)?.name ?? to });
   replica.schedule();
 }
 
-/** Tells the cluster this member's name, client URLs and data directory. Repeats it until the entry is committed. */
+/** Publishes this member's name, client URLs and data directory id to the cluster. Retries until the entry is committed. */
 function publish(replica: Replica, entry: PublishEntry): void {
   replica.propose("publish", Buffer.from(JSON.stringify(entry)), undefined, (result) => {
     if (!(result instanceof Error) || result.message.includes("stopped")) return;
@@ -236,15 +236,15 @@ function publish(replica: Replica, entry: PublishEntry): void {
   });
 }
 
-const HAND_OVER_MS = 300;
-const HAND_OVER_POLL_MS = 5;
+const TRANSFER_TIMEOUT_MS = 300;
+const TRANSFER_POLL_MS = 5;
 
 /** Transfers the leadership before the member stops, so that the cluster is never without a leader. */
-async function handOver(replica: Replica, clock: Clock): Promise<void> {
+async function transferLeadership(replica: Replica, clock: Clock): Promise<void> {
   const to = successor(replica.node);
   if (to === undefined || !replica.node.transferLeader(to)) return;
   replica.schedule();
-  for (let waited = 0; waited < HAND_OVER_MS && replica.isLeader; waited += HAND_OVER_POLL_MS) {
-    await new Promise<void>((resolve) => void clock.setTimeout(resolve, HAND_OVER_POLL_MS));
+  for (let waited = 0; waited < TRANSFER_TIMEOUT_MS && replica.isLeader; waited += TRANSFER_POLL_MS) {
+    await new Promise<void>((resolve) => void clock.setTimeout(resolve, TRANSFER_POLL_MS));
   }
 }

@@ -30,7 +30,7 @@ function id52(text: string): number {
 
 /**
  * Parses `name=url,name=url`. A name is repeated if it has several URLs.
- * @throws Error that quotes the invalid part
+ * @throws Error that quotes the invalid entry
  */
 export function parseInitialCluster(text: string): Map<string, string[]> {
   const out = new Map<string, string[]>();

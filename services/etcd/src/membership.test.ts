@@ -4,15 +4,15 @@ import { Code } from "@flotilla/rpc";
 import type { MemberListResponse } from "@flotilla/rpc/etcd";
 import * as rpc from "@flotilla/rpc/etcd";
 import { until } from "@flotilla/testing";
-import { StoreClient, waitForLeader } from "./testing/client.ts";
-import { StoreCluster } from "./testing/processes.ts";
+import { EtcdClient, waitForLeader } from "./testing/client.ts";
+import { EtcdCluster } from "./testing/processes.ts";
 
 const CLUSTER = "/etcdserverpb.Cluster";
 
 test("a learner joins and is promoted, and the leader is removed, without losing anything", async () => {
   // The members keep only a short log, so the new member needs a snapshot.
-  const cluster = await StoreCluster.start("source", 3, ["--snapshot-count", "50"]);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start("source", 3, ["--snapshot-count", "50"]);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = await waitForLeader(clients);
     const follower = clients[(leader + 1) % 3]!;
@@ -26,7 +26,7 @@ test("a learner joins and is promoted, and the leader is removed, without losing
     const { member } = rpc.MemberAddResponse.decode(added);
     await assert.rejects(promote(follower, member!.ID), /can only promote a learner member which is in sync with leader/);
     cluster.run(newcomer, ["--initial-cluster-state", "existing"]);
-    const fourth = new StoreClient(newcomer.clientUrl);
+    const fourth = new EtcdClient(newcomer.clientUrl);
     clients.push(fourth);
     await until(async () => (await fourth.value("k119", true)) === "v119");
     await until(() => promote(follower, member!.ID).then(() => true));
@@ -39,7 +39,7 @@ test("a learner joins and is promoted, and the leader is removed, without losing
       [false, false, false, false],
     );
     const id = members.find((m) => m.clientURLs.includes(gone.clientUrl))!.ID;
-    // This call goes through the leader that is being removed, so its answer may be lost, as in etcd.
+    // This call goes through the leader that is being removed, so its response may be lost, as in etcd.
     await follower.call(`${CLUSTER}/MemberRemove`, rpc.MemberRemoveRequest.encode({ ID: id }).finish()).catch(lostWithLeader);
     assert.equal(await exited, 1, "a removed member ends");
     await until(() => fourth.put("after", "x").then(() => true));
@@ -56,9 +56,9 @@ function lostWithLeader(error: { code?: number }): void {
   if (error.code !== Code.UNAVAILABLE) throw error;
 }
 
-const promote = (c: StoreClient, ID: string) => c.call(`${CLUSTER}/MemberPromote`, rpc.MemberPromoteRequest.encode({ ID }).finish());
+const promote = (c: EtcdClient, ID: string) => c.call(`${CLUSTER}/MemberPromote`, rpc.MemberPromoteRequest.encode({ ID }).finish());
 
-async function list(c: StoreClient): Promise<MemberListResponse> {
+async function list(c: EtcdClient): Promise<MemberListResponse> {
   return rpc.MemberListResponse.decode(
     await c.call(`${CLUSTER}/MemberList`, rpc.MemberListRequest.encode({ linearizable: true }).finish()),
   );

@@ -42,8 +42,8 @@ export class Metrics {
       ...storeMetrics(replica),
       ...leaseMetrics(replica),
       this.sync.text("etcd_disk_wal_fsync_duration_seconds", "The latency distributions of fsync called by WAL."),
-      // The store has no database file, so this metric measures how long it takes to apply committed entries in memory.
-      this.apply.text("etcd_disk_backend_commit_duration_seconds", "The latency distributions of taking committed entries into the store."),
+      // There is no bbolt backend, so this metric measures how long it takes to apply committed entries in memory.
+      this.apply.text("etcd_disk_backend_commit_duration_seconds", "The latency distributions of applying committed entries."),
       ...peerMetrics(options.peers(), this.received),
       ...callMetrics(options.calls),
       ...processMetrics(options.started_s),

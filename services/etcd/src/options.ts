@@ -6,9 +6,13 @@ const accepted = (help: string) => ({ type: "string", default: "", help: `Accept
 
 /** Flags of etcd that have no effect here. Each help text gives the reason. */
 const ACCEPTED = {
-  "initial-election-tick-advance": { type: "bool", default: true, help: "Accepted for compatibility: members elect as soon as they meet." },
+  "initial-election-tick-advance": {
+    type: "bool",
+    default: true,
+    help: "Accepted for compatibility: an election starts as soon as a quorum is connected.",
+  },
   "max-snapshots": { type: "int", default: 5, help: "Accepted for compatibility: the two newest snapshots are kept." },
-  "max-wals": { type: "int", default: 5, help: "Accepted for compatibility: segments of the log go when a snapshot covers them." },
+  "max-wals": { type: "int", default: 5, help: "Accepted for compatibility: WAL segments are purged once a snapshot covers them." },
   "backend-batch-interval": accepted("there is no database file."),
   "backend-batch-limit": accepted("there is no database file."),
   "experimental-backend-bbolt-freelist-type": accepted("there is no database file."),
@@ -16,7 +20,7 @@ const ACCEPTED = {
   "experimental-warning-apply-duration": accepted("see etcd_disk_backend_commit_duration_seconds."),
   "enable-v2": { type: "bool", default: false, fixed: "there is no v2 API", help: "Accept etcd V2 client requests: only false." },
   metrics: { type: "string", default: "basic", help: "Accepted for compatibility: 'basic' and 'extensive' show the same." },
-  "log-outputs": accepted("the log goes to the standard error stream."),
+  "log-outputs": accepted("logs are written to stderr."),
 } as const satisfies FlagSpecs;
 
 /** Flags with etcd's names and defaults. --heartbeat-interval and --election-timeout are in milliseconds. */
@@ -51,7 +55,7 @@ export const FLAGS = {
   "experimental-lease-reads": {
     type: "bool",
     default: false,
-    help: "Leaders answer linearizable reads by lease, without asking the others: for all members or none, and clocks must agree.",
+    help: "Serve linearizable reads from the leader's lease, without ReadIndex. Set it on all members or none; needs bounded clock drift.",
   },
   "auth-token": { type: "string", default: "simple", help: "Specify auth token type and its options ('simple' or 'jwt')." },
   "auth-token-ttl": { type: "int", default: 300, help: "Time (in seconds) of the auth-token-ttl." },
@@ -90,7 +94,7 @@ export const FLAGS = {
   "experimental-fault-injection": {
     type: "bool",
     default: false,
-    help: "Serve flotilla.control.v1.Faults on the peer URLs: slow or failing disk, bad network, wrong clock. For tests.",
+    help: "Serve flotilla.control.v1.Faults on the peer URLs: slow or failing disk, network faults, clock skew. For tests.",
   },
   "log-level": { type: "string", default: "info", help: "Accepted for compatibility; see -v." },
   logger: { type: "string", default: "zap", help: "Accepted for compatibility." },
@@ -100,7 +104,7 @@ export const FLAGS = {
 export interface EtcdConfig {
   readonly name: string;
   readonly dataDir: string;
-  /** The folder of the log. If it is empty, the log is in the data directory. */
+  /** The WAL directory. If empty, the WAL is in the data directory. */
   readonly walDir: string;
   readonly listenClientUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
@@ -118,7 +122,7 @@ export interface EtcdConfig {
   readonly request_bytes_max: number;
   readonly compaction: { mode: "periodic"; retention_ms: number } | { mode: "revision"; revisions: number } | undefined;
   readonly progressNotify_ms: number;
-  /** If true, the leader answers reads while it holds a lease, without asking a majority. */
+  /** If true, the leader serves linearizable reads while it holds a lease, without a quorum round trip. */
   readonly leaseReads: boolean;
   readonly authToken: TokenSpec;
   /** How long a simple token is valid after its last use. */

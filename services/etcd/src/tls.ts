@@ -11,9 +11,8 @@ export interface TlsFiles {
 }
 
 /**
- * Provides the present certificate, key and authorities. They are checked for changes at each connection, so that renewed
- * certificates take effect without a restart, as in etcd. If new files don't fit together yet, because a renewal is half
- * finished, the previous ones stay in use.
+ * Provides the current certificate, key and CAs. They are checked for changes on each connection, so that rotated certificates take effect
+ * without a restart, as in etcd. If the new files don't match yet, because a rotation is in progress, the previous ones stay in use.
  */
 export class Certificates {
   private readonly files: TlsFiles;
@@ -21,7 +20,7 @@ export class Certificates {
   private stamp: string;
   private loaded: SecureContextOptions;
 
-  /** @throws Error if the files cannot be read or don't belong together */
+  /** @throws Error if the files cannot be read or the key doesn't match the certificate */
   constructor(files: TlsFiles, log: Logger) {
     this.files = files;
     this.log = log;
@@ -51,7 +50,7 @@ export class Certificates {
   }
 }
 
-/** Returns a text that changes whenever one of the files is replaced or rewritten. */
+/** Returns a fingerprint that changes whenever one of the files is replaced or rewritten. */
 function stampOf({ cert, key, ca }: TlsFiles): string {
   return [cert, key, ca]
     .map((path) => {
@@ -68,7 +67,7 @@ function load({ cert, key, ca }: TlsFiles): SecureContextOptions {
     ca: ca ? readFileSync(ca) : undefined,
     minVersion: "TLSv1.2",
   } as const;
-  createSecureContext(options); // throws if certificate and key don't belong together
+  createSecureContext(options); // throws if the key doesn't match the certificate
   return options;
 }
 

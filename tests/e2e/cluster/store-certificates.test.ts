@@ -7,8 +7,8 @@ import { connect } from "node:tls";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process/system-random.ts";
 import { until } from "@flotilla/testing";
-import { StoreClient, waitForEachMember, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdClient, waitForEachMember, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdCluster } from "../../../services/etcd/src/testing/processes.ts";
 
 const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const _pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
@@ -32,9 +32,9 @@ test("members use renewed certificates, as servers and as clients of each other,
     `--${of}trusted-ca-file=${at("ca.crt")}`,
     `--${of}client-cert-auth`,
   ]);
-  const cluster = await StoreCluster.start("source", 3, flags, "https");
+  const cluster = await EtcdCluster.start("source", 3, flags, "https");
   const clientsWith = (pair: KeyPair, ca: string) =>
-    cluster.members.map((m) => new StoreClient(m.clientUrl, { cert: pair.cert, key: pair.key, ca }));
+    cluster.members.map((m) => new EtcdClient(m.clientUrl, { cert: pair.cert, key: pair.key, ca }));
   const before = clientsWith(certificate(old), old.cert);
   const after = clientsWith(certificate(next), old.cert + next.cert);
   try {
@@ -53,7 +53,7 @@ test("members use renewed certificates, as servers and as clients of each other,
     writeFileSync(at("ca.crt"), next.cert);
     // Existing connections continue, but new ones need a certificate of the new authority.
     await before[0]!.put("a", "4");
-    await assert.rejects(new StoreClient(cluster.members[0]!.clientUrl, { ...certificate(old), ca: next.cert }).put("a", "5"));
+    await assert.rejects(new EtcdClient(cluster.members[0]!.clientUrl, { ...certificate(old), ca: next.cert }).put("a", "5"));
     // Restarting the leader creates new connections between the members, in which both sides must use the new certificates.
     const leader = await waitForLeader(after);
     await cluster.kill(cluster.members[leader]!);

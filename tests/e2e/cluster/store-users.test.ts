@@ -11,8 +11,8 @@ import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import { callOnce, Writer } from "@flotilla/rpc/transport";
 import { until } from "@flotilla/testing";
-import { StoreClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdCluster } from "../../../services/etcd/src/testing/processes.ts";
 
 const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const pem = (name: string) => ({ type: name as "pkcs8", format: "pem" as const });
@@ -39,14 +39,14 @@ test("users are authenticated by certificate and by signed token on every member
     `--${of}client-cert-auth`,
   ]);
   const jwt = `--auth-token=jwt,pub-key=${at("jwt.pub")},priv-key=${at("jwt.key")},sign-method=ES256,ttl=10m`;
-  const cluster = await StoreCluster.start("source", 3, [...flags, jwt, "--bcrypt-cost=4", "--snapshot-count=20"], "https");
-  const clients: StoreClient[] = [];
+  const cluster = await EtcdCluster.start("source", 3, [...flags, jwt, "--bcrypt-cost=4", "--snapshot-count=20"], "https");
+  const clients: EtcdClient[] = [];
   const as = (name: string, place = 0) => {
-    const c = new StoreClient(cluster.members[place]!.clientUrl, certificate(name));
+    const c = new EtcdClient(cluster.members[place]!.clientUrl, certificate(name));
     clients.push(c);
     return c;
   };
-  const auth = (c: StoreClient, method: string, message?: MessageFns<any>, value: object = {}) =>
+  const auth = (c: EtcdClient, method: string, message?: MessageFns<any>, value: object = {}) =>
     c.call(`/etcdserverpb.Auth/${method}`, message ? encode(message, value) : Buffer.alloc(0));
   try {
     await waitForLeader([0, 1, 2].map((i) => as("root", i)));
@@ -93,11 +93,11 @@ test("users are authenticated by certificate and by signed token on every member
   }
 });
 
-async function authenticate(c: StoreClient, name: string, password: string): Promise<string> {
+async function authenticate(c: EtcdClient, name: string, password: string): Promise<string> {
   const answer = await c.call("/etcdserverpb.Auth/Authenticate", rpc.AuthenticateRequest.encode({ name, password }).finish());
   return rpc.AuthenticateResponse.decode(answer).token;
 }
 
-async function putWith(c: StoreClient, token: string, key: string): Promise<void> {
+async function putWith(c: EtcdClient, token: string, key: string): Promise<void> {
   await callOnce(c.connection, "/etcdserverpb.KV/Put", new Writer().latin1(0x0a, key).finish(), { token });
 }

@@ -7,7 +7,7 @@ import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
 import { createClusterCas, issueAdmin, issueControlPlane } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts } from "@flotilla/testing";
-import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
 import type { Identity } from "./api-client.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -48,10 +48,10 @@ export class BenchApiServer {
   readonly ready_ms: number;
   readonly folder: string;
   readonly identity: Identity;
-  private readonly store: StoreCluster;
+  private readonly store: EtcdCluster;
   private readonly replicas: Replica[];
 
-  private constructor(store: StoreCluster, replicas: Replica[], ready_ms: number) {
+  private constructor(store: EtcdCluster, replicas: Replica[], ready_ms: number) {
     const file = (name: string) => readFileSync(join(store.folder, name));
     this.store = store;
     this.folder = store.folder;
@@ -63,7 +63,7 @@ export class BenchApiServer {
   /** @throws Error with the end of a server's log if it isn't ready in time. Nothing goes on running then */
   static async start(options: BenchOptions = {}): Promise<BenchApiServer> {
     const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], limit_ms = READY_MS_MAX } = options;
-    const store = await StoreCluster.start(kind, 1);
+    const store = await EtcdCluster.start(kind, 1);
     const replicas: Replica[] = [];
     try {
       writeCertificates(store.folder);
@@ -100,7 +100,7 @@ export class BenchApiServer {
 }
 
 /** Stops the servers with SIGTERM first, so that Node can write a requested profile. */
-async function stopAll(replicas: readonly Replica[], store: StoreCluster): Promise<void> {
+async function stopAll(replicas: readonly Replica[], store: EtcdCluster): Promise<void> {
   await Promise.all(
     replicas.map(({ process: child }) => {
       if (hasEnded(child)) return undefined;
@@ -115,7 +115,7 @@ async function stopAll(replicas: readonly Replica[], store: StoreCluster): Promi
 
 const hasEnded = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitCode !== null || signalCode !== null || pid === undefined;
 
-async function startReplica(store: StoreCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
+async function startReplica(store: EtcdCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
   const [port, grpcPort] = (await freePorts(2)) as [number, number];
   const file = (name: string) => join(store.folder, name);
   const log = file(`apiserver-${index}.log`);

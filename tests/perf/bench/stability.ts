@@ -3,8 +3,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpus } from "node:os";
 import { MoveLeaderRequest, StatusResponse } from "@flotilla/rpc/etcd";
-import { StoreClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { hasRealEtcd, type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdCluster, hasRealEtcd, type Kind } from "../../../services/etcd/src/testing/processes.ts";
 import { median, round } from "./measure.ts";
 
 const ATTEMPT_MS = 200;
@@ -40,8 +40,8 @@ export default async function stability(args: string[] = []): Promise<Record<str
 }
 
 async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Figures> {
-  const cluster = await StoreCluster.start(kind);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start(kind);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     await waitForLeader(clients);
     await settled(clients);
@@ -73,7 +73,7 @@ async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Figu
 }
 
 /** Sends a signal to the leader. Returns the time until a write to another member succeeds. */
-async function lose(cluster: StoreCluster, clients: StoreClient[], signal: NodeJS.Signals): Promise<number> {
+async function lose(cluster: EtcdCluster, clients: EtcdClient[], signal: NodeJS.Signals): Promise<number> {
   const leader = await waitForLeader(clients);
   const member = cluster.members[leader]!;
   const others = clients.filter((_, i) => i !== leader);
@@ -92,7 +92,7 @@ async function lose(cluster: StoreCluster, clients: StoreClient[], signal: NodeJ
 }
 
 /** Transfers leadership to the next member. Returns the longest pause between writes to the third one. */
-async function handOver(clients: StoreClient[]): Promise<number> {
+async function handOver(clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const ids = await Promise.all(clients.map(async (c) => (await status(c)).header!.memberId));
   const writer = clients[(leader + 2) % clients.length]!;
@@ -109,7 +109,7 @@ async function handOver(clients: StoreClient[]): Promise<number> {
 /**
  * Writes continuously until the returned function is called, which resolves to the longest pause between two successful writes.
  */
-function writing(client: StoreClient): () => Promise<number> {
+function writing(client: EtcdClient): () => Promise<number> {
   let stopped = false;
   let longest = 0;
   const done = (async () => {
@@ -127,7 +127,7 @@ function writing(client: StoreClient): () => Promise<number> {
 }
 
 /** Keeps every processor busy and writes as much as possible, to find out whether that causes an election. */
-async function underLoad(cluster: StoreCluster, clients: StoreClient[], seconds: number): Promise<Busy> {
+async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: number): Promise<Busy> {
   const leader = await waitForLeader(clients);
   const hogs: ChildProcess[] = cpus().map(() => spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }));
   const before = (await status(clients[leader]!)).raftTerm;
@@ -158,10 +158,10 @@ async function underLoad(cluster: StoreCluster, clients: StoreClient[], seconds:
   };
 }
 
-const status = async (c: StoreClient) => StatusResponse.decode(await c.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
+const status = async (c: EtcdClient) => StatusResponse.decode(await c.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
 
 /** Waits until all members follow the same leader and have applied the same entries. */
-async function settled(clients: readonly StoreClient[]): Promise<void> {
+async function settled(clients: readonly EtcdClient[]): Promise<void> {
   for (;;) {
     const all = await Promise.all(clients.map((c) => status(c).catch(() => undefined)));
     const first = all[0];
@@ -172,7 +172,7 @@ async function settled(clients: readonly StoreClient[]): Promise<void> {
 }
 
 /** Repeats a write until it succeeds, with a time limit for each attempt. Returns when the first successful one ended. */
-async function writesAgain(client: StoreClient, key: string): Promise<number> {
+async function writesAgain(client: EtcdClient, key: string): Promise<number> {
   for (const until = performance.now() + 20_000; ; ) {
     try {
       const late = new Promise<never>((_, reject) => setTimeout(reject, ATTEMPT_MS, new Error("too late")));

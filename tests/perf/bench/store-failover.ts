@@ -1,14 +1,14 @@
 // Measures how long the store is unavailable after its leader is killed, after a leadership transfer, and while a member with
 // much data restarts.
-import { StoreClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
 import { memberId, moveLeader, putMany } from "./store-requests.ts";
 
 const ATTEMPT_MS = 200;
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Kills the leader while a client writes to the other members in turn, and starts it again afterwards. */
-export async function killLeader_ms(cluster: StoreCluster, clients: StoreClient[]): Promise<number> {
+export async function killLeader_ms(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const others = clients.filter((_, i) => i !== leader);
   await retry(others[0]!, "failover/before");
@@ -24,7 +24,7 @@ export async function killLeader_ms(cluster: StoreCluster, clients: StoreClient[
 }
 
 /** Returns the longest wait of a client that writes continuously to another member during a leadership transfer. */
-export async function transfer_ms(clients: StoreClient[]): Promise<number> {
+export async function transfer_ms(clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const target = (leader + 1) % clients.length;
   let running = true;
@@ -52,7 +52,7 @@ const KEYS_PER_TXN = 100;
 const VALUE = "v".repeat(256);
 
 /** Returns the time from the restart of a killed follower until it answers with all 200,000 keys. */
-export async function restart_s(cluster: StoreCluster, clients: StoreClient[]): Promise<number> {
+export async function restart_s(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   let next = 0;
   const fill = async () => {
@@ -70,7 +70,7 @@ export async function restart_s(cluster: StoreCluster, clients: StoreClient[]): 
   await retry(clients[leader]!, "restart/last");
   const started = performance.now();
   cluster.run(cluster.members[victim]!);
-  const client = new StoreClient(cluster.members[victim]!.clientUrl);
+  const client = new EtcdClient(cluster.members[victim]!.clientUrl);
   try {
     // A serializable read is answered by the member itself, without asking the leader.
     while ((await client.value("restart/last", true).catch(() => undefined)) !== "x") await pause(10);
@@ -88,8 +88,8 @@ const EARLIER_VALUE = "x".repeat(1024);
  * time, so the faster store has more data after them.
  */
 export async function restartWithSameData_s(kind: Kind): Promise<number> {
-  const cluster = await StoreCluster.start(kind);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start(kind);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = clients[await waitForLeader(clients)]!;
     let written = 0;
@@ -105,7 +105,7 @@ export async function restartWithSameData_s(kind: Kind): Promise<number> {
 }
 
 /** Repeats a write until it succeeds, with a time limit for each attempt. Returns when the first successful one ended. */
-async function retry(client: StoreClient, key: string): Promise<number> {
+async function retry(client: EtcdClient, key: string): Promise<number> {
   const until = performance.now() + 20_000;
   for (;;) {
     let timer: NodeJS.Timeout | undefined;

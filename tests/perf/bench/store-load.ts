@@ -1,5 +1,5 @@
 // Generates load on the store with parallel clients, and measures the throughput and the latency.
-import { StoreClient } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdClient } from "../../../services/etcd/src/testing/client.ts";
 import { percentile, round } from "./measure.ts";
 import { guardedPut, page, watchPrefix } from "./store-requests.ts";
 
@@ -32,7 +32,7 @@ export interface LoadFigures {
 
 /** Runs all kinds of load against one member's URL, each for `seconds`. */
 export async function clientLoad(leaderUrl: string, seconds: number): Promise<LoadFigures> {
-  const clients = Array.from({ length: 4 }, () => new StoreClient(leaderUrl));
+  const clients = Array.from({ length: 4 }, () => new EtcdClient(leaderUrl));
   const of = (n: number) => clients[n % clients.length]!;
   try {
     for (let i = 0; i < READ_KEYS; i += 50) {
@@ -59,7 +59,7 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
 const key = (kind: string, n: number) => `${kind}/${String(n).padStart(8, "0")}`;
 
 /** Writes objects as Kubernetes does: they are created once, then updated with the revision of the last write. */
-function createThenUpdate(of: (n: number) => StoreClient): (n: number) => Promise<void> {
+function createThenUpdate(of: (n: number) => EtcdClient): (n: number) => Promise<void> {
   const known = new Map<string, number>();
   return async (n) => {
     const name = key("objects", n % 2000);
@@ -97,8 +97,8 @@ export async function load(workers: number, seconds: number, call: (n: number) =
 }
 
 /** Returns how many events per second reach many watchers of one prefix while its keys are written. */
-async function fanOut(url: string, writer: StoreClient): Promise<number> {
-  const clients = Array.from({ length: WATCH_CONNECTIONS }, () => new StoreClient(url));
+async function fanOut(url: string, writer: EtcdClient): Promise<number> {
+  const clients = Array.from({ length: WATCH_CONNECTIONS }, () => new EtcdClient(url));
   let received = 0;
   const expected = WATCHERS * WATCH_WRITES;
   const { promise, resolve } = Promise.withResolvers<void>();

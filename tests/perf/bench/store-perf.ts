@@ -1,8 +1,8 @@
 // Runs the real `etcdctl check perf` against three members and measures their memory and processor time.
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { StoreClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { type Kind, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
 import { median, round } from "./measure.ts";
 import { termOf } from "./store-requests.ts";
 
@@ -22,8 +22,8 @@ export interface PerfFigures {
 }
 
 export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfFigures> {
-  const cluster = await StoreCluster.start(kind);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start(kind);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = await waitForLeader(clients);
     const pids = cluster.members.map((m) => m.process!.pid!);

@@ -3,8 +3,8 @@
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { StoreClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { hasRealEtcd, type Kind, realEtcdVersion, StoreCluster } from "../../../services/etcd/src/testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import { EtcdCluster, hasRealEtcd, type Kind, realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { median, medians, round } from "./measure.ts";
 import { killLeader_ms, restart_s, restartWithSameData_s, transfer_ms } from "./store-failover.ts";
 import { clientLoad, type LoadFigures } from "./store-load.ts";
@@ -92,8 +92,8 @@ function ratios(ours: Figures, etcd: Figures): Record<string, number | undefined
 
 async function measure(kind: Kind): Promise<Omit<Figures, "checkPerf" | "restartSameData_s">> {
   const started = performance.now();
-  const cluster = await StoreCluster.start(kind);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start(kind);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = await waitForLeader(clients);
     const firstLeader_ms = performance.now() - started;

@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:http";
 import { Front } from "@flotilla/apiserver/http/front.ts";
 import { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import { allTurns, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
+import { flushAllMicrotasks, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
 import { apiServer } from "@flotilla/playground/parts/api-server.ts";
 import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
 import { hollowContents } from "@flotilla/playground/parts/kubelet/hollow-contents.ts";
@@ -26,7 +26,7 @@ export class MemoryCluster {
   readonly http: Server;
 
   constructor(print?: (line: string) => void) {
-    const simulator = new Simulator(1, print, allTurns);
+    const simulator = new Simulator(1, print, flushAllMicrotasks);
     this.simulator = simulator;
     this.clock = new SimulatorClock(simulator);
     this.http = createServer();

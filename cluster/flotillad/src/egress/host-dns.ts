@@ -67,8 +67,8 @@ export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
 export function createForwarder(clock: Clock, exchange: (server: string, query: Buffer) => Promise<Buffer>) {
   const failing = new Map<string, { failures: number; until_ms: number }>();
   const recordFailure = (server: string) => {
-    const missed = (failing.get(server)?.failures ?? 0) + 1;
-    failing.set(server, { failures: missed, until_ms: missed < FAILURES_MAX ? 0 : clock.monotonic() + SKIP_MS });
+    const failures = (failing.get(server)?.failures ?? 0) + 1;
+    failing.set(server, { failures, until_ms: failures < FAILURES_MAX ? 0 : clock.monotonic() + SKIP_MS });
   };
   return async (servers: readonly string[], query: Buffer): Promise<Buffer> => {
     for (const server of servers) {

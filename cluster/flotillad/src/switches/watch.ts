@@ -26,18 +26,14 @@ export interface SwitchTarget {
  * Mirrors each container's state to the node of the same name. Nodes without a container are unaffected.
  * @param dir contains a named pipe for each container, named after the node. `deploy/start.sh` writes to them
  */
-export function watchSwitches(
-  dir: string,
-  { daemon, dashboard: page }: SwitchTarget,
-  deps: { clock: Clock; log: Logger },
-): { close(): void } {
+export function watchSwitches(dir: string, { daemon, dashboard }: SwitchTarget, deps: { clock: Clock; log: Logger }): { close(): void } {
   const watched = new Map<string, WatchedSwitch>();
   mkdirSync(dir, { recursive: true });
 
   const execute = async (name: string, command: PowerCommand): Promise<void> => {
     const cluster = daemon.running();
-    const machine = cluster?.machine(name);
     if (!cluster) return;
+    const machine = cluster.machine(name);
     const isDown = cluster.state.down.includes(name);
     if (command === "shut down") {
       if (!machine || isDown) return;
@@ -45,9 +41,9 @@ export function watchSwitches(
       await machine.power.stop();
     } else if (command === "start") {
       // Without this check, it would start a node that `flotilla up` is still preparing.
-      if (isDown) await page.act(ActRequest_Action.RESUME, name);
+      if (isDown) await dashboard.act(ActRequest_Action.RESUME, name);
     } else if (machine && !isDown) {
-      await page.act(ACTIONS[command], name);
+      await dashboard.act(ACTIONS[command], name);
     }
   };
 

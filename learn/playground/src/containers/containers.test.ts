@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual/simulator.ts";
 import { LoggingSimulator } from "../machines/logs.ts";
 import { forwardFrom } from "../page/control/forward.ts";
 import { webPrograms } from "../page/control/inside-machine.ts";
@@ -11,7 +11,7 @@ import { Input } from "../shell/streams.ts";
 import { laptop, loginOn } from "../terminal/laptop.ts";
 
 /** One cluster for all tests, whose time only passes while a command runs. */
-const simulator = new LoggingSimulator(1, undefined, allTurns, Date.UTC(2026, 0, 1));
+const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
 const site = new Site(simulator);
 let system: System;
 

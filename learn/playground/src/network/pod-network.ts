@@ -1,4 +1,4 @@
-import { atOnce, type Enter } from "@flotilla/etcd/virtual/connection.ts";
+import { type Enter, runInline } from "@flotilla/etcd/virtual/connection.ts";
 import type { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 
@@ -95,7 +95,7 @@ export class PodNetwork {
     return new Promise<T>((resolve, reject) => {
       const lost = () => reject(new NetworkError("Connection timed out"));
       const to = podsUrl(place?.node ?? client.node);
-      const wire = this.components.wire(podsUrl(client.node), to, lost, client.enter, place?.enter ?? atOnce);
+      const wire = this.components.wire(podsUrl(client.node), to, lost, client.enter, place?.enter ?? runInline);
       const refuse = () => reject(new NetworkError("Connection refused"));
       wire.forth(async () => {
         if (!found || this.servers.get(endpoint) !== found) return wire.back(refuse);

@@ -1,5 +1,5 @@
 import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual/simulator.ts";
 import { LoggingSimulator } from "../machines/logs.ts";
 import { runScenario } from "../scenario/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -39,7 +39,7 @@ export function openCluster({ scenario, saved, seed, now_ms, speed }: Wanted): O
   const simulator =
     scenario.seed === undefined
       ? new LoggingSimulator(seed, undefined, undefined, saved?.at ?? now_ms)
-      : new LoggingSimulator(scenario.seed, undefined, allTurns);
+      : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
   // With a seed, the same must happen at each speed, so the cluster is always looked at in the same way.
   const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / SEEN_SPEED) : 1);
   const site = new Site(simulator, saved, pace);

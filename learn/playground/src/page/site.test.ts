@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual/simulator.ts";
 import { entriesOf, type FromWorker, type ToWorker } from "@flotilla/recording";
 import { LoggingSimulator } from "../machines/logs.ts";
 import { leaderOfStore } from "../machines/targets.ts";
@@ -16,7 +16,7 @@ const TERMINAL = -1;
 
 /** A cluster with a page that asks it. Time only passes while somebody waits for something. */
 function setUp() {
-  const simulator = new LoggingSimulator(1, undefined, allTurns, Date.UTC(2026, 0, 1));
+  const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
   const site = new Site(simulator);
   const answers = new Map<number, (answer: Extract<FromWorker, { kind: "answer" }>) => void>();
   let screen = "";

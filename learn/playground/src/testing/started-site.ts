@@ -1,4 +1,4 @@
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual/simulator.ts";
 import { LoggingSimulator } from "../machines/logs.ts";
 import { Site } from "../page/site.ts";
 
@@ -16,7 +16,7 @@ export class StartedSite {
   }
 
   static async start(seed: number): Promise<StartedSite> {
-    const simulator = new LoggingSimulator(seed, undefined, allTurns, Date.UTC(2026, 0, 1));
+    const simulator = new LoggingSimulator(seed, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
     const site = new Site(simulator);
     site.start();
     await simulator.run(STARTED_MS, () => {});

@@ -1,7 +1,7 @@
 import type { Logger, Random } from "@flotilla/base";
 import type { SimConnection, Wire } from "@flotilla/etcd/virtual/connection.ts";
 import { Gate } from "@flotilla/etcd/virtual/gate.ts";
-import { HANG_UP_MS, SILENT_MS, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
+import { CLOSE_DELAY_MS, HALF_OPEN_TIMEOUT_MS, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import { type Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
 import type { Dial, ServiceBinding } from "@flotilla/rpc";
 import { routerOf } from "@flotilla/rpc";
@@ -92,7 +92,7 @@ export class SimProcess {
     this.clock.stop();
     simulator.note(name, `ends: ${why}`);
     network.gone(url, silently);
-    simulator.after(silently ? SILENT_MS : HANG_UP_MS[0], () => {
+    simulator.after(silently ? HALF_OPEN_TIMEOUT_MS : CLOSE_DELAY_MS[0], () => {
       for (const connection of this.connections) connection.close();
       this.connections.clear();
       this.ending.abort();

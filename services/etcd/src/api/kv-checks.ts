@@ -51,7 +51,8 @@ function collectWrites(ops: readonly Op[]): Writes {
   for (const op of ops) {
     if (op.kind !== "txn") continue;
     // Only one of the two branches will run, so they may write the same keys.
-    const [a, b] = [collectWrites(op.txn.success), collectWrites(op.txn.failure)];
+    const a = collectWrites(op.txn.success);
+    const b = collectWrites(op.txn.failure);
     const puts = new Set([...a.puts, ...b.puts]);
     for (const key of puts) checkNoOverlap(all, key);
     for (const d of [...a.deletes, ...b.deletes]) for (const key of all.puts) if (inRange(d, key)) throw rpcError("duplicateKey");

@@ -13,9 +13,9 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { ETCD_DESCRIPTORS } from "@flotilla/rpc/etcd/descriptors";
 
 /**
- * A method of etcd's API that converts its messages between protobuf and JSON. The JSON has protobuf's own format
- * (protobuf.dev/programming-guides/json): bytes in base64, 64-bit numbers as strings, and no fields that aren't set. Answers name
- * fields as the .proto files do, as in etcd. Requests may also use camel case.
+ * A method of etcd's API that transcodes its messages between protobuf and JSON. The format is ProtoJSON
+ * (protobuf.dev/programming-guides/json): bytes in base64, 64-bit integers as strings, and unset fields omitted. As in etcd, responses use
+ * the field names of the .proto files. Requests may also use camelCase.
  */
 export interface JsonMethod {
   readonly path: string;
@@ -51,8 +51,8 @@ function readJson(type: DescMessage, json: string) {
 }
 
 /**
- * Removes fields that the message type doesn't have, so that requests of newer clients are accepted, as in etcd. The library's
- * own option for this would also ignore invalid enum values, such as a misspelt `sort_order`.
+ * Removes unknown fields, so that requests of newer clients are accepted, as in etcd. The library's own option for this would also ignore
+ * invalid enum values, such as a misspelled `sort_order`.
  */
 function knownFields(type: DescMessage, value: JsonValue): JsonValue {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;

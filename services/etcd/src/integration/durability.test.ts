@@ -8,24 +8,21 @@ import * as rpc from "@flotilla/rpc/etcd";
 import { until } from "@flotilla/testing";
 import { type DiskFaults, HEALTHY } from "../faults/state.ts";
 import { readRecord } from "../storage/record.ts";
-import { StoreClient, waitForEachMember, waitForLeader } from "../testing/client.ts";
+import { EtcdClient, waitForEachMember, waitForLeader } from "../testing/client.ts";
 import { FaultsClient } from "../testing/faults-client.ts";
-import { type Member, StoreCluster } from "../testing/processes.ts";
+import { EtcdCluster, type Member } from "../testing/processes.ts";
 import { within } from "./workload.ts";
 
-/**
- * Tests with real processes how a member reacts to problems of its disk. Each test damages one of three members, and repairs it
- * at the end.
- */
-let cluster: StoreCluster;
-let clients: StoreClient[];
+/** Tests with real processes how a member handles disk faults. Each test corrupts one of three members, and recovers it at the end. */
+let cluster: EtcdCluster;
+let clients: EtcdClient[];
 /** The key and value of every acknowledged write. */
 const written = new Map<string, string>();
 let serial = 0;
 
 before(async () => {
-  cluster = await StoreCluster.start("source", 3, ["--experimental-fault-injection", "--snapshot-count", "60"]);
-  clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  cluster = await EtcdCluster.start("source", 3, ["--experimental-fault-injection", "--snapshot-count", "60"]);
+  clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   await waitForEachMember(clients);
   await write(100);
 });
@@ -37,7 +34,7 @@ after(async () => {
 
 const DAMAGE = 1;
 
-test("a failed sync ends the member without acknowledging the write, and the member can start again", async () => {
+test("after a failed fsync the member exits without acknowledging the write, and can restart", async () => {
   const leader = await waitForLeader(clients);
   await faults(leader, { syncFailure_permille: 1000 });
   const own = clients[leader]!.put("unsafe", "x").then(
@@ -52,7 +49,7 @@ test("a failed sync ends the member without acknowledging the write, and the mem
   await allThere();
 });
 
-test("a full disk ends the member with a clear message, and with free space it starts again without losses", async () => {
+test("on a full disk the member exits with a clear message, and with free space it restarts without data loss", async () => {
   const leader = await waitForLeader(clients);
   await faults(leader, { full: true, fullAfter_bytes: 700 });
   const writes = write(20, others(leader));
@@ -63,7 +60,7 @@ test("a full disk ends the member with a clear message, and with free space it s
   await allThere();
 });
 
-test("a leader whose syncs take seconds delays only its own clients, gives up its leadership, and loses nothing", async (t) => {
+test("a leader whose fsyncs take seconds delays only its own clients, transfers leadership, and loses nothing", async (t) => {
   const leader = await waitForLeader(clients);
   const slow = new FaultsClient(cluster.members[leader]!.peerUrl);
   t.after(async () => {
@@ -84,7 +81,7 @@ test("a leader whose syncs take seconds delays only its own clients, gives up it
   await allThere();
 });
 
-test("the rest of an incomplete write is removed", async () => {
+test("a torn write is truncated", async () => {
   const i = await follower();
   await cluster.kill(cluster.members[i]!);
   const file = lastSegment(i);
@@ -98,7 +95,7 @@ test("the rest of an incomplete write is removed", async () => {
   }
 });
 
-test("a log that has lost acknowledged entries is refused", async () => {
+test("a WAL that has lost acknowledged entries is rejected", async () => {
   const i = await follower();
   await write(30);
   await cluster.kill(cluster.members[i]!);
@@ -110,7 +107,7 @@ test("a log that has lost acknowledged entries is refused", async () => {
   await rejoin(i);
 });
 
-test("a flipped bit in the log is reported with file and offset, and the member works again after it was wiped and added again", async () => {
+test("a bit flip in the WAL is reported with file and offset, and the member recovers once it is wiped and re-added", async () => {
   const i = await follower();
   await write(30);
   await cluster.kill(cluster.members[i]!);
@@ -122,7 +119,7 @@ test("a flipped bit in the log is reported with file and offset, and the member 
   await rejoin(i);
 });
 
-test("an older snapshot replaces a damaged one, and the member refuses to start if all are damaged", async () => {
+test("the member falls back to an older snapshot if one is corrupt, and fails to start if all are", async () => {
   const i = await follower();
   await write(150);
   await cluster.kill(cluster.members[i]!);
@@ -134,7 +131,7 @@ test("an older snapshot replaces a damaged one, and the member refuses to start 
   await allThere();
   assert.match(lastError(i), /snapshot is unreadable, trying the one before.*snapshot is corrupt at offset \d+/);
   await cluster.kill(cluster.members[i]!);
-  // names[1] has been damaged before, and a second flip would repair it.
+  // names[1] is already corrupt, and a second flip would repair it.
   for (const name of readdirSync(folder)) if (name !== names[1]) flipBit(join(folder, name));
   cluster.run(cluster.members[i]!);
   assert.equal(await exitOf(i), DAMAGE);
@@ -142,7 +139,7 @@ test("an older snapshot replaces a damaged one, and the member refuses to start 
   await rejoin(i);
 });
 
-test("a member that lost its disk is refused under its old identity, regardless of --initial-cluster-state", async () => {
+test("a member that lost its disk is rejected under its old id, regardless of --initial-cluster-state", async () => {
   const i = await follower();
   await cluster.kill(cluster.members[i]!);
   for (const state of ["new", "existing"]) {
@@ -154,7 +151,7 @@ test("a member that lost its disk is refused under its old identity, regardless 
   await rejoin(i);
 });
 
-test("a member that has its snapshots but not its log is refused", async () => {
+test("a member that has snapshots but no WAL fails to start", async () => {
   const i = await follower();
   await cluster.kill(cluster.members[i]!);
   rmSync(join(dataDir(i), "member/wal"), { recursive: true });
@@ -164,10 +161,10 @@ test("a member that has its snapshots but not its log is refused", async () => {
   await rejoin(i);
 });
 
-test("after a disk was really full, every acknowledged write is still there", { skip: !canMount() }, async () => {
-  const single = await StoreCluster.start("source", 1, []);
+test("no acknowledged write is lost when a real file system fills up", { skip: !canMount() }, async () => {
+  const single = await EtcdCluster.start("source", 1, []);
   const [m] = single.members;
-  const client = new StoreClient(m!.clientUrl);
+  const client = new EtcdClient(m!.clientUrl);
   const folder = join(single.folder, m!.name);
   const mount = (...args: string[]) => assert.equal(spawnSync("mount", [...args, folder]).status, 0);
   const acknowledged: string[] = [];
@@ -217,7 +214,7 @@ function canMount(): boolean {
   return works;
 }
 
-async function write(count: number, to: readonly StoreClient[] = clients): Promise<void> {
+async function write(count: number, to: readonly EtcdClient[] = clients): Promise<void> {
   for (let n = 0; n < count; n++) {
     const key = `k${serial++ % 50}`;
     const value = `${serial}.`.padEnd(200, "v");
@@ -243,7 +240,7 @@ function exitOf(i: number): Promise<number | null> {
 
 const dataDir = (i: number) => join(cluster.folder, cluster.members[i]!.name);
 
-/** Returns the path of a killed member's last segment. The zeros at its end are removed, so that damage hits its records. */
+/** Returns the path of a killed member's last segment. Its zero padding is truncated, so that corruption hits its records. */
 function lastSegment(i: number): string {
   const folder = join(dataDir(i), "member/wal");
   const file = join(folder, readdirSync(folder).sort().at(-1)!);

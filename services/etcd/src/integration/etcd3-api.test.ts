@@ -4,18 +4,18 @@ import * as rpc from "@flotilla/rpc/etcd";
 import * as election from "@flotilla/rpc/etcd/election";
 import * as lock from "@flotilla/rpc/etcd/lock";
 import { until } from "@flotilla/testing";
-import { StoreClient, waitForLeader } from "../testing/client.ts";
-import { StoreCluster } from "../testing/processes.ts";
-import { ask, b, Clients, keysOf, type Method, put, range, refused } from "./calls.ts";
+import { EtcdClient, waitForLeader } from "../testing/client.ts";
+import { EtcdCluster } from "../testing/processes.ts";
+import { assertRejected, b, Clients, callUnary, keysOf, type Method, put, range } from "./calls.ts";
 
 // These tests cover features of etcd 3.5 that etcdctl 3.4 and the package etcd3 don't use: options of ranges and watches, locks
 // and elections.
-let cluster: StoreCluster;
+let cluster: EtcdCluster;
 let clients: Clients;
 
 before(async () => {
-  cluster = await StoreCluster.start("source", 1);
-  const store = new StoreClient(cluster.members[0]!.clientUrl);
+  cluster = await EtcdCluster.start("source", 1);
+  const store = new EtcdClient(cluster.members[0]!.clientUrl);
   await waitForLeader([store]);
   store.close();
   clients = new Clients(cluster.members[0]!.clientUrl);
@@ -46,8 +46,8 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
     ["r/a", "r/b", "r/c"],
     "by version, ascending unless told otherwise",
   );
-  await refused(range(kv, { ...all, sortOrder: 7 as 0 }), "invalidSortOption");
-  await refused(range(kv, { ...all, sortTarget: 9 as 0 }), "invalidSortOption");
+  await assertRejected(range(kv, { ...all, sortOrder: 7 as 0 }), "invalidSortOption");
+  await assertRejected(range(kv, { ...all, sortTarget: 9 as 0 }), "invalidSortOption");
 });
 
 test("a nested transaction is applied together with the outer one", async () => {
@@ -61,7 +61,7 @@ test("a nested transaction is applied together with the outer one", async () => 
     failure: [op("nested/b", "wrong")],
   });
   const outer = rpc.TxnRequest.create({ success: [op("nested/a", "outer"), { request: { $case: "requestTxn", value: inner } }] });
-  const result = await ask(kv, kv.txn as Method<rpc.TxnRequest, rpc.TxnResponse>, outer);
+  const result = await callUnary(kv, kv.txn as Method<rpc.TxnRequest, rpc.TxnResponse>, outer);
   const answer = result.responses[1]!.response!;
   assert.ok(answer.$case === "responseTxn" && answer.value.succeeded, "conditions hold for the state before");
   const { kvs } = await range(kv, { key: b("nested/"), rangeEnd: b("nested0") });
@@ -79,9 +79,9 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   const leases = clients.of(rpc.LeaseService);
   const kv = clients.of(rpc.KVService);
   const grant = async () =>
-    (await ask(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
-  const acquire = (lease: string) => ask(locks, locks.lock as Method<lock.LockRequest, lock.LockResponse>, { name: b("m"), lease });
-  const release = (key: Buffer) => ask(locks, locks.unlock as Method<lock.UnlockRequest, lock.UnlockResponse>, { key });
+    (await callUnary(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
+  const acquire = (lease: string) => callUnary(locks, locks.lock as Method<lock.LockRequest, lock.LockResponse>, { name: b("m"), lease });
+  const release = (key: Buffer) => callUnary(locks, locks.unlock as Method<lock.UnlockRequest, lock.UnlockResponse>, { key });
   const [one, two, three] = [await grant(), await grant(), await grant()];
   const first = await acquire(one);
   assert.equal(first.key.toString(), `m/${BigInt(one).toString(16)}`);
@@ -95,10 +95,10 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   await until(async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2);
   await release(first.key);
   const { key } = await third;
-  // Revoking the lease ends the lock.
-  await ask(leases, leases.leaseRevoke as Method<rpc.LeaseRevokeRequest, rpc.LeaseRevokeResponse>, { ID: three });
+  // Revoking the lease releases the lock.
+  await callUnary(leases, leases.leaseRevoke as Method<rpc.LeaseRevokeRequest, rpc.LeaseRevokeResponse>, { ID: three });
   assert.equal((await range(kv, { key })).count, 0);
-  await refused(acquire("123456"), "leaseNotFound");
+  await assertRejected(acquire("123456"), "leaseNotFound");
   const own = await acquire("0");
   assert.equal((await range(kv, { key: own.key })).count, 1, "a lease of its own");
   await release(own.key);
@@ -108,14 +108,14 @@ test("an election has one leader, which proclaims values and resigns, and observ
   const elections = clients.of(election.ElectionService);
   const leases = clients.of(rpc.LeaseService);
   const grant = async () =>
-    (await ask(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
+    (await callUnary(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
   const campaign = (lease: string, value: string) =>
-    ask(elections, elections.campaign as Method<election.CampaignRequest, election.CampaignResponse>, {
+    callUnary(elections, elections.campaign as Method<election.CampaignRequest, election.CampaignResponse>, {
       name: b("e"),
       lease,
       value: b(value),
     });
-  const leader = () => ask(elections, elections.leader as Method<election.LeaderRequest, election.LeaderResponse>, { name: b("e") });
+  const leader = () => callUnary(elections, elections.leader as Method<election.LeaderRequest, election.LeaderResponse>, { name: b("e") });
   await assert.rejects(leader(), /election: no leader/);
   const heard: string[] = [];
   const observer = elections.observe({ name: b("e") });
@@ -126,9 +126,12 @@ test("an election has one leader, which proclaims values and resigns, and observ
   assert.equal((await leader()).kv!.value.toString(), "alice");
   const second = campaign(two, "bob");
   const proclaim = (who: election.LeaderKey, value: string) =>
-    ask(elections, elections.proclaim as Method<election.ProclaimRequest, election.ProclaimResponse>, { leader: who, value: b(value) });
+    callUnary(elections, elections.proclaim as Method<election.ProclaimRequest, election.ProclaimResponse>, {
+      leader: who,
+      value: b(value),
+    });
   const resign = (who: election.LeaderKey) =>
-    ask(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: who });
+    callUnary(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: who });
   await until(() => heard.includes("alice"));
   await proclaim(first, "alice says");
   await until(() => heard.includes("alice says"));
@@ -170,7 +173,7 @@ test("watches can have filters, their own ids and fragments", async () => {
   );
   await put(kv, "f/a", "1");
   await put(kv, "f/a", "2");
-  await ask(
+  await callUnary(
     kv,
     kv.deleteRange as Method<rpc.DeleteRangeRequest, rpc.DeleteRangeResponse>,
     rpc.DeleteRangeRequest.create({ key: b("f/a") }),

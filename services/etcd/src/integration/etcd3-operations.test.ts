@@ -5,17 +5,17 @@ import { grpcJsClient } from "@flotilla/rpc/testing";
 import { until } from "@flotilla/testing";
 import { Metadata, type ServiceError } from "@grpc/grpc-js";
 import { ERRORS } from "../errors.ts";
-import { StoreClient, waitForLeader } from "../testing/client.ts";
-import { StoreCluster } from "../testing/processes.ts";
-import { ask, b, Clients, type Method, put, range, refused } from "./calls.ts";
+import { EtcdClient, waitForLeader } from "../testing/client.ts";
+import { EtcdCluster } from "../testing/processes.ts";
+import { assertRejected, b, Clients, callUnary, type Method, put, range } from "./calls.ts";
 
-// These tests cover what operators use: maintenance, health checks, metrics, and the behaviour without a leader.
-let cluster: StoreCluster;
+// These tests cover what operators use: maintenance, health checks, metrics, and the behavior without a leader.
+let cluster: EtcdCluster;
 let clients: Clients;
 
 before(async () => {
-  cluster = await StoreCluster.start("source", 1);
-  const store = new StoreClient(cluster.members[0]!.clientUrl);
+  cluster = await EtcdCluster.start("source", 1);
+  const store = new EtcdClient(cluster.members[0]!.clientUrl);
   await waitForLeader([store]);
   store.close();
   clients = new Clients(cluster.members[0]!.clientUrl);
@@ -29,31 +29,31 @@ after(async () => {
 test("the maintenance methods work: status, hashes, downgrade and alarms", async () => {
   const m = clients.of(rpc.MaintenanceService);
   const kv = clients.of(rpc.KVService);
-  const status = await ask(m, m.status as Method<rpc.StatusRequest, rpc.StatusResponse>, {});
+  const status = await callUnary(m, m.status as Method<rpc.StatusRequest, rpc.StatusResponse>, {});
   assert.match(status.version, /^3\.5\./);
   assert.equal(status.leader, status.header!.memberId);
-  const hash = () => ask(m, m.hash as Method<rpc.HashRequest, rpc.HashResponse>, {});
+  const hash = () => callUnary(m, m.hash as Method<rpc.HashRequest, rpc.HashResponse>, {});
   const before = (await hash()).hash;
   assert.equal((await hash()).hash, before);
   await put(kv, "hashed", "x");
   assert.notEqual((await hash()).hash, before);
   const downgrade = (action: number, version = "") =>
-    ask(m, m.downgrade as Method<rpc.DowngradeRequest, rpc.DowngradeResponse>, { action: action as 0, version });
-  await refused(downgrade(0, "three"), "wrongDowngradeVersion");
-  await refused(downgrade(0, "3.3.0"), "invalidDowngradeTarget");
-  await refused(downgrade(2), "noInflightDowngrade");
+    callUnary(m, m.downgrade as Method<rpc.DowngradeRequest, rpc.DowngradeResponse>, { action: action as 0, version });
+  await assertRejected(downgrade(0, "three"), "wrongDowngradeVersion");
+  await assertRejected(downgrade(0, "3.3.0"), "invalidDowngradeTarget");
+  await assertRejected(downgrade(2), "noInflightDowngrade");
   assert.equal((await downgrade(0, "3.4.0")).version, "3.5.0");
   await downgrade(1, "3.4");
-  await refused(downgrade(1, "3.4.0"), "downgradeInProcess");
+  await assertRejected(downgrade(1, "3.4.0"), "downgradeInProcess");
   await downgrade(2);
   const alarm = (action: number, type: number) =>
-    ask(m, m.alarm as Method<rpc.AlarmRequest, rpc.AlarmResponse>, {
+    callUnary(m, m.alarm as Method<rpc.AlarmRequest, rpc.AlarmResponse>, {
       action: action as 0,
       alarm: type as 0,
       memberID: status.header!.memberId,
     });
   await alarm(1, 2);
-  await refused(put(kv, "a", "1"), "corrupt");
+  await assertRejected(put(kv, "a", "1"), "corrupt");
   const health = await fetch(`${cluster.members[0]!.clientUrl}/health`);
   assert.deepEqual([health.status, await health.json()], [503, { health: "false", reason: "ALARM CORRUPT" }]);
   assert.equal((await fetch(`${cluster.members[0]!.clientUrl}/health?exclude=CORRUPT`)).status, 200);
@@ -117,10 +117,10 @@ test("the gRPC health service reports that the server is serving", async () => {
   await assert.rejects(check("nothing"), /NOT_FOUND/);
 });
 
-test("without a leader, clients that need one get an error at once, and their streams end", async () => {
-  const alone = await StoreCluster.start("source", 3);
+test("without a leader, clients that require one fail immediately, and their streams are closed", async () => {
+  const alone = await EtcdCluster.start("source", 3);
   try {
-    const stores = alone.members.map((m) => new StoreClient(m.clientUrl));
+    const stores = alone.members.map((m) => new EtcdClient(m.clientUrl));
     const leader = await waitForLeader(stores);
     const kept = alone.members[(leader + 1) % 3]!;
     const metadata = new Metadata();
@@ -142,7 +142,7 @@ test("without a leader, clients that need one get an error at once, and their st
     });
     for (const m of alone.members) if (m !== kept) await alone.kill(m);
     assert.equal((await ended).details, ERRORS.noLeader[1]);
-    await refused(
+    await assertRejected(
       new Promise((resolve, reject) =>
         kv.range(rpc.RangeRequest.create({ key: b("k"), serializable: true }), metadata, (e, r) => (e ? reject(e) : resolve(r))),
       ),

@@ -2,17 +2,17 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { until } from "@flotilla/testing";
 import { Etcd3, EtcdLockFailedError, EtcdPermissionDeniedError } from "etcd3";
-import { StoreClient, waitForEachMember, waitForLeader } from "../testing/client.ts";
-import { StoreCluster } from "../testing/processes.ts";
+import { EtcdClient, waitForEachMember, waitForLeader } from "../testing/client.ts";
+import { EtcdCluster } from "../testing/processes.ts";
 
-// These tests use the npm package etcd3 with three members, as other programs do.
-let cluster: StoreCluster;
-let stores: StoreClient[];
+// These tests run the etcd3 npm client against three members.
+let cluster: EtcdCluster;
+let stores: EtcdClient[];
 let etcd: Etcd3;
 
 before(async () => {
-  cluster = await StoreCluster.start("source", 3);
-  stores = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  cluster = await EtcdCluster.start("source", 3);
+  stores = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   await waitForEachMember(stores);
   etcd = new Etcd3({ hosts: cluster.members.map((m) => m.clientUrl) });
 });
@@ -57,7 +57,7 @@ test("transactions and software transactional memory work", async () => {
 });
 
 test("a lease keeps its key as long as the client renews it", async () => {
-  // It is renewed three times in nine seconds, so a busy machine may delay that for seconds.
+  // It is renewed three times in nine seconds, which tolerates delays of seconds on a busy host.
   const lease = etcd.lease(9);
   await lease.put("alive").value("yes");
   await pause(11_000);
@@ -102,7 +102,7 @@ test("only one client holds a lock at a time", async () => {
 });
 
 test("an election has one leader, and another one after it resigns", async () => {
-  // The leases are long, because this test is about elections, and a busy machine may delay a renewal for seconds.
+  // The TTL is long, because this test is about elections, and a busy host may delay a renewal for seconds.
   const election = etcd.election("prime", 30);
   const first = election.campaign("alice");
   await new Promise((resolve, reject) => first.once("elected", () => resolve(undefined)).once("error", reject));

@@ -5,13 +5,13 @@ import { fileURLToPath } from "node:url";
 import { hasRealEtcd } from "../testing/processes.ts";
 import { check, hasEtcdctl } from "./transcript.ts";
 
-// UPDATE_TESTDATA=1 writes our store's output into the files. Check the difference before you commit it. If the real etcd is
-// installed, its output must be the same.
+// UPDATE_TESTDATA=1 rewrites the golden files. Review the diff before you commit it. If upstream etcd is installed, its output must be the
+// same.
 const folder = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), "testdata");
 const only = process.env["TRANSCRIPT"];
 const skip = hasEtcdctl() ? false : "etcdctl is not installed";
 
-// Sessions mostly wait for processes to start and for leases to end, so some of them run at the same time.
+// Sessions mostly wait for processes to start and for leases to expire, so some of them run concurrently.
 describe("sessions with the real etcdctl", { concurrency: 4, skip }, () => {
   for (const name of readdirSync(folder).filter((n) => n.endsWith(".txt") && (!only || n.startsWith(only)))) {
     test(name, () => check(join(folder, name), hasRealEtcd()));

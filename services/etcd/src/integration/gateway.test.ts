@@ -2,18 +2,18 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, before, test } from "node:test";
 import { WebSocket } from "ws";
-import { StoreClient, waitForLeader } from "../testing/client.ts";
-import { hasRealEtcd, type Kind, StoreCluster } from "../testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../testing/client.ts";
+import { EtcdCluster, hasRealEtcd, type Kind } from "../testing/processes.ts";
 
-/** Our store and, if it is installed, the real etcd. Both must give the same answers. */
-const stores = new Map<Kind, { cluster: StoreCluster; url: string }>();
+/** Flotilla's etcd and, if it is installed, upstream etcd. Both must give the same responses. */
+const stores = new Map<Kind, { cluster: EtcdCluster; url: string }>();
 
 before(async () => {
   for (const kind of ["source", ...(hasRealEtcd() ? ["etcd" as const] : [])] as const) {
-    const cluster = await StoreCluster.start(kind, 1);
+    const cluster = await EtcdCluster.start(kind, 1);
     const url = cluster.members[0]!.clientUrl;
     stores.set(kind, { cluster, url });
-    const client = new StoreClient(url);
+    const client = new EtcdClient(url);
     await waitForLeader([client]);
     client.close();
   }
@@ -26,8 +26,8 @@ after(async () => {
 const post = (url: string, path: string, body: string, headers = {}) => fetch(url + path, { method: "POST", body, headers });
 
 /**
- * Removes values that always differ between two stores, such as names, terms and sizes. It also removes headers, because some of
- * etcd's empty answers have none.
+ * Removes values that always differ between two clusters, such as names, terms and sizes. It also removes headers, because some of etcd's
+ * empty responses have none.
  */
 const neutral = (text: string) =>
   text
@@ -40,7 +40,7 @@ const neutral = (text: string) =>
 
 const b = (text: string) => Buffer.from(text).toString("base64");
 
-// The path, the request and the expected HTTP status. The answers are compared with those of the real etcd.
+// The path, the request and the expected HTTP status. The responses are compared with those of upstream etcd.
 const CALLS: [string, string, number][] = [
   ["/v3/kv/put", `{"key":"${b("foo")}","value":"${b("bar")}"}`, 200],
   ["/v3/kv/range", `{"key":"${b("foo")}"}`, 200],
@@ -76,7 +76,7 @@ const CALLS: [string, string, number][] = [
   ["/v3alpha/kv/range", "{}", 404],
 ];
 
-test("every JSON call has the same answer as from etcd's gateway", async () => {
+test("every JSON call has the same response as from etcd's gateway", async () => {
   for (const [path, body, code] of CALLS) {
     const answers: string[] = [];
     for (const { url } of stores.values()) {
@@ -88,7 +88,7 @@ test("every JSON call has the same answer as from etcd's gateway", async () => {
   }
 });
 
-test("an invalid request is refused with a code and a reason, and the member keeps running", async () => {
+test("an invalid request is rejected with a code and a reason, and the member keeps running", async () => {
   const { url } = stores.get("source")!;
   for (const body of [
     "{",

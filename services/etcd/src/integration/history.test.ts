@@ -43,7 +43,7 @@ for (const options of RUNS) {
   });
 }
 
-test("the checks work: stale reads that ask no majority are found", async () => {
+test("the checker detects stale reads that bypass the quorum", async () => {
   const faults = ["cut off the leader", "slow disk of the leader", "cut off a minority"];
   const { violations } = await runHistory({ seed: 14, members: 3, clients: 6, length_ms: 5000, faults, staleReads: true });
   assert.match(violations.join("\n"), /no order of the \d+ operations explains the responses|after client .* had already got revision/);

@@ -4,24 +4,22 @@ import { join } from "node:path";
 import { test } from "node:test";
 import * as rpc from "@flotilla/rpc/etcd";
 import { until } from "@flotilla/testing";
-import { StoreClient, waitForLeader } from "../testing/client.ts";
-import { StoreCluster } from "../testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../testing/client.ts";
+import { EtcdCluster } from "../testing/processes.ts";
 import { within } from "./workload.ts";
 
 /**
- * This is the worst moment to lose a disk. All members are down, and the one without its data starts first, so that no other
- * member can tell it that it isn't new. If its vote counted, a member without the last write could become the leader, and the
- * write would be lost.
+ * The worst case for a lost disk: all members are down, and the one without data starts first, so that no peer can tell it that it was
+ * already bootstrapped. If its vote counted, a member without the last write could become the leader, and the write would be lost.
  */
 test("the vote of a member that lost its disk while all others were down cannot lose acknowledged writes", async () => {
-  const cluster = await StoreCluster.start("source", 3);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const cluster = await EtcdCluster.start("source", 3);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = await waitForLeader(clients);
     const [wiped, behind] = [(leader + 1) % 3, (leader + 2) % 3];
     for (const c of clients) await until(() => within(c.put("before", "x"), 3000));
-    // The members publish the ids of their data directories right after the first election. A disk that is lost before cannot be
-    // noticed.
+    // The members publish their data directory ids right after the first election. An earlier disk loss cannot be detected.
     await until(() => within(published(clients[behind]!), 3000));
     await cluster.kill(cluster.members[behind]!);
     await until(() => within(clients[wiped]!.put("acknowledged", "yes"), 3000));
@@ -45,7 +43,7 @@ test("the vote of a member that lost its disk while all others were down cannot 
   }
 });
 
-async function published(client: StoreClient): Promise<void> {
+async function published(client: EtcdClient): Promise<void> {
   const request = rpc.MemberListRequest.encode({ linearizable: true }).finish();
   const { members } = rpc.MemberListResponse.decode(await client.call("/etcdserverpb.Cluster/MemberList", request));
   assert.equal(members.filter(({ clientURLs }) => clientURLs.length > 0).length, 3);

@@ -1,16 +1,16 @@
 import { type Random, randomInt } from "@flotilla/base";
 import { until } from "@flotilla/testing";
 import { HEALTHY, type LinkFault } from "../faults/state.ts";
-import { StoreClient } from "../testing/client.ts";
+import { EtcdClient } from "../testing/client.ts";
 import { FaultsClient, link } from "../testing/faults-client.ts";
-import type { Member, StoreCluster } from "../testing/processes.ts";
+import type { EtcdCluster, Member } from "../testing/processes.ts";
 import type { Recorder } from "./recorder.ts";
 import { within } from "./workload.ts";
 
 const CALL_MS_MAX = 2000;
 const LEADER_MS_MAX = 1500;
 
-/** Injects one fault. The returned function repairs it. */
+/** Injects one fault. The returned function reverts it. */
 type Fault = (n: Nemesis) => Promise<() => Promise<void>>;
 
 /**
@@ -44,24 +44,21 @@ const FAULTS: Record<string, Fault> = {
 
 export const FAULT_NAMES = Object.keys(FAULTS);
 
-/**
- * Injects one fault at a time into a cluster and repairs it again. Only this class may start and stop the processes while it
- * runs.
- */
+/** Injects one fault at a time into a cluster, and reverts it. Only this class may start and stop the processes while it runs. */
 export class Nemesis {
   readonly random: Random;
-  /** Members that ended although no injected fault explains it. */
+  /** Members that exited although no injected fault explains it. */
   readonly unexpected: string[] = [];
   private readonly mayEnd = new Set<Member>();
-  private readonly cluster: StoreCluster;
+  private readonly cluster: EtcdCluster;
   private readonly recorder: Recorder;
-  private readonly clients: Map<Member, { store: StoreClient; faults: FaultsClient }>;
+  private readonly clients: Map<Member, { store: EtcdClient; faults: FaultsClient }>;
 
-  constructor(cluster: StoreCluster, random: Random, recorder: Recorder) {
+  constructor(cluster: EtcdCluster, random: Random, recorder: Recorder) {
     this.cluster = cluster;
     this.random = random;
     this.recorder = recorder;
-    this.clients = new Map(cluster.members.map((m) => [m, { store: new StoreClient(m.clientUrl), faults: new FaultsClient(m.peerUrl) }]));
+    this.clients = new Map(cluster.members.map((m) => [m, { store: new EtcdClient(m.clientUrl), faults: new FaultsClient(m.peerUrl) }]));
   }
 
   get members(): readonly Member[] {
@@ -75,7 +72,7 @@ export class Nemesis {
     }
   }
 
-  /** Injects all these faults in rounds until the time is over. The seed determines their order in each round. */
+  /** Injects all these faults in rounds until the deadline. The seed determines their order in each round. */
   async run(until_ms: number, names: readonly string[] = FAULT_NAMES): Promise<void> {
     for (;;) {
       for (const name of shuffled(names, this.random)) {
@@ -89,32 +86,32 @@ export class Nemesis {
   async strike(name: string, length_ms: number): Promise<void> {
     try {
       this.recorder.mark(`→ ${name}`);
-      const mend = await FAULTS[name]!(this);
+      const revert = await FAULTS[name]!(this);
       await pause(length_ms);
-      await mend();
+      await revert();
       this.recorder.mark(`← ${name}`);
     } catch (error) {
-      // There is no leader at the moment or the member doesn't answer, so this fault is skipped.
+      // There is no leader at the moment or the member doesn't respond, so this fault is skipped.
       this.recorder.mark(`${name}: not done, ${(error as Error).message}`);
       await this.heal();
     }
   }
 
-  /** Repairs all faults and starts all members that are down. */
+  /** Clears all faults and restarts all members that are down. */
   async heal(): Promise<void> {
     for (const m of this.members) m.process?.kill("SIGCONT");
-    const mend = async (m: Member) => {
+    const revert = async (m: Member) => {
       if (hasExited(m)) this.revive(m);
       await this.of(m).faults.clear();
     };
-    await Promise.all(this.members.map((m) => until(() => within(mend(m), CALL_MS_MAX))));
+    await Promise.all(this.members.map((m) => until(() => within(revert(m), CALL_MS_MAX))));
     this.mayEnd.clear();
   }
 
-  /** Starts a member again. If it had ended with an error that no fault explains, this is reported. */
+  /** Restarts a member. Reports it if it had exited with an error that no fault explains. */
   private revive(m: Member): void {
     const code = m.process?.exitCode;
-    if (code && !this.mayEnd.has(m)) this.unexpected.push(`${m.name} has ended by itself with exit code ${code}`);
+    if (code && !this.mayEnd.has(m)) this.unexpected.push(`${m.name} exited unexpectedly with code ${code}`);
     this.cluster.run(m);
   }
 
@@ -124,7 +121,7 @@ export class Nemesis {
       for (const m of this.members) if (await within(this.of(m).store.leads(), 200).catch(() => false)) return m;
       await pause(50);
     }
-    throw new Error("nobody leads");
+    throw new Error("no leader");
   }
 
   any(): Member {
@@ -161,7 +158,7 @@ export class Nemesis {
     return () => this.each(members, (f) => f.clear());
   }
 
-  /** Injects a disk fault that must end the member with exit code 1. Repairing it restarts the member. */
+  /** Injects a disk fault that must make the member exit with code 1. Reverting it restarts the member. */
   async fatal(m: Member, disk: Partial<typeof HEALTHY.disk>): Promise<() => Promise<void>> {
     this.mayEnd.add(m);
     const exited = new Promise<number | null>((resolve) => m.process!.once("exit", resolve));
@@ -171,8 +168,8 @@ export class Nemesis {
       const poke = setInterval(() => void this.poke(), 200);
       const code = await within(exited, 45_000).catch(() => "none");
       clearInterval(poke);
-      this.recorder.mark(`${m.name} has ended with exit code ${code}`);
-      if (code !== 1) throw new Error(`${m.name} went on with a failed disk`);
+      this.recorder.mark(`${m.name} exited with code ${code}`);
+      if (code !== 1) throw new Error(`${m.name} kept running with a failed disk`);
       this.revive(m);
       this.mayEnd.delete(m);
     };

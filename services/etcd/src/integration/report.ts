@@ -1,11 +1,11 @@
 import type { Recorder } from "./recorder.ts";
 import type { HistoryOutcome } from "./run.ts";
 
-/** The effects of a fault are measured until this long after its repair. */
+/** The impact of a fault is measured until this long after it is reverted. */
 const AFTER_MS = 1500;
 const BAR = 40;
 
-interface Strike {
+interface FaultPeriod {
   readonly name: string;
   readonly from_ms: number;
   readonly to_ms: number;
@@ -15,20 +15,20 @@ interface Strike {
 export function reportOf(outcomes: readonly HistoryOutcome[]): string {
   const wrong = outcomes.filter((o) => o.violations.length > 0);
   const undecided = outcomes.filter((o) => o.undecided !== undefined).length;
-  const answered = sum(outcomes.map((o) => o.recorder.operations.filter((x) => x.output).length));
-  const unknown = sum(outcomes.map((o) => o.recorder.operations.length)) - answered;
+  const completed = sum(outcomes.map((o) => o.recorder.operations.filter((x) => x.output).length));
+  const unknown = sum(outcomes.map((o) => o.recorder.operations.length)) - completed;
   return [
     "# Histories of real members under faults",
-    `${outcomes.length} runs, ${answered} operations answered, ${unknown} with an unknown outcome, ` +
+    `${outcomes.length} runs, ${completed} operations completed, ${unknown} with an unknown outcome, ` +
       `${sum(outcomes.map((o) => o.events))} events on ${sum(outcomes.map((o) => o.recorder.streams.length))} watch streams.`,
     wrong.length === 0 ? "**No violation; no acknowledged write lost.**" : `**${wrong.length} runs with violations.**`,
-    undecided > 0 ? `${undecided} runs undecided: the search was given up.` : "",
+    undecided > 0 ? `${undecided} runs undecided: the search hit its step limit.` : "",
     "## What faults cost",
-    "The longest time without an answered write while the fault lasted, and shortly after.",
+    "The longest time without an acknowledged write while the fault lasted, and shortly after.",
     table(["fault", "times", "median ms", "worst ms"], costs(outcomes)),
     "## Runs",
     table(
-      ["seed", "members", "seconds", "answered", "unknown", "events", "faults", "verdict"],
+      ["seed", "members", "seconds", "completed", "unknown", "events", "faults", "verdict"],
       outcomes.map(({ options, recorder, events, violations, undecided: open }) => [
         options.seed,
         options.members,
@@ -36,7 +36,7 @@ export function reportOf(outcomes: readonly HistoryOutcome[]): string {
         recorder.operations.filter((o) => o.output).length,
         recorder.operations.filter((o) => !o.output).length,
         events,
-        strikesOf(recorder).length,
+        faultPeriods(recorder).length,
         violations.length > 0 ? "**VIOLATION**" : open ? "undecided" : "linearizable",
       ]),
     ),
@@ -60,7 +60,7 @@ function timeline({ options, recorder, violations }: HistoryOutcome): string[] {
   return [
     `### Seed ${options.seed}, ${options.members} members`,
     ...violations.map((v) => `\`\`\`\n${v}\n\`\`\``),
-    ["Writes answered per second:", "```", ...rows, "```"].join("\n"),
+    ["Writes acknowledged per second:", "```", ...rows, "```"].join("\n"),
   ];
 }
 
@@ -68,10 +68,10 @@ function costs(outcomes: readonly HistoryOutcome[]): (string | number)[][] {
   const gaps = new Map<string, number[]>();
   for (const { recorder } of outcomes) {
     const writes = writesOf(recorder);
-    for (const strike of strikesOf(recorder)) {
-      const list = gaps.get(strike.name) ?? [];
-      list.push(longestGap(writes, strike.from_ms, strike.to_ms + AFTER_MS));
-      gaps.set(strike.name, list);
+    for (const period of faultPeriods(recorder)) {
+      const list = gaps.get(period.name) ?? [];
+      list.push(longestGap(writes, period.from_ms, period.to_ms + AFTER_MS));
+      gaps.set(period.name, list);
     }
   }
   return [...gaps]
@@ -80,14 +80,14 @@ function costs(outcomes: readonly HistoryOutcome[]): (string | number)[][] {
     .map(([name, list]) => [name, list.length, median(list).toFixed(0), list.at(-1)!.toFixed(0)]);
 }
 
-/** Returns the times at which writes were answered, in order. */
+/** Returns the times at which writes were acknowledged, in order. */
 const writesOf = ({ operations }: Recorder) =>
   operations
     .filter((o) => o.output && o.input.kind !== "get")
     .map((o) => o.return)
     .sort((a, b) => a - b);
 
-function strikesOf({ marks }: Recorder): Strike[] {
+function faultPeriods({ marks }: Recorder): FaultPeriod[] {
   return marks.flatMap((m, i) => {
     if (!m.what.startsWith("→ ")) return [];
     const name = m.what.slice(2);

@@ -1,19 +1,18 @@
 /**
- * Sessions with the real etcdctl. The files are both documentation and tests: each line after "$ " is a shell command, and its
+ * Golden transcripts of the real etcdctl. The files are both documentation and tests: each line after "$ " is a shell command, and its
  * output follows.
  *
  *   # Text for the reader.
  *   @members 3
  *   @flags --max-txn-ops=4
- *   @ours the reason why the real etcd may answer differently
+ *   @ours the reason why upstream etcd may respond differently
  *
- *   $ etcdctl put greeting hello
+ *   $ etcdctl put foo bar
  *   OK
  *
- * A command may continue on lines that begin with "> ". All commands of a file run in one shell with these variables: $M0 and
- * $M0_PEER are the addresses of the first member, $SPARE0 and $SPARE1 are free addresses, and $ETCD starts Flotilla's store.
- * Output that differs between runs (ids, addresses, times) is replaced by names. UPDATE_TESTDATA=1 writes the present output into
- * the files.
+ * A command may continue on lines that begin with "> ". All commands of a file run in one shell with these variables: $M0 and $M0_PEER are
+ * the addresses of the first member, $SPARE0 and $SPARE1 are free addresses, and $ETCD starts Flotilla's etcd. Output that differs between
+ * runs (ids, addresses, times) is replaced by placeholders. UPDATE_TESTDATA=1 rewrites the files.
  */
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
@@ -22,13 +21,13 @@ import { join } from "node:path";
 import { freePorts } from "@flotilla/testing";
 import { SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
 import { programOf } from "@flotilla/testing/programs.ts";
-import { StoreClient, waitForLeader } from "../testing/client.ts";
-import { type Kind, StoreCluster } from "../testing/processes.ts";
+import { EtcdClient, waitForLeader } from "../testing/client.ts";
+import { EtcdCluster, type Kind } from "../testing/processes.ts";
 
 export interface Transcript {
   readonly members: number;
   readonly flags: string[];
-  /** Set if the session is only meant for Flotilla's store. It gives the reason. */
+  /** The reason why the session only applies to Flotilla's etcd, if it does. */
   readonly ours: string | undefined;
   readonly lines: string[];
 }
@@ -47,10 +46,10 @@ export function readTranscript(path: string): Transcript {
 /** Runs every command and returns the text of the file with the actual output. */
 export async function play(transcript: Transcript, kind: Kind): Promise<string> {
   const extra = kind === "etcd" ? ["--logger=zap", "--enable-v2=false"] : [];
-  const cluster = await StoreCluster.start(kind, transcript.members, [...transcript.flags, ...extra]);
+  const cluster = await EtcdCluster.start(kind, transcript.members, [...transcript.flags, ...extra]);
   const spare = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const shell = new Shell(cluster, spare);
-  const clients = cluster.members.map((m) => new StoreClient(m.clientUrl));
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     await waitForLeader(clients, TIMEOUT_MS);
     const names = new Names(cluster, spare);
@@ -90,8 +89,7 @@ async function published(shell: Shell, members: number): Promise<string> {
 }
 
 /**
- * Runs a file's session with Flotilla's store, and with the real etcd if it is installed. Both must produce the output in the
- * file.
+ * Runs a file's session against Flotilla's etcd, and against upstream etcd if it is installed. Both must produce the output in the file.
  * @throws Error that shows the first difference
  */
 export async function check(path: string, etcdIsHere: boolean): Promise<void> {
@@ -99,17 +97,18 @@ export async function check(path: string, etcdIsHere: boolean): Promise<void> {
   const expected = transcript.lines.join("\n");
   const ours = await play(transcript, "source");
   if (process.env["UPDATE_TESTDATA"]) writeFileSync(path, ours);
-  else compare("our store", expected, ours, path);
+  else compare("Flotilla's etcd", expected, ours, path);
   if (etcdIsHere && transcript.ours === undefined) compare("real etcd", ours, await play(transcript, "etcd"), path);
 }
 
 function compare(who: string, expected: string, actual: string, path: string): void {
-  const [a, b] = [expected.split("\n"), actual.split("\n")];
+  const a = expected.split("\n");
+  const b = actual.split("\n");
   const at = a.findIndex((line, i) => line !== b[i]);
   if (at < 0 && a.length === b.length) return;
   const from = Math.max(0, at - 4);
   throw new Error(
-    `${path}:${at + 1}: ${who} answers differently\n--- expected\n${a.slice(from, at + 6).join("\n")}\n--- got\n${b.slice(from, at + 6).join("\n")}`,
+    `${path}:${at + 1}: ${who} responds differently\n--- expected\n${a.slice(from, at + 6).join("\n")}\n--- got\n${b.slice(from, at + 6).join("\n")}`,
   );
 }
 
@@ -118,8 +117,8 @@ export const hasEtcdctl = () => spawnSync("etcdctl", ["version"]).status === 0;
 const which = (command: string) => spawnSync("sh", ["-c", `command -v ${command}`], { encoding: "utf8" }).stdout.trim();
 
 /**
- * Replaces etcdctl by a script that calls all members, unless the command names its endpoints. A variable cannot do this, because
- * etcdctl refuses endpoints that come both from a flag and from the environment.
+ * Wraps etcdctl in a script that calls all members, unless the command names its endpoints. An environment variable cannot do this, because
+ * etcdctl rejects endpoints that come both from a flag and from the environment.
  */
 const SHIM = `#!/bin/sh
 case " $* " in *-timeout*) ;; *) set -- --dial-timeout 20s --command-timeout 30s "$@" ;; esac
@@ -135,7 +134,7 @@ class Shell {
   private output = "";
   private onOutput = () => {};
 
-  constructor(cluster: StoreCluster, spare: readonly string[]) {
+  constructor(cluster: EtcdCluster, spare: readonly string[]) {
     const bin = join(cluster.folder, "bin");
     mkdirSync(bin);
     writeFileSync(join(bin, "etcdctl"), SHIM, { mode: 0o755 });
@@ -174,13 +173,13 @@ class Shell {
     this.process.stdin!.write(`{ ${command}\n} </dev/null\nprintf '\\n@@%s@@\\n' $?\n`);
     const deadline = performance.now() + TIMEOUT_MS;
     for (;;) {
-      // Programs in the background, which the command has ended, may still write something after it.
+      // Background processes that the command has killed may still write output after it.
       const done = /\n@@(\d+)@@\n/.exec(this.output);
       if (done) {
         const text = this.output.slice(0, done.index).replace(/\n$/, "");
         return done[1] === "0" ? text : `${text ? `${text}\n` : ""}(exit ${done[1]})`;
       }
-      if (performance.now() > deadline) throw new Error(`no answer to: ${command}\n${this.output}`);
+      if (performance.now() > deadline) throw new Error(`timed out: ${command}\n${this.output}`);
       await new Promise<void>((resolve) => {
         this.onOutput = resolve;
         setTimeout(resolve, 500);
@@ -192,7 +191,7 @@ class Shell {
     try {
       process.kill(-this.process.pid!, "SIGKILL");
     } catch {
-      // The shell has ended already.
+      // The shell has already exited.
     }
   }
 }
@@ -202,7 +201,7 @@ class Names {
   private readonly known: [string, string][] = [];
   private leases = 0;
 
-  constructor(cluster: StoreCluster, spare: readonly string[]) {
+  constructor(cluster: EtcdCluster, spare: readonly string[]) {
     for (const [i, address] of spare.entries()) this.known.push([address, `spare${i}`]);
     for (const m of cluster.members) {
       this.known.push([new URL(m.clientUrl).host, `${m.name}:2379`], [new URL(m.peerUrl).host, `${m.name}:2380`]);

@@ -1,11 +1,11 @@
 import { type Random, randomInt } from "@flotilla/base";
 import { execute, OperationChooser } from "@flotilla/checkers";
-import { StoreClient } from "../testing/client.ts";
+import { EtcdClient } from "../testing/client.ts";
 import type { Recorder } from "./recorder.ts";
 
 export const PREFIX = "h/";
 
-/** A call that takes longer than this is cancelled, and its outcome counts as unknown. */
+/** A call that takes longer than this is canceled, and counts as indeterminate. */
 const CALL_MS_MAX = 2500;
 const PAUSE_MS_MAX = 12;
 
@@ -21,7 +21,7 @@ export interface WorkloadOptions {
 /** A client that runs one operation at a time on a random member. After a failure it chooses a member again. */
 export class Workload {
   private readonly options: WorkloadOptions;
-  private client: StoreClient;
+  private client: EtcdClient;
   private readonly chooser: OperationChooser;
 
   constructor(options: WorkloadOptions) {
@@ -50,16 +50,16 @@ export class Workload {
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
 
-  private connect(): StoreClient {
+  private connect(): EtcdClient {
     const { urls, random } = this.options;
-    return new StoreClient(urls[randomInt(random, urls.length)]!);
+    return new EtcdClient(urls[randomInt(random, urls.length)]!);
   }
 }
 
 export async function within<T>(promise: Promise<T>, limit_ms: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(reject, limit_ms, new Error(`no answer within ${limit_ms} ms`));
+    timer = setTimeout(reject, limit_ms, new Error(`no response within ${limit_ms} ms`));
   });
   try {
     return await Promise.race([promise, late]);

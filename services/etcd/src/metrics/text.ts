@@ -1,4 +1,4 @@
-/** These functions write Prometheus' text format (version 0.0.4), as far as the store needs it. */
+/** The subset of the Prometheus text format (version 0.0.4) that etcd needs. */
 
 type Labels = Readonly<Record<string, string>>;
 export type Sample = readonly [Labels, number];

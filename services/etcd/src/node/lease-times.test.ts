@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import { LeaseExpiry, renewLease } from "./lease-times.ts";
 import type { Replica } from "./replica.ts";
 
-/** A clock whose process can be paused. Meanwhile time goes on, but no timer runs. */
+/** A clock whose process can be paused: time advances, but no timer fires. */
 class PausingClock extends FakeClock {
   private paused_ms = 0;
 
@@ -35,7 +35,7 @@ function leader() {
   return { clock, lessor, proposed, renew: async () => (await renewLease(replica, "1", clock)).ttl_s };
 }
 
-test("a lease whose end was proposed can't be renewed, unless the proposal fails", async () => {
+test("a lease whose revocation was proposed can't be renewed, unless the proposal fails", async () => {
   const { clock, proposed, renew } = leader();
   clock.advance(2500);
   assert.equal(await renew(), 3);
@@ -48,7 +48,7 @@ test("a lease whose end was proposed can't be renewed, unless the proposal fails
   assert.equal(await renew(), 3);
 });
 
-test("leases last longer by the time for which the leader's process was paused", async () => {
+test("leases are extended by the time for which the leader's process was paused", async () => {
   const { clock, proposed } = leader();
   clock.advance(1000);
   clock.pause(10_000);

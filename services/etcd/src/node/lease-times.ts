@@ -3,7 +3,7 @@ import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Replica } from "./replica.ts";
 
-/** The remaining and the granted time of a lease, in seconds. The remaining time is -1 if there is no such lease. */
+/** The remaining and the granted TTL of a lease, in seconds. The remaining TTL is -1 if there is no such lease. */
 export interface LeaseTimes {
   readonly ttl_s: number;
   readonly granted_s: number;
@@ -12,26 +12,25 @@ export interface LeaseTimes {
 const EXPIRY_EVERY_MS = 500;
 const EXPIRED_PER_ROUND_MAX = 1000;
 
-// `renewLease` and `leaseTimes` confirm first that this member leads. A new leader may not know the latest leases yet, and a leader that
-// doesn't know of its successor would confirm renewals that count for nothing. Clients would lose leases that they had renewed in
-// time (etcd issues 12528 and 15247).
+// `renewLease` and `leaseTimes` first confirm leadership. A new leader may not have applied the latest leases yet, and a deposed leader
+// would acknowledge renewals that have no effect. Clients would lose leases that they had renewed in time (etcd issues 12528 and 15247).
 
 /**
  * Renews a lease.
- * @throws RpcError `notLeader` if this member doesn't lead
+ * @throws RpcError `notLeader` if this member isn't the leader
  */
 export async function renewLease(replica: Replica, id: string, clock: Clock): Promise<LeaseTimes> {
   await replica.confirmLeader();
   const { lessor } = replica.machine;
   const lease = lessor.get(id);
-  // A lease whose end has been proposed can't be saved any more.
+  // A lease whose revocation has been proposed can no longer be renewed.
   if (!lease || lease.ending) return { ttl_s: -1, granted_s: 0 };
   return { ttl_s: lessor.renew(id, clock.monotonic()), granted_s: lease.ttl_s };
 }
 
 /**
- * Tells how long a lease still lasts.
- * @throws RpcError `notLeader` if this member doesn't lead
+ * Returns a lease's remaining and granted TTL.
+ * @throws RpcError `notLeader` if this member isn't the leader
  */
 export async function leaseTimes(replica: Replica, id: string, clock: Clock): Promise<LeaseTimes> {
   await replica.confirmLeader();

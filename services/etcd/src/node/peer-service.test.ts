@@ -5,10 +5,10 @@ import { systemClock } from "@flotilla/process/system-clock.ts";
 import { Listener, Router } from "@flotilla/rpc/transport";
 import { until } from "@flotilla/testing";
 import { PEER_HEADERS, Peer } from "../peer/peer.ts";
-import { type PeerServicePorts, servePeers } from "./peer-service.ts";
+import { type PeerServiceDeps, servePeers } from "./peer-service.ts";
 
-// The simulation found this case: a leader was removed and restarted. It had nothing to send any more, so nobody refused its
-// messages, and it went on answering clients from old data.
+// Found by the simulation: a leader was removed and restarted. It had nothing to send, so no peer rejected its messages, and it kept
+// serving stale data to clients.
 test("a removed member that sends nothing learns of its removal", async () => {
   const removed = new Set<number>();
   const router = new Router(1 << 20);
@@ -17,7 +17,7 @@ test("a removed member that sends nothing learns of its removal", async () => {
     clusterId: "5",
     dataIdOf: () => undefined,
     heardFrom() {},
-  } as unknown as PeerServicePorts);
+  } as unknown as PeerServiceDeps);
   const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
   await listener.listen(0, "127.0.0.1");
   const expelled = { times: 0 };

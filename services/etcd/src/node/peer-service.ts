@@ -10,14 +10,14 @@ import { PEER_HEADERS, PEER_PATH } from "../peer/peer.ts";
 import { type LeaseTimes, leaseTimes, renewLease } from "./lease-times.ts";
 import type { Replica } from "./replica.ts";
 
-export interface PeerServicePorts {
+export interface PeerServiceDeps {
   readonly replica: Replica;
   readonly clusterId: string;
-  /** Returns the id of the data directory with which a member has taken part so far, or undefined if it isn't known. */
+  /** Returns the data directory id that a member has published, or undefined if it isn't known. */
   readonly dataIdOf: (member: NodeId) => string | undefined;
   readonly heardFrom: (member: NodeId, peerURLs: readonly string[]) => void;
   readonly receive: (from: NodeId, messages: readonly Message[]) => void;
-  /** Tells whether calls from this member get through. Injected faults may cut it off. */
+  /** Whether calls from this member get through. Injected faults may partition it. */
   readonly hears: (member: NodeId) => boolean;
   readonly receiveSnapshot: (call: StreamCall) => void;
   readonly clock: Clock;
@@ -28,14 +28,14 @@ export interface PeerServicePorts {
 
 export interface PeerService {
   /**
-   * Ends the streams of removed members with an error that tells them of their removal. Otherwise a removed member that has
-   * nothing to send would never hear of it, and would go on answering its clients from old data.
+   * Fails the streams of removed members with a "member removed" error. Otherwise a removed member that has nothing to send would never
+   * learn of it, and would keep serving stale data to its clients.
    */
   hangUpOnRemoved(): void;
 }
 
-/** Serves flotilla.raft.v1.Peer, the methods for other members. */
-export function servePeers(router: Router, ports: PeerServicePorts): PeerService {
+/** Serves flotilla.raft.v1.Peer, the peer API. */
+export function servePeers(router: Router, ports: PeerServiceDeps): PeerService {
   const { replica, clusterId } = ports;
   const checkCluster = (headers: Headers) => {
     if (headers[PEER_HEADERS.cluster] !== clusterId) throw rpcError("clusterIdMismatch");
@@ -44,19 +44,18 @@ export function servePeers(router: Router, ports: PeerServicePorts): PeerService
   const memberOn = new WeakMap<Session, NodeId>();
   /** The open Exchange streams. */
   const exchanges = new Map<StreamCall, NodeId>();
-  const checkHeard = ({ session }: { session: Session | undefined }) => {
+  const checkReachable = ({ session }: { session: Session | undefined }) => {
     const from = session && memberOn.get(session);
     if (from !== undefined && !ports.hears(from)) throw rpcError("timeout");
   };
   router.streaming(`${PEER_PATH}/Exchange`, (call) => {
     checkCluster(call.headers);
     const from: NodeId = Number(call.headers[PEER_HEADERS.member]);
-    const refuseRemoved = () => {
+    const rejectIfRemoved = () => {
       if (replica.machine.removed.has(from)) throw rpcError("memberRemoved");
     };
-    refuseRemoved();
-    // A member with another data directory has lost its disk, and with it the votes and entries that it had promised to keep
-    // (Raft paper, figure 2).
+    rejectIfRemoved();
+    // A member with a different data directory id has lost its disk, and with it its votes and acknowledged entries (Raft paper, figure 2).
     const known = ports.dataIdOf(from);
     const has = call.headers[PEER_HEADERS.data];
     if (known && has && has !== known) throw rpcError("memberReplaced");
@@ -68,30 +67,30 @@ export function servePeers(router: Router, ports: PeerServicePorts): PeerService
     ports.heardFrom(from, typeof urls === "string" ? urls.split(",") : []);
     call.onMessage = (bytes) => {
       ports.received?.(from, bytes.length);
-      // A removed member may not have learned of its removal. Without this error it would keep asking for votes.
-      refuseRemoved();
+      // A removed member may not have learned of its removal. Without this error it would keep requesting votes.
+      rejectIfRemoved();
       ports.receive(from, readBatch(bytes));
     };
     call.onEnd = () => call.end();
   });
   router.streaming(`${PEER_PATH}/InstallSnapshot`, (call) => {
     checkCluster(call.headers);
-    checkHeard(call);
+    checkReachable(call);
     ports.receiveSnapshot(call);
   });
   router.unary(`${PEER_PATH}/Members`, (_request, call) => {
     call.reply(encodeMembers(clusterId, [...replica.machine.members.values()]));
   });
   router.unary(`${PEER_PATH}/ChangeMembers`, (request, call) => {
-    checkHeard(call);
+    checkReachable(call);
     ports.changeMembers(decode(ChangeMembersRequest, request).entry).then(
       () => call.reply(Buffer.alloc(0)),
       (error) => call.fail(error),
     );
   });
-  const lease = (answer: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
-    checkHeard(call);
-    answer(replica, decode(LeaseRequest, request).id, ports.clock).then(
+  const lease = (handler: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
+    checkReachable(call);
+    handler(replica, decode(LeaseRequest, request).id, ports.clock).then(
       ({ ttl_s, granted_s }) => call.reply(encode(LeaseResponse, { ttl: ttl_s, grantedTtl: granted_s })),
       (error) => call.fail(error),
     );

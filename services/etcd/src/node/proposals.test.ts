@@ -4,7 +4,7 @@ import type { RawNode } from "@flotilla/raft";
 import { decodeCommand } from "../codec/command.ts";
 import { Proposals, REQUEST_TIMEOUT_MS } from "./proposals.ts";
 
-/** Returns a node that accepts or refuses all proposals. */
+/** Returns a node that accepts or drops all proposals. */
 function fake(term: number, outcome: "appended" | "forwarded" | "no-leader"): RawNode & { got: number[] } {
   const got: number[] = [];
   const propose = (list: { data: Buffer }[]) => {
@@ -16,7 +16,7 @@ function fake(term: number, outcome: "appended" | "forwarded" | "no-leader"): Ra
 
 const submit = (p: Proposals, out: unknown[], now_ms = 0) => p.submit("put", Buffer.from("x"), undefined, now_ms, (r) => out.push(r));
 
-test("proposals wait while there is no leader, and are handed out together when there is one", () => {
+test("proposals are queued while there is no leader, and are proposed in one batch when there is one", () => {
   const p = new Proposals(1, 0);
   for (let i = 0; i < 3; i++) submit(p, []);
   p.flush(fake(2, "no-leader"));
@@ -27,7 +27,7 @@ test("proposals wait while there is no leader, and are handed out together when 
   assert.deepEqual(leader.got, [1, 2, 3], "and only once");
 });
 
-test("proposals that were lost with their leader are handed out again, and applied ones are not", () => {
+test("proposals that were lost with their leader are retried, and applied ones are not", () => {
   const p = new Proposals(1, 0);
   const out: unknown[] = [];
   submit(p, out);
@@ -63,9 +63,9 @@ test("a client gets an error when its deadline has passed", () => {
   );
 });
 
-// The simulation found this case: a member that is cut off forwards a write, the leader commits it, and the member gets it back
-// in a snapshot. If it were proposed again in the next term, it would take effect twice.
-test("proposals that a snapshot may contain are never handed out again", () => {
+// Found by the simulation: a partitioned member forwards a write, the leader commits it, and the member gets it back in a snapshot. If it
+// were retried in the next term, it would take effect twice.
+test("proposals that a snapshot may contain are never retried", () => {
   const p = new Proposals(1, 0);
   const out: unknown[] = [];
   submit(p, out);
@@ -97,7 +97,7 @@ test("a proposal that is submitted when another one fails isn't lost", () => {
   assert.deepEqual(next.got, [4], "the third one was only for the leader of term 1");
 });
 
-test("a proposal that was handed out again keeps its deadline", () => {
+test("a retried proposal keeps its deadline", () => {
   const p = new Proposals(1, 0);
   const out: Error[] = [];
   submit(p, out);

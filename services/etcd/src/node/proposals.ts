@@ -21,12 +21,12 @@ export interface Pending {
 }
 
 /**
- * Keeps each proposal from the client's call until its entry is applied. All new proposals are handed to Raft together, once per
- * turn. Invariants:
- * 1. Until it is done, each proposal is either in `queue` (not handed to Raft yet) or in `waiting` (handed to Raft).
- * 2. A proposal is handed to Raft again only if its first copy can never be applied. Only the leader of term t can append a copy
- *    that was sent in term t. So once an entry of a later term has been applied, copies that weren't applied before it never will
- *    be (Log Matching). If a snapshot has replaced entries, nobody knows whether they included the copy, so it isn't repeated.
+ * Tracks each proposal from the client's call until its entry is applied. New proposals are batched into one Raft proposal per loop
+ * iteration. Invariants:
+ * 1. Until it completes, each proposal is either in `queue` (not proposed yet) or in `waiting` (proposed).
+ * 2. A proposal is retried only if its first copy can never be applied. Only the leader of term t can append a copy that was sent in term
+ *   t. So once an entry of a later term has been applied, copies that weren't applied before it never will be (Log Matching). If a snapshot
+ *   has replaced entries, it is unknown whether they included the copy, so it isn't retried.
  */
 export class Proposals {
   private queue: Pending[] = [];
@@ -34,7 +34,7 @@ export class Proposals {
   private readonly self: number;
   private next: number;
 
-  /** @param boot differs at each start of the member, so that entries of an earlier run aren't taken for new ones */
+  /** @param boot differs on each start of the member, so that entries of an earlier run aren't mistaken for new ones */
   constructor(self: number, boot: number) {
     this.self = self;
     this.next = boot * 2 ** 32;
@@ -73,7 +73,7 @@ export class Proposals {
     this.queue.push({ sequence, kind: "conf", data, decoded: undefined, deadline_ms: now_ms + REQUEST_TIMEOUT_MS, sentTerm: 0, done });
   }
 
-  /** Hands all queued proposals to Raft. Those that Raft doesn't accept stay in the queue for the next turn. */
+  /** Passes all queued proposals to Raft. Those that Raft drops stay queued for the next iteration. */
   flush(node: RawNode): void {
     if (this.queue.length === 0) return;
     const kept: Pending[] = [];
@@ -94,8 +94,7 @@ export class Proposals {
   }
 
   /**
-   * Called when the first entry of `term` is applied. Proposals that were sent in earlier terms and are still missing are lost,
-   * so they are queued again.
+   * Called when the first entry of `term` is applied. Proposals of earlier terms that are still unapplied are lost, so they are requeued.
    */
   termStarted(term: number): void {
     for (const p of this.waiting.values()) {
@@ -106,8 +105,8 @@ export class Proposals {
   }
 
   /**
-   * Called when a snapshot has replaced the entries up to `term`. The snapshot may or may not contain the proposals that were
-   * sent by then, so they aren't repeated, and their clients get an error that leaves the outcome open.
+   * Called when a snapshot has replaced the entries up to `term`. It may or may not contain the proposals that were sent by then, so they
+   * aren't retried, and their clients get an indeterminate error.
    */
   passedOver(term: number): void {
     for (const p of this.waiting.values()) {
@@ -119,7 +118,7 @@ export class Proposals {
 
   expire(now_ms: number, currentTerm: number): void {
     for (const p of this.takeQueued((p) => p.deadline_ms <= now_ms)) this.fail(p, rpcError("timeoutLeaderFail"));
-    // They aren't sorted by age: a proposal that was queued again comes after younger ones.
+    // They aren't sorted by age: a requeued proposal comes after newer ones.
     for (const p of this.waiting.values()) {
       if (p.deadline_ms > now_ms) continue;
       this.waiting.delete(p.sequence);

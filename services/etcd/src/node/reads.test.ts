@@ -4,11 +4,11 @@ import type { RawNode } from "@flotilla/raft";
 import { REQUEST_TIMEOUT_MS } from "./proposals.ts";
 import { Reads } from "./reads.ts";
 
-/** Returns a node whose leader confirms nothing by itself. `asked` has the ids of the rounds. */
+/** Returns a node that never confirms a ReadIndex by itself, and records the ids of the requests. */
 function fake() {
-  const asked: number[] = [];
-  const readIndex = (id: number) => asked.push(id) > 0;
-  return { asked, readIndex } as unknown as RawNode & { asked: number[] };
+  const requested: number[] = [];
+  const readIndex = (id: number) => requested.push(id) > 0;
+  return { asked: requested, readIndex } as unknown as RawNode & { asked: number[] };
 }
 
 function setup() {

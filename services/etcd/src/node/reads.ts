@@ -12,8 +12,8 @@ interface Waiting {
 const RETRY_MS = 250;
 
 /**
- * Handles linearizable reads in rounds, with one read index for many reads. Reads that arrive during a round wait for the next
- * one. They cannot join the present round, because its read index may be older than they are.
+ * Batches linearizable reads into rounds, with one ReadIndex each. Reads that arrive during a round wait for the next one, because the read
+ * index of the in-flight round may predate them.
  */
 export class Reads {
   private queue: Waiting[] = [];
@@ -52,8 +52,8 @@ export class Reads {
   }
 
   /**
-   * Repeats a round that got no answer, since the leader may be gone, and fails the reads whose deadline has passed. Confirmed reads
-   * have a deadline, too: a member that was cut off after the confirmation may not receive the entries that they wait for.
+   * Retries a round that got no response, since the leader may be down, and fails the reads whose deadline has passed. Confirmed reads have
+   * a deadline too: a member that was partitioned after the confirmation may never receive the entries that they wait for.
    */
   tick(now_ms: number): void {
     if (this.round && now_ms - this.round.sent_ms >= RETRY_MS) this.restart();
@@ -66,7 +66,7 @@ export class Reads {
     for (const r of late) r.run(rpcError("timeout"));
   }
 
-  /** Repeats the present round at once, because the leader that was asked has been replaced. */
+  /** Retries the current round immediately, because the leader has changed. */
   restart(): void {
     if (!this.round) return;
     this.queue = [...this.round.reads, ...this.queue];

@@ -3,11 +3,11 @@ import { type Entry, type Message, NONE, type NodeId, type RawNode, type Ready }
 import { type CommandKind, decodeCommand } from "../codec/command.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { Outbox } from "../peer/outbox.ts";
-import { Departure } from "./departure.ts";
-import { campaignDelay_ms, ELECTION_MS, quorumConnected } from "./hints.ts";
+import { campaignDelay_ms, ELECTION_MS, quorumConnected } from "./early-election.ts";
 import { Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
-import type { ReplicaEvents, ReplicaPorts } from "./replica-ports.ts";
+import { RemovalTracker } from "./removal-tracker.ts";
+import type { ReplicaDeps, ReplicaEvents } from "./replica-deps.ts";
 import { RoleHistory } from "./role-history.ts";
 import type { ConfEntry, Result, StateMachine } from "./state-machine.ts";
 
@@ -16,13 +16,13 @@ const SWEEP_VERSIONS = 4000;
 const READYS_PER_TURN_MAX = 16;
 
 /**
- * Runs one member: the loop that connects Raft, disk, other members and the state machine.
+ * The Raft loop of one member (etcd's raftNode and apply loop), which connects Raft, the WAL, the peers and the state machine.
  *
- * Each turn handles everything that has arrived since the last one. All new proposals become one append, all messages to a member
- * become one frame, and all Readys that wait for the disk share one sync. Invariants:
- * 1. Messages in `afterPersist` are promises, so they are sent only after their Ready is on disk.
- * 2. A client gets the answer to a write only after the write has been applied, so it is committed.
- * 3. This class makes no decisions: RawNode decides about replication, and Machine about the state.
+ * Each iteration handles everything that has arrived since the last one. All new proposals become one append, all messages to a member
+ * become one frame, and all Readys that wait for the disk share one fsync. Invariants:
+ * 1. Messages in `afterPersist` (votes and acknowledgments) are sent only after their Ready is durable.
+ * 2. A write is acknowledged to its client only after it has been committed and applied.
+ * 3. This class makes no decisions: RawNode owns replication, and StateMachine the state.
  */
 export class Replica {
   readonly node: RawNode;
@@ -31,13 +31,13 @@ export class Replica {
   readonly reads: Reads;
   readonly roles = new RoleHistory();
   events!: ReplicaEvents;
-  private readonly ports: ReplicaPorts;
+  private readonly ports: ReplicaDeps;
   private readonly self: NodeId;
   private scheduled = false;
   private stopped = false;
   private round_ms = 0;
   private candidateRounds = 0;
-  /** The leader whose process is known to have ended. */
+  /** The leader whose process is known to have exited. */
   private gone: NodeId = NONE;
   private leader: NodeId = NONE;
   private leads = false;
@@ -45,12 +45,12 @@ export class Replica {
   private voted_ms = Number.NEGATIVE_INFINITY;
   private readonly extend_ms: number;
   private campaignTimer: Timer | undefined;
-  private readonly departure: Departure;
+  private readonly departure: RemovalTracker;
   private readonly outbox = new Outbox((messages) => {
     for (const id of this.ports.peers.send(messages)) this.node.reportUnreachable(id);
   });
 
-  constructor(ports: ReplicaPorts, boot: number, election_ms: number) {
+  constructor(ports: ReplicaDeps, boot: number, election_ms: number) {
     this.ports = ports;
     this.node = ports.node;
     this.machine = ports.machine;
@@ -69,7 +69,7 @@ export class Replica {
       },
       expelled: (by) => this.departure.refused(by),
     };
-    this.departure = new Departure(ports.clock, this.self, ports.node, () => this.events.removed());
+    this.departure = new RemovalTracker(ports.clock, this.self, ports.node, () => this.events.removed());
   }
 
   start(): void {
@@ -103,8 +103,8 @@ export class Replica {
   }
 
   /**
-   * Does the same as `propose`, but only while this member leads. A later leader never gets the command, because it may know
-   * better: a client may have renewed a lease there that seems to have expired here.
+   * Like `propose`, but only while this member is the leader. The command is never forwarded to a later leader, where a client may have
+   * renewed a lease that seems expired here.
    */
   proposeAsLeader(kind: CommandKind, payload: Buffer, done: (result: Result | Error) => void): void {
     if (this.stopped || this.node.role !== "leader") return done(rpcError("notLeader"));
@@ -128,7 +128,7 @@ export class Replica {
   }
 
   /**
-   * Makes sure that this member still leads, and has applied everything that was committed before this call.
+   * Confirms that this member is still the leader, and has applied everything that was committed before this call.
    * @throws RpcError `notLeader`
    */
   async confirmLeader(): Promise<void> {
@@ -144,7 +144,7 @@ export class Replica {
     this.schedule();
   }
 
-  /** Requests a turn, because there may be something to do. */
+  /** Schedules an iteration of the loop, unless one is pending. */
   schedule(): void {
     if (this.scheduled || this.stopped) return;
     this.scheduled = true;
@@ -167,12 +167,12 @@ export class Replica {
     if (lagging || node.hasReady()) this.schedule();
   }
 
-  /** Gives up the leader's read lease if ticks are missing, because it may have expired without being noticed. */
+  /** Drops the leader's read lease if ticks were missed, because it may have expired unnoticed. */
   private noticePause(): void {
     if (this.ports.ticker.wasLate()) this.node.dropLease();
   }
 
-  /** Tells whether proposals can reach the leader. Otherwise they wait here, because forwarded ones would be lost. */
+  /** Whether the leader is reachable. If not, proposals stay queued, because forwarded ones would be lost. */
   private leaderInReach(): boolean {
     return this.node.role === "leader" || this.ports.peers.isUp(this.node.leader);
   }
@@ -188,7 +188,7 @@ export class Replica {
     }
     this.send(ready.messages);
     this.persist(ready);
-    // Messages leave before entries are applied, so that the other members write to their disks in the meantime.
+    // Messages are sent before entries are applied, so that the followers write to their disks in parallel.
     this.outbox.flush();
     const from_ms = ports.clock.monotonic();
     for (const entry of ready.committed) this.apply(entry);
@@ -204,8 +204,8 @@ export class Replica {
       this.node.persisted(ready.token);
       if (ready.afterPersist.length > 0) this.send(ready.afterPersist);
     };
-    // A commit index that changes alone need not be written at once. But if it commits a change of members, it must be:
-    // otherwise, after a restart, this member might ask former members for their votes.
+    // A change of only the commit index need not be persisted immediately, unless it commits a membership change: otherwise, after a
+    // restart, this member might request votes from former members.
     const changes = ready.committed.some((entry) => entry.kind === "conf");
     if (!ready.mustSync && !changes && wal.idle) return done();
     const hardState = changes ? this.node.hardState : ready.hardState;
@@ -243,18 +243,18 @@ export class Replica {
       result = machine.apply(command, pending?.decoded, this.ports.clock.monotonic());
       if (command.kind === "publish") this.ports.peers.sync(machine.members.values());
     } catch (error) {
-      // Every member refuses the command with the same error, so this counts as its result.
+      // Every member rejects the command with the same error, so this counts as its result.
       result = toRpcError(error) as Error;
     }
     if (pending) this.answer(() => pending.done(result));
   }
 
-  /** Runs a client's callback. If it throws, only this client is affected, and the log goes on. */
+  /** Runs a client's callback. An exception only affects this client, not the apply loop. */
   private answer(run: () => void): void {
     try {
       run();
     } catch (error) {
-      this.ports.log.error("answer failed", { error });
+      this.ports.log.error("failed to respond to client", { error });
     }
   }
 
@@ -319,7 +319,7 @@ export class Replica {
     this.campaignIn(delay_ms);
   }
 
-  /** Starts an early election if there is no leader but enough members are connected, after a start or a failed election. */
+  /** Starts an early election if there is no leader but a quorum is connected, after startup or a failed election. */
   private hint(): void {
     const { node, ports } = this;
     if (!node.leaderless) return;

@@ -8,7 +8,7 @@ export interface RoleChange {
 
 const CHANGES_MAX = 32;
 
-/** Remembers when this member's role in Raft has changed, so that others learn the exact times even if they ask seldom. */
+/** Records this member's Raft role changes, so that observers get exact times even if they poll rarely. */
 export class RoleHistory {
   readonly changes: RoleChange[] = [];
 

@@ -5,11 +5,11 @@ import { SnapshotImporter } from "./snapshot.ts";
 
 /** How many snapshots are kept: the newest one, and an older one in case the newest is unreadable. */
 const KEPT = 2;
-/** Only files with these names are ours. Others, such as a backup that somebody has put here, are neither read nor removed. */
+/** Only files with these names are ours. Others, such as a manual backup, are neither read nor removed. */
 const SNAPSHOT_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/;
-const PART_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;
+const TEMP_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;
 
-/** A snapshot is damaged. The message names the file and tells what to do. */
+/** A snapshot is corrupt. The message names the file and explains how to recover. */
 export class CorruptSnapshotError extends Error {
   override name = "CorruptSnapshotError";
 
@@ -21,7 +21,7 @@ export class CorruptSnapshotError extends Error {
 }
 
 /**
- * The folder of snapshot files, which are named by term and index. A file is written under a temporary name, synced and then
+ * The snapshot directory (etcd's Snapshotter). Files are named by term and index. Each is written under a temporary name, fsynced and then
  * renamed, so that an incomplete one is never used.
  */
 export class SnapshotFiles {
@@ -35,30 +35,30 @@ export class SnapshotFiles {
     this.folder = folder;
     this.log = log;
     disk.mkdir(folder);
-    for (const name of disk.list(folder)) if (PART_NAME.test(name)) disk.remove(pathOf(folder, name));
+    for (const name of disk.list(folder)) if (TEMP_NAME.test(name)) disk.remove(pathOf(folder, name));
   }
 
   /** Starts to write a file. It takes effect with `commit`, and `abort` removes it. */
   async create(index: number, term: number): Promise<SnapshotWriter> {
     const path = pathOf(this.folder, `${hex(term)}-${hex(index)}.snap`);
     // This member's own snapshot and one from the leader may have the same index and be written at the same time.
-    const part = `${path}.${++this.parts}.part`;
-    return new SnapshotWriter(this.disk, await this.disk.open(part, 0), part, path);
+    const tempPath = `${path}.${++this.parts}.part`;
+    return new SnapshotWriter(this.disk, await this.disk.open(tempPath, 0), tempPath, path);
   }
 
   /**
    * Returns the newest readable snapshot, or undefined if there are no snapshots.
-   * @throws CorruptSnapshotError if there are snapshots, but all of them are damaged
+   * @throws CorruptSnapshotError if there are snapshots, but all of them are corrupt
    */
   newest(ttl_s_min: number, values?: SlabFile): SnapshotImporter | undefined {
-    let damage: CorruptSnapshotError | undefined;
+    let corruption: CorruptSnapshotError | undefined;
     for (const name of this.names().reverse()) {
       const loaded = this.load(name, ttl_s_min, values);
       if (!(loaded instanceof CorruptSnapshotError)) return loaded;
       this.log.error("snapshot is unreadable, trying the one before", { error: loaded });
-      damage ??= loaded;
+      corruption ??= loaded;
     }
-    if (damage) throw damage;
+    if (corruption) throw corruption;
     return undefined;
   }
 
@@ -94,15 +94,15 @@ export class SnapshotWriter {
   private readonly part: string;
   private readonly path: string;
 
-  constructor(disk: Disk, file: DiskFile, part: string, path: string) {
+  constructor(disk: Disk, file: DiskFile, tempPath: string, path: string) {
     this.disk = disk;
     this.file = file;
-    this.part = part;
+    this.part = tempPath;
     this.path = path;
   }
 
-  write(piece: Buffer): Promise<void> {
-    return this.file.append(piece);
+  write(chunk: Buffer): Promise<void> {
+    return this.file.append(chunk);
   }
 
   async commit(): Promise<void> {

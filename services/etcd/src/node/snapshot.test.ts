@@ -24,9 +24,9 @@ function machine(writes: number): StateMachine {
   return m;
 }
 
-function read(pieces: Iterable<Buffer>): SnapshotImporter {
+function read(chunks: Iterable<Buffer>): SnapshotImporter {
   const importer = new SnapshotImporter(2);
-  for (const piece of pieces) for (let at = importer.read(piece, 0); at !== 0; ) at = importer.read(piece, at);
+  for (const piece of chunks) for (let at = importer.read(piece, 0); at !== 0; ) at = importer.read(piece, at);
   return importer;
 }
 
@@ -34,9 +34,9 @@ test("a snapshot restores everything, without writes that happened during its ex
   const original = machine(3000);
   const hash = hashKv(original.store, 0);
   const { revision } = original.store;
-  const pieces = exportSnapshot(original, meta(9), "5");
+  const chunks = exportSnapshot(original, meta(9), "5");
   const collected: Buffer[] = [];
-  for (const piece of pieces) {
+  for (const piece of chunks) {
     collected.push(piece);
     put(original, op("key/3", "later"));
     put(original, op("zzz", "new"));
@@ -59,7 +59,7 @@ test("a snapshot that isn't read to its end releases the store", () => {
   assert.ok(m.store.history.length < before);
 });
 
-test("an older snapshot replaces a damaged one, and old ones are removed", async () => {
+test("loading falls back to an older snapshot if one is corrupt, and old ones are pruned", async () => {
   const folder = mkdtempSync(join(tmpdir(), "snapshot-test-"));
   try {
     const files = new SnapshotFiles(nodeDisk(), folder, silentLogger);
@@ -72,8 +72,8 @@ test("an older snapshot replaces a damaged one, and old ones are removed", async
     assert.equal(files.newest(2)!.header!.meta.index, 30);
     const newest = join(folder, readdirSync(folder).at(-1)!);
     const bytes = readFileSync(newest);
-    for (const damage of [() => bytes.subarray(0, bytes.length - 5), () => flip(bytes, bytes.length >> 1)]) {
-      writeFileSync(newest, damage());
+    for (const corruption of [() => bytes.subarray(0, bytes.length - 5), () => flip(bytes, bytes.length >> 1)]) {
+      writeFileSync(newest, corruption());
       assert.equal(files.newest(2)!.header!.meta.index, 20);
     }
   } finally {
@@ -87,8 +87,8 @@ function flip(bytes: Buffer, at: number): Buffer {
   return copy;
 }
 
-// The simulation found this case: a member wrote its own snapshot and one from its leader to the same file.
-test("two snapshots of the same entry that are written at the same time don't disturb each other", async () => {
+// Found by the simulation: a member wrote its own snapshot and one from its leader to the same file.
+test("two snapshots of the same index can be written concurrently", async () => {
   const disk = memoryDisk();
   const files = new SnapshotFiles(disk, "/snap", silentLogger);
   const [own, received] = [await files.create(9, 2), await files.create(9, 2)];

@@ -29,8 +29,8 @@ export interface SnapshotHeader {
 }
 
 /**
- * Returns the machine's present state in pieces. Commands that are applied between two pieces don't change the result. The store
- * keeps all versions of this moment until the generator has finished or its `return` is called.
+ * Yields the state machine's current state in chunks. Commands that are applied between two chunks don't change the result. The store pins
+ * all versions of this revision until the generator has finished or its `return` is called.
  */
 export function exportSnapshot(machine: StateMachine, meta: SnapshotMeta, clusterId: string): Generator<Buffer> {
   const { store } = machine;
@@ -49,7 +49,7 @@ export function exportSnapshot(machine: StateMachine, meta: SnapshotMeta, cluste
   };
   const leases = [...machine.lessor.all()].map((l) => [l.id, l.ttl_s]);
   const release = store.hold();
-  const pieces = (function* (): Generator<Buffer> {
+  const chunks = (function* (): Generator<Buffer> {
     try {
       yield Buffer.alloc(0);
       yield encodeRecord(SNAPSHOT.header, Buffer.from(JSON.stringify(header)));
@@ -68,11 +68,11 @@ export function exportSnapshot(machine: StateMachine, meta: SnapshotMeta, cluste
     }
   })();
   // Starts the generator, so that `return` runs its `finally` block even if nothing was ever read.
-  pieces.next();
-  return pieces;
+  chunks.next();
+  return chunks;
 }
 
-/** Builds a machine from the records of a snapshot. */
+/** Builds a state machine from the records of a snapshot. */
 export class SnapshotImporter {
   readonly machine: StateMachine;
   header: SnapshotHeader | undefined;
@@ -89,7 +89,7 @@ export class SnapshotImporter {
 
   /**
    * Reads one record. Returns the offset of the next one, or 0 at the end of the data.
-   * @throws Error that describes the damage
+   * @throws Error that describes the corruption
    */
   read(data: Buffer, offset: number): number {
     const record = readRecord(data, offset);

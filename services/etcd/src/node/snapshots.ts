@@ -13,8 +13,7 @@ import type { SnapshotFiles, SnapshotWriter } from "./snapshot-files.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 /**
- * Limits the log in memory. If it grows longer, its older half is dropped. The rest serves members that are a little behind, so
- * that they need no snapshot.
+ * Bounds the in-memory log. Beyond this, its older half is compacted. The rest lets slightly lagging followers catch up without a snapshot.
  */
 const LOG_ENTRIES_MAX = 20_000;
 const LOG_BYTES_MAX = 24 << 20;
@@ -36,8 +35,8 @@ export interface SnapshotsOptions {
 }
 
 /**
- * Writes a snapshot to disk every `snapshotCount` entries, sends snapshots to followers that need one, and receives them from the
- * leader. All of this happens in small pieces, so that the member can do other work in between.
+ * Writes a snapshot to disk every `snapshotCount` entries, sends snapshots to followers that need one, and receives them from the leader.
+ * All of this is done in small chunks, so that it doesn't block the event loop.
  */
 export class Snapshots {
   private readonly options: SnapshotsOptions;
@@ -83,20 +82,20 @@ export class Snapshots {
     const { replica, files, log, purgeWal, clusterId } = this.options;
     const meta = this.meta();
     this.last = meta.index;
-    const pieces = exportSnapshot(replica.machine, meta, clusterId);
+    const chunks = exportSnapshot(replica.machine, meta, clusterId);
     try {
-      await this.copy(pieces, await files.create(meta.index, meta.term));
+      await this.copy(chunks, await files.create(meta.index, meta.term));
     } finally {
-      pieces.return(undefined);
+      chunks.return(undefined);
     }
     const oldest = files.prune();
     purgeWal(oldest);
     log.info("snapshot written", { index: meta.index, revision: replica.machine.store.revision });
   }
 
-  private async copy(pieces: Generator<Buffer>, file: SnapshotWriter): Promise<void> {
+  private async copy(chunks: Generator<Buffer>, file: SnapshotWriter): Promise<void> {
     try {
-      for (const piece of pieces) {
+      for (const piece of chunks) {
         await file.write(piece);
         await this.yield();
       }
@@ -107,7 +106,7 @@ export class Snapshots {
     }
   }
 
-  /** Sends the present state to a follower that needs entries which this member no longer has. */
+  /** Sends the current state to a follower that needs compacted entries. */
   send(message: InstallSnapshot): void {
     const { to } = message;
     const { replica, log } = this.options;
@@ -121,7 +120,7 @@ export class Snapshots {
           replica.node.reportSnapshot(to, meta.index);
         },
         (error) => {
-          log.warn("snapshot could not be sent", { to, error: (error as Error).message });
+          log.warn("failed to send snapshot", { to, error: (error as Error).message });
           replica.node.reportSnapshot(to, undefined);
         },
       )
@@ -137,24 +136,24 @@ export class Snapshots {
     if (!connection) throw new Error("not connected");
     const { promise, resolve, reject } = deferred<void>();
     promise.catch(() => {}); // prevents an unhandled rejection, since the promise is awaited only at the end
-    let over = false;
+    let closed = false;
     const call = startCall(connection, callHeaders(connection, `${PEER_PATH}/InstallSnapshot`, { "flotilla-cluster-id": clusterId }), {
       message() {},
       ended(error) {
-        over = true;
+        closed = true;
         error ? reject(error) : resolve();
       },
     });
     const head = new Writer();
     head.message(0x0a, () => writeMessage(head, message));
     call.write(frame(head.finish()), false);
-    const pieces = exportSnapshot(replica.machine, message.snapshot, clusterId);
-    for (const piece of pieces) {
-      if (over) {
-        pieces.return(undefined);
+    const chunks = exportSnapshot(replica.machine, message.snapshot, clusterId);
+    for (const piece of chunks) {
+      if (closed) {
+        chunks.return(undefined);
         break;
       }
-      // The next piece is made only after this one has been sent, so that a slow follower costs no memory.
+      // Backpressure: the next chunk is encoded only after this one has been sent, so that a slow follower costs no memory.
       const framed = frame(new Writer(piece.length + 16).bytes(0x12, piece).finish());
       await new Promise<void>((taken) => call.write(framed, false, taken));
       await this.yield();
@@ -164,22 +163,22 @@ export class Snapshots {
   }
 
   /**
-   * Receives a snapshot from the leader. It is written to disk and read into a new machine, and then passed to Raft. If the call ends
-   * before, the file is removed.
+   * Receives a snapshot from the leader. It is written to disk, loaded into a new state machine, and then passed to Raft. If the call
+   * closes early, the file is removed.
    */
   receive(call: StreamCall): void {
     const { files, replica, log } = this.options;
     let message: InstallSnapshot | undefined;
     let file: SnapshotWriter | undefined;
-    let over = false;
+    let closed = false;
     const importer = new SnapshotImporter(this.options.ttl_s_min, this.options.replica.machine.values);
     let work: Promise<void> = Promise.resolve();
     const then = (step: () => Promise<void>) => {
-      work = work.then(() => (over ? undefined : step()));
+      work = work.then(() => (closed ? undefined : step()));
       work.catch((error) => call.fail(error));
     };
     call.onMessage = (bytes) => {
-      // The connection reuses the memory of the frame, so the piece is copied.
+      // The connection reuses the memory of the frame, so the chunk is copied.
       const piece = Buffer.from(bytes);
       then(async () => {
         const r = new Reader(piece);
@@ -205,7 +204,7 @@ export class Snapshots {
         const { index } = message.snapshot;
         log.info("snapshot received", { index });
         replica.step([message]);
-        // Raft has refused the snapshot if its log doesn't begin there now. An earlier one may still wait for Raft's next turn.
+        // Raft has rejected the snapshot if its log doesn't begin there now. An earlier one may still be waiting for the next Ready.
         if (replica.node.log.offset === index) {
           this.received?.machine.store.discard();
           this.received = { index, machine: importer.machine };
@@ -214,20 +213,20 @@ export class Snapshots {
         call.end();
       });
     call.onClose = () => {
-      over = true;
+      closed = true;
       // The last step may still be writing to the file.
       const cleanUp = () => {
         if (this.received?.machine !== importer.machine && replica.machine.store !== importer.machine.store)
           importer.machine.store.discard();
         return file?.abort();
       };
-      work.then(cleanUp, cleanUp).catch((error) => log.warn("snapshot could not be removed", { error: (error as Error).message }));
+      work.then(cleanUp, cleanUp).catch((error) => log.warn("failed to remove snapshot", { error: (error as Error).message }));
     };
   }
 
   takeInstalled(index: number): StateMachine {
     const { received } = this;
-    if (received?.index !== index) throw new Error(`Raft took a snapshot at ${index} that is not here`);
+    if (received?.index !== index) throw new Error(`Raft accepted a snapshot at ${index} that was not received`);
     this.received = undefined;
     this.last = index;
     return received.machine;

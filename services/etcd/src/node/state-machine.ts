@@ -29,8 +29,8 @@ export const NOSPACE = 1;
 export const CORRUPT = 2;
 export const ALARM_NAMES = ["NONE", "NOSPACE", "CORRUPT"] as const;
 
-/** Commands that are refused while the CORRUPT alarm is set, until an administrator clears it. */
-const REFUSED_WHEN_CORRUPT: ReadonlySet<CommandKind> = new Set([
+/** Commands that are rejected while the CORRUPT alarm is set, until an administrator disarms it. */
+const REJECTED_WHEN_CORRUPT: ReadonlySet<CommandKind> = new Set([
   "put",
   "delete",
   "txn",
@@ -97,7 +97,7 @@ export class StateMachine {
   readonly values: SlabFile | undefined;
 
   /**
-   * @param ttl_s_min the shortest lease in seconds
+   * @param ttl_s_min the minimum lease TTL in seconds
    * @param values the file for values that don't fit into memory
    */
   constructor(ttl_s_min: number, values?: SlabFile) {
@@ -117,9 +117,8 @@ export class StateMachine {
   }
 
   /**
-   * Applies a command and returns its result. The member that proposed the command passes its request as `decoded`, which saves
-   * decoding.
-   * @throws StoreError or RpcError if the command is refused. Every member refuses it, and the client gets the error
+   * Applies a command and returns its result. The member that proposed the command passes its request as `decoded`, which saves decoding.
+   * @throws StoreError or RpcError if the command is rejected. Every member rejects it, and the client gets the error
    */
   apply(command: Command, decoded: unknown, now_ms: number): Result {
     if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, now_ms, ANONYMOUS);
@@ -128,25 +127,25 @@ export class StateMachine {
   }
 
   private run(kind: CommandKind, payload: Buffer, decoded: unknown, now_ms: number, who: AuthInfo): Result {
-    if (this.alarms.size > 0 && REFUSED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT)) throw rpcError("corrupt");
-    const rights = this.auth.enabled ? new Authorizer(this.auth, this.lessor, who) : undefined;
+    if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT)) throw rpcError("corrupt");
+    const authorizer = this.auth.enabled ? new Authorizer(this.auth, this.lessor, who) : undefined;
     switch (kind) {
       case "put": {
         const op = (decoded as PutOp) ?? putOf(payload);
-        rights?.put(op);
+        authorizer?.put(op);
         this.counts.puts++;
         this.refuseWhenFull();
         return { kind, ...put(this, op) };
       }
       case "delete": {
         const op = (decoded as DeleteOp) ?? deleteOf(payload);
-        rights?.delete(op);
+        authorizer?.delete(op);
         this.counts.deletes++;
         return { kind, ...deleteRange(this, op) };
       }
       case "txn": {
         const op = (decoded as TxnOp) ?? txnOf(payload);
-        rights?.txn(op);
+        authorizer?.txn(op);
         this.counts.txns++;
         if (this.hasNoSpace && writesValues(op)) throw rpcError("noSpace");
         return { kind, txn: txn(this, op) };
@@ -164,7 +163,7 @@ export class StateMachine {
       case "lease-revoke":
       case "lease-expire": {
         const { ID } = decode(rpc.LeaseRevokeRequest, payload);
-        if (kind === "lease-revoke") rights?.lease(ID);
+        if (kind === "lease-revoke") authorizer?.lease(ID);
         this.revoke(ID);
         this.counts[kind === "lease-revoke" ? "revoked" : "expired"]++;
         return { kind: "done" };
@@ -202,7 +201,7 @@ export class StateMachine {
     }
   }
 
-  /** Replaces the whole state by that of another machine, which was read from a snapshot. */
+  /** Replaces the entire state with that of a state machine that was loaded from a snapshot. */
   become(other: StateMachine): void {
     this.store.discard();
     this.store = other.store;

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "@flotilla/base";
 
-/** Drives Raft's ticks by the clock. While there is a leader, several ticks are handled together, so that a member wakes up less often. */
+/** Drives Raft's ticks from the clock. While there is a leader, ticks are batched, so that a member wakes up less often. */
 export class Ticker {
   private readonly clock: Clock;
   private readonly tick_ms: number;
@@ -13,13 +13,13 @@ export class Ticker {
   private lag_ms = 0;
 
   /**
-   * @param tick_ms the time of one tick
-   * @param calmTicks how many ticks are handled together while there is a leader
+   * @param tick_ms the duration of one tick
+   * @param batchTicks how many ticks are batched while there is a leader
    */
-  constructor(clock: Clock, tick_ms: number, calmTicks: number) {
+  constructor(clock: Clock, tick_ms: number, batchTicks: number) {
     this.clock = clock;
     this.tick_ms = tick_ms;
-    this.calmTicks = calmTicks;
+    this.calmTicks = batchTicks;
     this.last_ms = clock.monotonic();
   }
 
@@ -42,8 +42,8 @@ export class Ticker {
   }
 
   /**
-   * Tells whether ticks are missing since this was last true, because the process was paused, or so busy that many of its timers were a
-   * little late.
+   * Whether ticks were missed since this last returned true, because the process was paused or so busy that many timers fired slightly
+   * late.
    */
   wasLate(): boolean {
     const overdue_ms = Math.max(0, this.clock.monotonic() - this.last_ms - this.wait_ms);

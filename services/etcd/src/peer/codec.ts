@@ -28,7 +28,7 @@ const TYPES = [
 const MESSAGE_BYTES = 64;
 const ENTRY_BYTES = 32;
 
-/** Estimates the encoded size of a batch in bytes. The estimate is rather too high than too low. */
+/** Estimates the encoded size of a batch in bytes, erring on the high side. */
 export function sizeOf(messages: readonly Message[]): number {
   let bytes = MESSAGE_BYTES;
   for (const m of messages) {
@@ -107,7 +107,7 @@ function writeSnapshot(w: Writer, { index, term, conf }: SnapshotMeta): void {
   packed(0x32, conf.learnersNext);
 }
 
-/** The entries of a smaller batch are copied, because many small pieces of memory cost more than they save. */
+/** The entries of a smaller batch are copied, because retaining many small buffers costs more than it saves. */
 const OWN_BYTES_MIN = 4096;
 
 /**

@@ -16,7 +16,7 @@ const ack = (to: number, index: number, more: Partial<AppendReply> = {}): Messag
 });
 const beat: Message = { type: "heartbeat-reply", from: 9, to: 1, term: 4, readRound: 1 };
 
-test("an answer that a newer one makes unnecessary is left out, and nothing else is", () => {
+test("an acknowledgment that a newer one supersedes is dropped, and nothing else is", () => {
   const cases: [Message[], Message[]][] = [
     [[], []],
     [[ack(1, 5)], [ack(1, 5)]],
@@ -45,7 +45,7 @@ test("an answer that a newer one makes unnecessary is left out, and nothing else
   for (const [given, expected] of cases) assert.deepEqual(withoutSuperseded(given), expected);
 });
 
-test("the messages of one turn are sent together, at its end or at a flush", async () => {
+test("messages are batched until the next microtask or a flush", async () => {
   const sent: number[] = [];
   const outbox = new Outbox((messages) => sent.push(messages.length));
   outbox.add([beat]);

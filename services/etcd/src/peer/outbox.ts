@@ -1,8 +1,8 @@
 import type { AppendReply, Message, NodeId } from "@flotilla/raft";
 
 /**
- * Collects the messages of one turn, so that each member gets them in one frame. An answer "I have everything up to 7" makes an
- * earlier one "up to 5" unnecessary. Under load this removes most answers.
+ * Batches outgoing messages, so that each member gets them in one frame. An acknowledgment of index 7 supersedes an earlier one of index 5.
+ * Under load this removes most acknowledgments.
  */
 export class Outbox {
   private messages: Message[] = [];
@@ -29,10 +29,10 @@ export class Outbox {
   }
 }
 
-/** Removes each accepted append answer that is followed by a newer one to the same leader in the same term. */
+/** Removes each successful append response that is followed by a newer one to the same leader in the same term. */
 export function withoutSuperseded(messages: readonly Message[]): readonly Message[] {
   const out: Message[] = [];
-  /** The newest accepted answer to each leader. The loop runs backwards, so it comes first. */
+  /** The newest successful response to each leader. The loop runs backward, so it comes first. */
   const newest = new Map<NodeId, AppendReply>();
   for (let i = messages.length - 1; i >= 0; i--) {
     const m = messages[i]!;

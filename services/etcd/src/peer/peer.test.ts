@@ -20,7 +20,7 @@ function open(port: number, happened: string[]): Peer {
   return new Peer([`http://127.0.0.1:${port}`], { clock: systemClock, log: silentLogger, tls: () => undefined, headers: {}, events });
 }
 
-test("messages arrive, and the end of the other process is distinguished from a lost connection", async () => {
+test("messages are delivered, and a peer's exit is distinguished from a lost connection", async () => {
   const got: unknown[] = [];
   const router = new Router(1 << 20);
   router.streaming(`${PEER_PATH}/Exchange`, (call) => {
@@ -68,7 +68,7 @@ test("a member that missed its removal learns of it from another member", async 
   }
 });
 
-test("a connection to a silent peer is closed", async () => {
+test("a connection to an unresponsive peer is closed", async () => {
   const sockets: Socket[] = [];
   const mute = createServer((socket) => void sockets.push(socket.on("error", () => {})));
   await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));

@@ -5,30 +5,27 @@ import type { OpenStream } from "@flotilla/rpc/transport";
 import { callHeaders, FRAME_HEADER_BYTES, Http2Connection, sealFrame, startCall, Writer } from "@flotilla/rpc/transport";
 import { isMemberRemovedError } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
+import { BufferPool } from "./buffer-pool.ts";
 import { sizeOf, writeBatch } from "./codec.ts";
-import { SendMemory } from "./send-memory.ts";
 
-/** If more than this waits for one member, new messages are dropped until it has caught up. Raft sends again what matters. */
+/** If more than this is queued for one member, new messages are dropped until it has caught up. Raft retransmits what matters. */
 const QUEUED_BYTES_MAX = 64 << 20;
 const RETRY_MS_FIRST = 15;
 const RETRY_MS_MAX = 250;
-/** If a connection lasted less than this, it counts as failed, and the next attempt has to wait. */
+/** A connection that lasted less than this counts as failed, and the next attempt backs off. */
 const STEADY_MS = 200;
 /**
- * If a member's machine vanishes, its connections aren't closed, and TCP would keep trying for minutes. So a connection is closed
- * when it has been silent for too long.
+ * If a peer's node loses power, its connections stay half-open, and TCP would retransmit for minutes. So a connection is closed when pings
+ * go unanswered for too long.
  */
-const PING_EVERY_MS = 2000;
-const SILENT_MS_MAX = 4500;
-const CONNECT_MS_MAX = 1000;
-/** When the member has just connected to this one, a connection to it that was silent or pending this long is replaced. */
+const PING_INTERVAL_MS = 2000;
+const KEEPALIVE_TIMEOUT_MS = 4500;
+const CONNECT_TIMEOUT_MS = 1000;
+/** When the peer has just connected to this member, an outgoing connection that was idle or pending this long is replaced. */
 const STALE_MS = 2500;
 const PENDING_MS = 50;
 
-/**
- * The headers by which a member introduces itself when it opens an Exchange stream: the cluster's id, its own id, its peer URLs
- * and the id of its data directory.
- */
+/** The handshake headers of an Exchange stream: the cluster id, the member id, its peer URLs and its data directory id. */
 export const PEER_HEADERS = {
   cluster: "flotilla-cluster-id",
   member: "flotilla-member-id",
@@ -39,12 +36,9 @@ export const PEER_PATH = "/flotilla.raft.v1.Peer";
 
 export interface PeerEvents {
   up(): void;
-  /**
-   * The connection has ended or could not be made. `refused` is true if nothing listens there, which means that the process has
-   * ended.
-   */
+  /** The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's process has exited. */
   down(refused: boolean): void;
-  /** Called when another member says that this one has been removed from the cluster. */
+  /** Called when the peer reports that this member has been removed from the cluster. */
   expelled(): void;
 }
 
@@ -55,8 +49,8 @@ type State =
   | { kind: "closed" };
 
 /**
- * The connection to one other member, with one Exchange stream. It reconnects forever. Messages that cannot be sent at once are
- * dropped, because Raft repeats those that matter.
+ * The connection to one peer, with one Exchange stream. It reconnects indefinitely, with exponential backoff. Messages that cannot be sent
+ * immediately are dropped, because Raft retransmits those that matter.
  */
 export class Peer {
   private state: State;
@@ -64,9 +58,9 @@ export class Peer {
   private readonly urls: readonly string[];
   private next = 0;
   private readonly options: PeerOptions;
-  /** Checks the current state: an open connection every two seconds, and one that isn't open yet when its time is over. */
+  /** The keepalive timer (every two seconds) of an open connection, or the connect timeout of a pending one. */
   private check: Timer | undefined;
-  private readonly memory = new SendMemory();
+  private readonly memory = new BufferPool();
   readonly traffic = new Traffic();
 
   constructor(urls: readonly string[], options: PeerOptions) {
@@ -108,7 +102,7 @@ export class Peer {
     else if (state.kind !== "closed") state.connection.close();
   }
 
-  /** Called when the member has just connected to this one. It is reachable, so a new connection is made without waiting. */
+  /** Called when the peer has just connected to this member. It is reachable, so this reconnects without backoff. */
   nudge(): void {
     const { state } = this;
     const now_ms = this.options.clock.monotonic();
@@ -131,8 +125,8 @@ export class Peer {
     const now_ms = this.options.clock.monotonic();
     if (state.kind === "connecting") return state.connection.close();
     if (state.kind !== "up") return;
-    this.checkIn(PING_EVERY_MS);
-    if (now_ms - state.heard_ms > SILENT_MS_MAX) return state.connection.close();
+    this.checkIn(PING_INTERVAL_MS);
+    if (now_ms - state.heard_ms > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
     state.connection.ping(() => {
       state.heard_ms = this.options.clock.monotonic();
       this.traffic.roundTrip.observe((state.heard_ms - now_ms) / 1000);
@@ -146,7 +140,7 @@ export class Peer {
       ended: (error) => this.ended(connection, error),
     });
     this.state = { kind: "connecting", connection, since_ms: this.options.clock.monotonic() };
-    this.checkIn(CONNECT_MS_MAX);
+    this.checkIn(CONNECT_TIMEOUT_MS);
   }
 
   private opened(connection: Http2Connection): void {
@@ -156,7 +150,7 @@ export class Peer {
       ended: (error) => {
         if (error) this.options.log.debug("peer stream ended", { error: error.message });
         if (error && isMemberRemovedError(error)) {
-          this.options.log.error("peer refuses this member for good", { error });
+          this.options.log.error("peer permanently rejected this member", { error });
           this.options.events.expelled();
         }
         connection.close();
@@ -164,7 +158,7 @@ export class Peer {
     });
     const now_ms = this.options.clock.monotonic();
     this.state = { kind: "up", connection, stream, since_ms: now_ms, heard_ms: now_ms };
-    this.checkIn(PING_EVERY_MS);
+    this.checkIn(PING_INTERVAL_MS);
     this.options.events.up();
   }
 
@@ -174,7 +168,7 @@ export class Peer {
     if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) return;
     const refused = state.kind === "connecting" && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";
     this.options.events.down(refused);
-    // If the connection was up, the next attempt follows at once, because its result shows whether the process has ended.
+    // If the connection was up, reconnect immediately: the result shows whether the process has exited.
     if (state.kind === "up" && this.options.clock.monotonic() - state.since_ms > STEADY_MS) {
       this.retry_ms = RETRY_MS_FIRST;
       return this.connect();

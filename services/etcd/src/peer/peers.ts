@@ -17,7 +17,7 @@ export interface PeersOptions {
   readonly tls: () => TlsOptions | undefined;
 }
 
-/** The connections to all other members. They follow the changes of the membership. */
+/** The connections to all peers, kept in sync with the membership. */
 export class Peers implements PeerTransport {
   private readonly peers = new Map<NodeId, { peer: Peer; urls: string }>();
   private readonly options: PeersOptions;

@@ -4,12 +4,9 @@ import type { Member } from "../members.ts";
 
 export interface PeersEvents {
   up(id: NodeId): void;
-  /**
-   * The connection has ended or could not be made. `refused` is true if nothing listens there, which means that the process has
-   * ended.
-   */
+  /** The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's process has exited. */
   down(id: NodeId, refused: boolean): void;
-  /** Called when the member `by` says that this one has been removed. This member's own log may not have told it yet. */
+  /** Called when the member `by` reports that this one has been removed. The local log may not show it yet. */
   expelled(by: NodeId): void;
 }
 

@@ -39,7 +39,7 @@ const UNDERSCORE = 0x5f;
 const TOMBSTONE = 0x74;
 
 /**
- * Returns the machine's present state in the buckets of etcd's database.
+ * Returns the state machine's current state as the buckets of etcd's bbolt backend.
  * @param versions the store's versions, sorted by revision
  */
 export function bucketsOf(machine: StateMachine, versions: readonly Version[]): Bucket[] {
@@ -75,10 +75,7 @@ export function bucketsOf(machine: StateMachine, versions: readonly Version[]): 
   return [...buckets, keyBucket(versions)].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/**
- * Returns the versions that belong into a snapshot of this moment, sorted by revision. Versions that only wait to be compacted
- * are left out.
- */
+/** Returns the versions that belong in a snapshot, sorted by revision. Compacted versions that have not been swept yet are omitted. */
 export function versionsByRevision(store: Store): Version[] {
   const { compacted } = store;
   const out: Version[] = [];

@@ -39,14 +39,14 @@ const FLAGS = {
   "mark-compacted": { type: "bool", default: false, help: "Mark the latest revision after restore as the point of scheduled compaction." },
 } as const satisfies FlagSpecs;
 
-export interface RestorePorts {
+export interface RestoreDeps {
   readonly disk: Disk;
   readonly log: Logger;
   readonly print: (text: string) => void;
 }
 
 const USAGE = "etcd snapshot restore FILE";
-/** Restored leases keep their time to live. The member that later loads them applies its own minimum. */
+/** Restored leases keep their TTL. The member that later loads them applies its own minimum. */
 const TTL_S_MIN = 1;
 
 /**
@@ -54,7 +54,7 @@ const TTL_S_MIN = 1;
  * member with the same file.
  * @returns the exit code. Errors are printed in the same way as by etcdctl
  */
-export async function snapshotCommand(argv: readonly string[], ports: RestorePorts): Promise<number> {
+export async function snapshotCommand(argv: readonly string[], ports: RestoreDeps): Promise<number> {
   try {
     const [verb, ...rest] = argv;
     if (verb !== "restore")
@@ -93,7 +93,7 @@ function open(path: string): Buffer {
   }
 }
 
-async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAGS>>, { disk, log }: RestorePorts): Promise<void> {
+async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAGS>>, { disk, log }: RestoreDeps): Promise<void> {
   const dataDir = f["data-dir"] || `${f.name}.etcd`;
   const members = bootstrapMembers(parseInitialCluster(f["initial-cluster"]), f["initial-cluster-token"]);
   const self = members.find((m) => m.name === f.name);

@@ -10,9 +10,9 @@ import { AUTH_KEYS, BUCKETS, META_KEYS, readRevisionKey } from "./backend.ts";
 import { BoltReader } from "./bolt/reader.ts";
 
 /**
- * Creates a machine from etcd's database: keys with their history, leases, users and roles. Members, alarms and the position in
- * the log belong to the old cluster and are left out.
- * @throws Error that describes the damage
+ * Creates a state machine from etcd's database: keys with their history, leases, users and roles. Members, alarms and the log index belong
+ * to the old cluster and are omitted.
+ * @throws Error that describes the corruption
  */
 export function importDatabase(data: Buffer, ttl_s_min: number): StateMachine {
   const db = new BoltReader(data);

@@ -47,8 +47,8 @@ test("a database contains what was written into it: no items, few, many, and ver
   }
 });
 
-test("a damaged database is refused with a clear error, and never read beyond its end", () => {
-  const whole = Buffer.concat([
+test("a corrupt database is rejected with a clear error, and never read beyond its end", () => {
+  const intact = Buffer.concat([
     ...writeBolt([
       bucket(
         "items",
@@ -57,8 +57,8 @@ test("a damaged database is refused with a clear error, and never read beyond it
     ]),
   ]);
   fc.assert(
-    fc.property(fc.nat(whole.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, bits, cut) => {
-      const damaged = cut ? whole.subarray(0, at) : Buffer.from(whole);
+    fc.property(fc.nat(intact.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, bits, cut) => {
+      const damaged = cut ? intact.subarray(0, at) : Buffer.from(intact);
       if (!cut) damaged[at]! ^= bits;
       try {
         const reader = new BoltReader(damaged);
@@ -80,7 +80,7 @@ test("the keys of revisions sort in the revisions' order", () => {
 });
 
 /** Returns a store with a history: with overwritten, deleted, leased and compacted keys. */
-function lived(seed: number): StateMachine {
+function withHistory(seed: number): StateMachine {
   const random = seededRandom(seed);
   const m = new StateMachine(1);
   m.members.set(1, { id: 1, name: "a", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
@@ -103,7 +103,7 @@ function lived(seed: number): StateMachine {
 
 test("a store is the same after it was exported as a database and imported: keys, history, leases and users", () => {
   for (let seed = 1; seed <= 20; seed++) {
-    const m = lived(seed);
+    const m = withHistory(seed);
     const copy = importDatabase(Buffer.concat([...writeBolt(bucketsOf(m, versionsByRevision(m.store)))]), 1);
     assert.deepEqual([copy.store.revision, copy.store.compacted], [m.store.revision, m.store.compacted]);
     assert.equal(hashKv(copy.store, 0), hashKv(m.store, 0), `seed ${seed}`);

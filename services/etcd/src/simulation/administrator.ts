@@ -4,11 +4,11 @@ import { type SimMember, urlOf } from "../virtual/member.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
-export interface AdministratorPorts {
+export interface AdministratorDeps {
   readonly simulator: Simulator;
   readonly network: SimNetwork;
   readonly members: readonly SimMember[];
-  /** Creates a machine for a member that joins the running cluster. */
+  /** Creates a node for a member that joins the running cluster. */
   readonly join: (name: string) => SimMember;
   readonly revision: () => number;
 }
@@ -16,18 +16,18 @@ export interface AdministratorPorts {
 const RETRY_MS = 700;
 const MEMBERS_MAX = 6;
 
-/** Changes the membership and maintains the store, as an operator does with etcdctl. */
+/** Changes the membership and runs maintenance, as an operator does with etcdctl. */
 export class Administrator {
-  private readonly ports: AdministratorPorts;
+  private readonly ports: AdministratorDeps;
   private stopped = false;
   private changing = false;
   private joined = 0;
 
-  constructor(ports: AdministratorPorts) {
+  constructor(ports: AdministratorDeps) {
     this.ports = ports;
   }
 
-  /** Ends what is optional. A member whose disk was lost is still removed. */
+  /** Stops optional work. A member whose disk was lost is still removed. */
   stop(): void {
     this.stopped = true;
   }
@@ -72,11 +72,11 @@ export class Administrator {
     const { simulator } = this.ports;
     const name = `n${++this.joined}`;
     simulator.note("adm", `adds ${name} as ${isLearner ? "learner" : "voter"} through ${via.name}`);
-    const answer = await this.ask(via, "Cluster/MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [urlOf(name)], isLearner }).finish());
-    // Without an answer, the member may still have been added. Its machine starts anyway, because the cluster might need it.
+    const response = await this.ask(via, "Cluster/MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [urlOf(name)], isLearner }).finish());
+    // Without a response, the member may still have been added. Its node starts anyway, because the cluster might need it.
     this.ports.join(name).start();
-    if (!answer) return;
-    const { ID } = rpc.MemberAddResponse.decode(answer).member!;
+    if (!response) return;
+    const { ID } = rpc.MemberAddResponse.decode(response).member!;
     for (let tries = 0; isLearner && tries < 8 && !this.stopped; tries++) {
       await simulator.sleep(RETRY_MS);
       const promoted = await this.ask(via, "Cluster/MemberPromote", rpc.MemberPromoteRequest.encode({ ID }).finish());
@@ -89,16 +89,15 @@ export class Administrator {
     const { id } = victim;
     if (id === 0) return;
     simulator.note("adm", `removes ${victim.name} through ${via.name}`);
-    const answer = await this.ask(via, "Cluster/MemberRemove", rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish());
-    // A removed member may be cut off or down and never hear of its removal. It is stopped here, after the others had time to
-    // settle.
+    const response = await this.ask(via, "Cluster/MemberRemove", rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish());
+    // A removed member may be partitioned or down and never learn of its removal. It is stopped here after a grace period.
     await simulator.sleep(RETRY_MS);
-    if (answer) victim.retire();
+    if (response) victim.retire();
   }
 
   /**
-   * Lets a member lose its disk, and removes it from the cluster. Until then it starts again and again without its data. It must not
-   * vote then, because it has forgotten its promises.
+   * Wipes a member's disk, and removes it from the cluster. Until then it keeps restarting without its data. It must not vote then, because
+   * it has lost its votes and acknowledged entries.
    */
   async loseDisk(victim: SimMember): Promise<void> {
     const { simulator, members } = this.ports;
@@ -111,7 +110,7 @@ export class Administrator {
     this.changing = true;
     simulator.note(victim.name, "loses its disk");
     victim.loseDisk();
-    // This is the worst moment: the member may start first, when nobody can tell it that it isn't new.
+    // The worst case: the member may start first, when no peer can tell it that it was already bootstrapped.
     if (simulator.chance(0.5)) for (const m of members) m.stop("power failure of all", true);
     const request = rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish();
     for (let removed = false; !removed; ) {
@@ -125,7 +124,7 @@ export class Administrator {
     this.changing = false;
   }
 
-  /** A lost disk can only be noticed if all others know the data directory, and the others must be a majority without it. */
+  /** A lost disk can only be detected if all others know the data directory id, and they must form a quorum without it. */
   private isReplaceable(id: number): boolean {
     const others = this.ports.members.filter((m) => m.kind !== "removed" && m.id !== id);
     const knows = (m: SimMember) => m.running?.replica.machine.members.get(id)?.dataId !== undefined;

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { simulateStore } from "./in-worker.ts";
-import { PLANTS, type Plant, type PlantedBug } from "./plants.ts";
+import { simulateEtcd } from "./in-worker.ts";
+import { type BugName, INJECTED_BUGS, type InjectedBug } from "./injected-bugs.ts";
 
 const SEEDS_MAX = 200;
 
-// These tests prove that the checkers work: each of them plants one bug, which must be found.
-for (const [plant, { seed: first = 1, found }] of Object.entries(PLANTS) as [Plant, PlantedBug][]) {
-  test(`the checkers find a planted bug: ${plant}`, async () => {
+// Mutation tests of the checkers: each injects one bug, which must be found.
+for (const [plant, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [BugName, InjectedBug][]) {
+  test(`the checkers find an injected bug: ${plant}`, async () => {
     for (let seed = first; seed < first + SEEDS_MAX; seed++) {
-      const wrong = await simulateStore({ seed, plant }).then(
+      const wrong = await simulateEtcd({ seed, plant }).then(
         () => undefined,
         (error: Error) => error.message.split("\n")[0]!,
       );

@@ -7,7 +7,7 @@ import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
 const KEYS = ["a", "b", "c"];
-const CALL_MS_MAX = 2500;
+const CALL_TIMEOUT_MS = 2500;
 const THINK_MS = [2, 80] as const;
 /** Some values are this long, so that log segments fill up and slow watchers fall behind. */
 const LONG_BYTES = 1500;
@@ -23,7 +23,7 @@ const WATCHED: readonly Pick<WatchStream, "key" | "end" | "noPut" | "noDelete">[
   { key: "\0", end: "\0", noDelete: true },
 ];
 const FILTERS = rpc.WatchCreateRequest_FilterType;
-/** How often watchers ask which revision they have seen completely. */
+/** How often watchers send progress requests. */
 const PROGRESS_MS = [50, 1000] as const;
 
 /** Everything that the clients have done and seen, for the checks at the end. */
@@ -32,7 +32,7 @@ export class Recording {
   readonly watches: (WatchStream & { responses: { revision: number; events: WatchedEvent[]; fragment?: boolean }[] })[] = [];
   private stamp = 0;
 
-  /** Returns the next point in time. Each call and each answer gets its own. */
+  /** Returns the next logical timestamp. Each call and each response gets its own. */
   tick(): number {
     return ++this.stamp;
   }
@@ -51,7 +51,7 @@ export class SimClient {
   /** The last known value of each key, which compare-and-swap operations use. */
   private readonly seen = new Map<string, { value: string | null; mod: number }>();
   answered = 0;
-  /** How many times longer than usual the client waits between two operations. */
+  /** A multiplier for the client's think time between two operations. */
   calm = 1;
 
   constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], recording: Recording) {
@@ -80,7 +80,7 @@ export class SimClient {
     const input = this.choose();
     const call = recording.tick();
     const client = { call: (path: string, request: Uint8Array) => callOnce(connection, path, request) };
-    const late = simulator.sleep(CALL_MS_MAX).then((): undefined => undefined);
+    const late = simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
     const output = await Promise.race([execute(client, input).catch((): undefined => undefined), late]);
     recording.operations.push({ client: this.name, call, return: output ? recording.tick() : Infinity, input, output });
     simulator.note(
@@ -108,7 +108,7 @@ export class SimClient {
     if (dice < 0.8) return { kind: "delete", key };
     const last = this.seen.get(key);
     const compare = [{ key, target: "mod" as const, operand: last?.mod ?? 0 }];
-    // Sometimes the transaction writes a second key, so that the checks can tell whether a revision is seen as a whole.
+    // Sometimes the transaction writes a second key, so that the checkers can tell whether a revision is atomic.
     const second = simulator.pick(KEYS.filter((k) => k !== key));
     const success = [
       { kind: "put" as const, key, value: value() },
@@ -166,12 +166,12 @@ export class SimWatcher {
         message: (m) => this.take(rpc.WatchResponse.decode(m), responses, call),
         ended: () => resolve(),
       });
-      const askForProgress = () => {
+      const requestProgress = () => {
         if (!connection.usable) return;
         call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "progressRequest", value: {} } }).finish()), false);
-        simulator.after(simulator.between(...PROGRESS_MS), askForProgress);
+        simulator.after(simulator.between(...PROGRESS_MS), requestProgress);
       };
-      simulator.after(simulator.between(...PROGRESS_MS), askForProgress);
+      simulator.after(simulator.between(...PROGRESS_MS), requestProgress);
       const value = rpc.WatchCreateRequest.create({
         key: Buffer.from(spec.key),
         rangeEnd: Buffer.from(spec.end ?? ""),

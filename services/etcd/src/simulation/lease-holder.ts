@@ -3,19 +3,19 @@ import { callHeaders, callOnce, frame, startCall } from "@flotilla/rpc/transport
 import type { SimConnection } from "../virtual/connection.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
+import { type HeldLease, minLifetime_ms } from "./check-leases.ts";
 import type { Recording } from "./client.ts";
-import { type HeldLease, shortestLife_ms } from "./lease-book.ts";
 
 const TTL_S = 2;
 const THINK_MS = [0, 500] as const;
-const CALL_MS_MAX = 1500;
-/** How often the client gives up its lease and asks for a new one. A new leader may not have heard of the latest leases yet. */
+const CALL_TIMEOUT_MS = 1500;
+/** The probability that the client abandons its lease and requests a new one. A new leader may not have applied the latest leases yet. */
 const GRANTS = 0.3;
 const KEYS = 2;
 
 /**
- * A client that holds a lease with keys, and renews it at random members. No member may tell it that the lease has ended before the
- * time to live after the last confirmed renewal is over. `checkLeases` judges the keys at the end.
+ * A client that holds a lease with keys, and renews it on random members. No member may report it as expired within the TTL after the last
+ * acknowledged renewal. `checkLeases` validates the keys at the end.
  */
 export class LeaseHolder {
   private readonly simulator: Simulator;
@@ -33,14 +33,14 @@ export class LeaseHolder {
     name: string,
     urls: () => readonly string[],
     recording: Recording,
-    onWrong: (what: string) => void,
+    onViolation: (what: string) => void,
   ) {
     this.simulator = simulator;
     this.network = network;
     this.name = name;
     this.urls = urls;
     this.recording = recording;
-    this.onWrong = onWrong;
+    this.onWrong = onViolation;
   }
 
   stop(): void {
@@ -56,7 +56,7 @@ export class LeaseHolder {
     }
   }
 
-  /** Puts keys with the lease and renews it for some time, or until a member says that it has ended. */
+  /** Puts keys with the lease and renews it for a while, or until a member reports it as expired. */
   private async hold(lease: HeldLease): Promise<void> {
     const { id } = lease;
     this.simulator.note(this.name, `holds lease ${id}`);
@@ -75,7 +75,7 @@ export class LeaseHolder {
   private lost(lease: HeldLease): void {
     const held_ms = Math.round(this.simulator.now_ms - lease.confirmed_ms.at(-1)!);
     this.simulator.note(this.name, `has lost lease ${lease.id} after ${held_ms} ms`);
-    if (held_ms >= shortestLife_ms(lease)) return;
+    if (held_ms >= minLifetime_ms(lease)) return;
     this.onWrong(`${this.name} has lost lease ${lease.id} of ${lease.ttl_s} s only ${held_ms} ms after it was granted or renewed`);
   }
 
@@ -89,13 +89,13 @@ export class LeaseHolder {
       rpc.PutRequest.create({ key: Buffer.from(key), value: Buffer.from(value), lease: lease.id }),
     ).finish();
     const call = recording.tick();
-    let isGone = false;
+    let isNotFound = false;
     const revision = await this.atSomeMember(async (connection) => {
-      const answer = await callOnce(connection, "/etcdserverpb.KV/Put", request).catch((error) => {
-        isGone = /requested lease not found/.test(error.message);
+      const response = await callOnce(connection, "/etcdserverpb.KV/Put", request).catch((error) => {
+        isNotFound = /requested lease not found/.test(error.message);
         throw error;
       });
-      return rpc.PutResponse.decode(answer).header!.revision;
+      return rpc.PutResponse.decode(response).header!.revision;
     });
     const output = revision === undefined ? undefined : { kind: "put" as const, revision };
     recording.operations.push({
@@ -106,7 +106,7 @@ export class LeaseHolder {
       output,
     });
     simulator.note(this.name, `put ${key} ${output ? `at ${revision}` : "unanswered"}`);
-    return !isGone;
+    return !isNotFound;
   }
 
   private async revoke(lease: HeldLease): Promise<void> {
@@ -127,14 +127,14 @@ export class LeaseHolder {
     return this.simulator.sleep(this.simulator.between(...THINK_MS));
   }
 
-  /** Calls a random member. Returns undefined if there is no answer. */
-  private async atSomeMember<T>(ask: (connection: SimConnection) => Promise<T>): Promise<T | undefined> {
+  /** Calls a random member. Returns undefined if there is no response. */
+  private async atSomeMember<T>(send: (connection: SimConnection) => Promise<T>): Promise<T | undefined> {
     const connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
     if (!connection) return undefined;
-    const late = this.simulator.sleep(CALL_MS_MAX).then((): undefined => undefined);
-    const answer = await Promise.race([ask(connection).catch((): undefined => undefined), late]);
+    const late = this.simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
+    const response = await Promise.race([send(connection).catch((): undefined => undefined), late]);
     connection.close();
-    return answer;
+    return response;
   }
 }
 
@@ -143,7 +143,7 @@ async function grant(connection: SimConnection): Promise<string> {
   return rpc.LeaseGrantResponse.decode(await callOnce(connection, "/etcdserverpb.Lease/LeaseGrant", request)).ID;
 }
 
-/** Renews a lease once. Returns its time to live in seconds, which is 0 if the lease has ended. */
+/** Renews a lease once. Returns its TTL in seconds, which is 0 if the lease has expired. */
 function renew(connection: SimConnection, id: string): Promise<number> {
   return new Promise((resolve, reject) => {
     const call = startCall(connection, callHeaders(connection, "/etcdserverpb.Lease/LeaseKeepAlive", {}), {

@@ -5,10 +5,10 @@ import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
 const THINK_MS = [50, 400] as const;
-const CALL_MS_MAX = 1500;
+const CALL_TIMEOUT_MS = 1500;
 const PAGE = 3;
 
-/** A page of a list, as a member has answered it. */
+/** A page of a list, as a member returned it. */
 interface Page {
   readonly who: string;
   /** The revision at which the keys were read. */
@@ -33,12 +33,12 @@ export class Lister {
   private stopped = false;
   readonly pages: Page[] = [];
 
-  constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], onWrong: (what: string) => void) {
+  constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], onViolation: (what: string) => void) {
     this.simulator = simulator;
     this.network = network;
     this.name = name;
     this.urls = urls;
-    this.onWrong = onWrong;
+    this.onWrong = onViolation;
   }
 
   stop(): void {
@@ -59,7 +59,7 @@ export class Lister {
     }
   }
 
-  /** Reads a page at this revision, or at the present one if it is 0. Returns undefined if there is no answer. */
+  /** Reads a page at this revision, or at the current one if it is 0. Returns undefined if there is no response. */
   private async page(from: string, revision: number): Promise<Page | undefined> {
     const { simulator } = this;
     const connection = this.network.connect(this.name, simulator.pick(this.urls()));
@@ -72,15 +72,15 @@ export class Lister {
       limit: PAGE,
       serializable,
     });
-    const asked = callOnce(connection, "/etcdserverpb.KV/Range", rpc.RangeRequest.encode(request).finish()).catch((error: Error) => {
-      // Only a serializable read may be answered by a member that is behind.
+    const pending = callOnce(connection, "/etcdserverpb.KV/Range", rpc.RangeRequest.encode(request).finish()).catch((error: Error) => {
+      // Only a serializable read may be served by a lagging member.
       if (!serializable && /future revision/.test(error.message)) this.onWrong(`${this.name} read at ${revision}: ${error.message}`);
       return undefined;
     });
-    const answer = await Promise.race([asked, simulator.sleep(CALL_MS_MAX).then((): undefined => undefined)]);
+    const response = await Promise.race([pending, simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined)]);
     connection.close();
-    if (!answer) return undefined;
-    const { kvs, more, count, header } = rpc.RangeResponse.decode(answer);
+    if (!response) return undefined;
+    const { kvs, more, count, header } = rpc.RangeResponse.decode(response);
     const found = kvs.map((kv) => entry(kv.key.toString("latin1"), kv.value.toString("latin1"), kv.modRevision));
     return { who: this.name, revision: revision || header!.revision, from, found, more, count };
   }
@@ -88,7 +88,7 @@ export class Lister {
 
 const entry = (key: string, value: string, mod: number) => `${key}=${value} at ${mod}`;
 
-/** Checks that each page shows exactly what the store held at its revision. Returns what is wrong, or undefined. */
+/** Checks that each page shows exactly the keys at its revision. Returns the violation, or undefined. */
 export function checkPages(pages: readonly Page[], history: readonly WatchedEvent[]): string | undefined {
   const state = new Map<string, string>();
   let next = 0;

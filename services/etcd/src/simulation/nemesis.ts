@@ -1,8 +1,8 @@
 import type { SimMember } from "../virtual/member.ts";
-import { Administrator, type AdministratorPorts } from "./administrator.ts";
+import { Administrator, type AdministratorDeps } from "./administrator.ts";
 import type { SimWatcher } from "./client.ts";
 
-export interface NemesisPorts extends AdministratorPorts {
+export interface NemesisDeps extends AdministratorDeps {
   readonly watchers: readonly SimWatcher[];
   /** Whether all clocks run at the same rate. */
   readonly sameClocks: boolean;
@@ -11,35 +11,35 @@ export interface NemesisPorts extends AdministratorPorts {
 }
 
 const EVERY_MS = 50;
-/** The other members notice a longer silence and close their connections, which this simulation doesn't imitate for paused processes. */
+/** After a longer pause the peers would close their connections, which this simulation doesn't model for paused processes. */
 const PAUSE_MS = [20, 4000] as const;
-/** How long a busy process needs for one turn of its event loop. */
+/** How long one event loop iteration takes in a busy process. */
 const TURN_MS = [5, 100] as const;
-/** How likely it is in each tick that all cut connections work again, or that somebody makes room on a disk. Each run picks one. */
+/** The probability per tick that all partitions heal, or that space is freed on a disk. Each run picks one. */
 const HEAL = [0.01, 0.03, 0.1] as const;
-const ROOM_BYTES = 30_000;
+const FREE_BYTES_MAX = 30_000;
 const CLOCK_RATE_MIN = 0.7;
 /** The fastest that a member's clock runs, in seconds per second. */
 export const CLOCK_RATE_MAX = 1.4;
 
-/** A storm leaves out some kinds of faults, and lets others happen this many times more often. So each storm is another one. */
+/** A storm disables some kinds of faults, and makes others this many times more likely (swarm testing). */
 const STORM = [0, 1, 6, 6] as const;
 
 interface Fault {
-  /** How likely it is in each tick (EVERY_MS). */
+  /** The probability per tick (EVERY_MS). */
   readonly share: number;
   readonly strike: (any: SimMember, leader: SimMember | undefined) => void;
 }
 
 /** Injects random faults. */
 export class Nemesis {
-  private readonly ports: NemesisPorts;
+  private readonly ports: NemesisDeps;
   private readonly faults: readonly Fault[];
   private readonly heal: number;
   private stopped = false;
   private readonly administrator: Administrator;
 
-  constructor(ports: NemesisPorts) {
+  constructor(ports: NemesisDeps) {
     this.ports = ports;
     const { simulator, storm } = ports;
     this.administrator = new Administrator(ports);
@@ -82,7 +82,7 @@ export class Nemesis {
       {
         share: 0.004,
         strike(any) {
-          any.disk.room_bytes = Math.floor(simulator.between(0, ROOM_BYTES));
+          any.disk.room_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
           simulator.note(any.name, `has room for ${any.disk.room_bytes} bytes on its disk`);
         },
       },
@@ -106,7 +106,7 @@ export class Nemesis {
     this.supervise();
   }
 
-  /** Stops injecting faults and repairs all present ones. Members that are down start again. */
+  /** Stops injecting faults and clears the active ones. Members that are down restart. */
   end(): void {
     this.stopped = true;
     this.administrator.stop();
@@ -131,7 +131,7 @@ export class Nemesis {
     if (simulator.chance(this.heal)) any.disk.room_bytes = Infinity;
   }
 
-  /** Starts processes again after they have ended, as a supervisor does. It continues until the end of the run. */
+  /** Restarts processes after they exit, like a supervisor, until the end of the run. */
   private supervise(): void {
     const { simulator, members } = this.ports;
     simulator.after(EVERY_MS, () => this.supervise());

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { simulateStore } from "./simulate.ts";
+import { simulateEtcd } from "./simulate.ts";
 
 async function traceOf(seed: number): Promise<string[]> {
   const trace: string[] = [];
-  await simulateStore({ seed, print: (line) => trace.push(line) });
+  await simulateEtcd({ seed, print: (line) => trace.push(line) });
   return trace;
 }
 
@@ -20,7 +20,7 @@ test("another seed produces another run", async () => {
 
 test("a failure names its seed and shows the previous events", async () => {
   for (let seed = 1; ; seed++) {
-    const error = await simulateStore({ seed, plant: "a watch that sends an event twice" }).catch((e: Error) => e);
+    const error = await simulateEtcd({ seed, plant: "a watch that sends an event twice" }).catch((e: Error) => e);
     if (!(error instanceof Error)) continue;
     assert.match(error.message, new RegExp(`^seed ${seed}: watch w\\d.* was delivered twice`));
     assert.match(error.message, /\n +\d+\.\d{3} (m\d|c\d|w\d|n\d|adm|-) /);

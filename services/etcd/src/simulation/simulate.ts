@@ -5,25 +5,25 @@ import { Checker, ViolationError } from "@flotilla/raft/testing/checker.ts";
 import { SimMember } from "../virtual/member.ts";
 import { QUIET, SimNetwork } from "../virtual/network.ts";
 import { Simulator } from "../virtual/simulator.ts";
+import { checkLeases } from "./check-leases.ts";
 import { Recording, SimClient, SimWatcher } from "./client.ts";
-import { checkLeases } from "./lease-book.ts";
+import { type BugName, INJECTED_BUGS } from "./injected-bugs.ts";
 import { LeaseHolder } from "./lease-holder.ts";
 import { checkPages, Lister } from "./lister.ts";
 import { Nemesis } from "./nemesis.ts";
 import { Oracle } from "./oracle.ts";
-import { PLANTS, type Plant } from "./plants.ts";
 
-export interface StoreSimOptions {
+export interface EtcdSimOptions {
   readonly seed: number;
   /** How long faults are injected, in virtual time. */
   readonly faults_ms?: number;
-  /** A bug to plant, in order to prove that the checks find it. */
-  readonly plant?: Plant;
+  /** A bug to inject, to prove that the checkers find it. */
+  readonly plant?: BugName;
   /** Receives every line of the trace. */
   readonly print?: (line: string) => void;
 }
 
-export interface StoreSimResult {
+export interface EtcdSimResult {
   readonly operations: number;
   readonly answered: number;
   readonly revisions: number;
@@ -37,18 +37,18 @@ const CLIENTS = 3;
 const WATCHERS = 2;
 /** How many clients hold leases. */
 const HOLDERS = 3;
-/** Without faults, a cluster recovers in this time: it gives up silent connections and elects a leader. */
+/** Without faults, a cluster recovers in this time: it closes half-open connections and elects a leader. */
 const HEAL_MS = 8000;
-/** Time for all members and watchers to receive the last write, and for all leases to end. */
-const CALM_MS = 3500;
+/** Time for all members and watchers to receive the last write, and for all leases to expire. */
+const QUIESCE_MS = 3500;
 
 /**
- * Runs the whole store in virtual time. The members are real, while their disks, clocks, networks and clients are simulated.
- * Faults are injected for a while and then repaired.
- * @throws Violation with the end of the trace
+ * Runs an etcd cluster in virtual time. The members are real, while their disks, clocks, networks and clients are simulated. Faults are
+ * injected for a while and then cleared.
+ * @throws ViolationError with the tail of the trace
  */
-export async function simulateStore(options: StoreSimOptions): Promise<StoreSimResult> {
-  const run = new StoreSimulation(options);
+export async function simulateEtcd(options: EtcdSimOptions): Promise<EtcdSimResult> {
+  const run = new EtcdSimulation(options);
   try {
     return await run.run();
   } catch (error) {
@@ -57,7 +57,7 @@ export async function simulateStore(options: StoreSimOptions): Promise<StoreSimR
   }
 }
 
-class StoreSimulation {
+class EtcdSimulation {
   readonly simulator: Simulator;
   private readonly network: SimNetwork;
   private readonly members: SimMember[] = [];
@@ -69,18 +69,18 @@ class StoreSimulation {
   private readonly holders: LeaseHolder[];
   private readonly lister: Lister;
   private readonly nemesis: Nemesis;
-  private readonly options: StoreSimOptions;
+  private readonly options: EtcdSimOptions;
   private readonly rules: Partial<Rules>;
   private readonly leaseReads: boolean;
   private wrong: string | undefined;
 
-  constructor(options: StoreSimOptions) {
+  constructor(options: EtcdSimOptions) {
     this.options = options;
     const simulator = new Simulator(options.seed, options.print);
     this.simulator = simulator;
     this.oracle = new Oracle(simulator);
     this.network = new SimNetwork(simulator);
-    this.rules = (options.plant && PLANTS[options.plant].rules) ?? {};
+    this.rules = (options.plant && INJECTED_BUGS[options.plant].rules) ?? {};
     this.leaseReads = simulator.chance(0.2);
     const size = simulator.pick([1, 3, 3, 3, 3, 3, 5]);
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
@@ -88,13 +88,13 @@ class StoreSimulation {
     const urls = () => this.members.filter((m) => m.kind !== "removed").map((m) => m.url);
     this.clients = Array.from({ length: CLIENTS }, (_, i) => new SimClient(simulator, this.network, `c${i + 1}`, urls, this.recording));
     this.watchers = Array.from({ length: WATCHERS }, (_, i) => new SimWatcher(simulator, this.network, `w${i + 1}`, urls, this.recording));
-    const onWrong = (what: string) => {
+    const onViolation = (what: string) => {
       this.wrong ??= what;
     };
-    this.lister = new Lister(simulator, this.network, "p1", urls, onWrong);
+    this.lister = new Lister(simulator, this.network, "p1", urls, onViolation);
     this.holders = Array.from(
       { length: HOLDERS },
-      (_, i) => new LeaseHolder(simulator, this.network, `l${i + 1}`, urls, this.recording, onWrong),
+      (_, i) => new LeaseHolder(simulator, this.network, `l${i + 1}`, urls, this.recording, onViolation),
     );
     this.nemesis = new Nemesis({
       simulator,
@@ -108,7 +108,7 @@ class StoreSimulation {
     });
   }
 
-  async run(): Promise<StoreSimResult> {
+  async run(): Promise<EtcdSimResult> {
     const { simulator } = this;
     for (const m of this.members) m.start();
     for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister]) void actor.run();
@@ -123,9 +123,9 @@ class StoreSimulation {
     for (const h of this.holders) h.stop();
     const before = this.answered;
     await this.pass(1500);
-    if (this.answered === before) throw new ViolationError("liveness: the healed cluster answers nobody");
+    if (this.answered === before) throw new ViolationError("liveness: the healed cluster serves no requests");
     for (const c of [...this.clients, this.lister]) c.stop();
-    await this.pass(CALM_MS);
+    await this.pass(QUIESCE_MS);
     this.judge();
     const terms = Math.max(...this.members.map((m) => m.node?.term ?? 0));
     const { operations } = this.recording;
@@ -143,7 +143,7 @@ class StoreSimulation {
   }
 
   private add(name: string, all: readonly string[], state: "new" | "existing"): SimMember {
-    const plant = this.options.plant && PLANTS[this.options.plant];
+    const plant = this.options.plant && INJECTED_BUGS[this.options.plant];
     const member = new SimMember(this.simulator, this.network, {
       name,
       initialCluster: all.map((n) => `${n}=http://${n}:2380`).join(","),
@@ -172,16 +172,15 @@ class StoreSimulation {
   }
 
   /**
-   * Checks at the end that the members agree and that all answers to clients were right.
-   * @throws Violation
+   * Checks at the end that the members agree and that all responses to clients were correct.
+   * @throws ViolationError
    */
   private judge(): void {
     const leader = this.members.find(
       (m) => m.node?.role === "leader" && m.running!.replica.machine.store.revision === this.oracle.revision,
     );
-    if (!leader) throw new ViolationError("liveness: nobody leads");
-    // Only the leader's list of members counts, because a removed member that was cut off may still think that it belongs to the
-    // cluster.
+    if (!leader) throw new ViolationError("liveness: no leader");
+    // Only the leader's member list counts, because a partitioned member may not know that it was removed.
     const names = [...leader.running!.replica.machine.members.values()].map((m) => m.peerURLs[0]);
     const first = leader.running!.replica.machine;
     // The checks for a lost disk only protect members that have published their URLs and their data directory.
@@ -196,7 +195,7 @@ class StoreSimulation {
         throw new ViolationError(`liveness: ${m.name} is at revision ${machine.store.revision} of ${this.oracle.revision}`);
       }
       if (machine.store.compacted === first.store.compacted && hashKv(machine.store, 0) !== hashKv(first.store, 0)) {
-        throw new ViolationError(`${m.name} and ${leader.name} differ in what they hold`);
+        throw new ViolationError(`${m.name} and ${leader.name} have different hashes`);
       }
     }
     const { history } = this.oracle;

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { nodeDisk } from "./node-disk.ts";
 
-// The simulation found this case: a connection broke while a follower was receiving a snapshot. The rest of the snapshot was then
-// written to the file that was opened next, such as a segment of the log.
-test("a file that was closed during a write damages no other file", async () => {
+// Found by the simulation: a connection broke while a follower was receiving a snapshot. The rest of the snapshot was then written to the
+// file that reused the descriptor, such as a WAL segment.
+test("a file that was closed during a write corrupts no other file", async () => {
   const folder = mkdtempSync(join(tmpdir(), "disk-test-"));
   try {
     const disk = nodeDisk();

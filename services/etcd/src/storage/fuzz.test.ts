@@ -12,10 +12,10 @@ import { createWal, type Wal, type WalBatch } from "./wal.ts";
 import { openWal } from "./wal-reader.ts";
 
 const RUNS = 400;
-const FOLDER = "/wal";
+const DIR = "/wal";
 const options = (disk: ReturnType<typeof memoryDisk>) => ({
   disk,
-  folder: FOLDER,
+  folder: DIR,
   segment_bytes_max: 900,
   onFailure: (error: Error) => assert.fail(error),
 });
@@ -52,7 +52,7 @@ async function read(files: Map<string, Buffer>): Promise<number[] | string> {
 
 const upTo = (n: number) => Array.from({ length: n }, (_, i) => i + 1);
 
-test("a log that is cut off anywhere in its last segment is read up to there, or refused if more was committed", async () => {
+test("a WAL that is truncated anywhere in its last segment is read up to there, or rejected if more was committed", async () => {
   const files = await filled();
   const last = [...files.keys()].sort().at(-1)!;
   const whole = files.get(last)!;
@@ -64,7 +64,7 @@ test("a log that is cut off anywhere in its last segment is read up to there, or
   assert.deepEqual(await read(files), upTo(ENTRIES));
 });
 
-test("a damaged log is refused with a clear error or read in part, but never with a wrong entry or a crash", async () => {
+test("a corrupt WAL is rejected with a clear error or read partially, but never yields a wrong entry or a crash", async () => {
   const files = await filled();
   const names = [...files.keys()].sort();
   const file = fc.integer({ min: 0, max: names.length - 1 });
@@ -81,7 +81,7 @@ test("a damaged log is refused with a clear error or read in part, but never wit
   );
 });
 
-test("records with a right checksum but invalid contents are refused with a clear error", async () => {
+test("records with a valid checksum but invalid contents are rejected with a clear error", async () => {
   const files = await filled();
   const last = [...files.keys()].sort().at(-1)!;
   await fc.assert(
@@ -93,7 +93,7 @@ test("records with a right checksum but invalid contents are refused with a clea
   );
 });
 
-test("a record's length is used only if its checksum is right, and never beyond the data", () => {
+test("a record's length is used only if its checksum is valid, and never beyond the data", () => {
   const good = encodeRecord(2, Buffer.from("payload"));
   fuzz((b) => readRecord(b, 0), [good, Buffer.concat([good, good])], { errors: [] });
 });
@@ -113,7 +113,7 @@ function snapshotPieces(): Buffer[] {
   return [...exportSnapshot(machine, meta, "5")];
 }
 
-test("a damaged snapshot stream is refused", () => {
+test("a corrupt snapshot stream is rejected", () => {
   const pieces = snapshotPieces();
   const whole = Buffer.concat(pieces);
   const load = (bytes: Buffer) => {
@@ -125,7 +125,7 @@ test("a damaged snapshot stream is refused", () => {
   fuzz(load, [whole], { errors: ["Error"] });
 });
 
-test("valid records in any order are either read as a snapshot or refused", () => {
+test("valid records in any order are either read as a snapshot or rejected", () => {
   const pieces = snapshotPieces();
   const forged = fc.tuple(fc.constantFrom(101, 102, 103, 104, 105), fc.uint8Array({ maxLength: 40 })).map(([t, p]) => encodeRecord(t, p));
   fc.assert(
@@ -142,7 +142,7 @@ test("valid records in any order are either read as a snapshot or refused", () =
   );
 });
 
-test("a damaged snapshot file is not loaded", async () => {
+test("a corrupt snapshot file is not loaded", async () => {
   const whole = Buffer.concat(snapshotPieces());
   const name = `/snap/${"2".padStart(16, "0")}-${"9".padStart(16, "0")}.snap`;
   fc.assert(

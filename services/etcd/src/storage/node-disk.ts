@@ -59,8 +59,7 @@ export function nodeDisk(): Disk {
 }
 
 /**
- * After a file has been closed, the next one that is opened gets its number. So every use of the number must end before, because it
- * would damage the other file.
+ * File descriptors are reused after close. So every in-flight operation must complete first, or it would corrupt another file.
  * @param syncing the same file, opened with O_DSYNC
  */
 function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): DiskFile {
@@ -98,7 +97,7 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
       if (closed) return;
       closed = true;
       await Promise.allSettled(running);
-      // The zeros do no harm, so it doesn't matter if a broken disk keeps them.
+      // The padding is harmless, so a failure to truncate it is ignored.
       if (hasZeros) await truncate(fd, position).catch(() => {});
       closeSync(fd);
       if (syncing !== undefined) closeSync(syncing);
@@ -106,7 +105,7 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
   };
 }
 
-/** A new or renamed file is durable only after its folder has been synced. */
+/** A new or renamed file is durable only after its directory has been fsynced. */
 async function syncDirectory(path: string): Promise<void> {
   const fd = openSync(path, "r");
   try {

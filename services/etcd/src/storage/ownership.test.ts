@@ -19,13 +19,13 @@ function directoryWith(t: TestContext, files: Record<string, Buffer | string>): 
 
 const open = (folder: string) => openWal({ disk: nodeDisk(), folder, onFailure() {} }, 0);
 
-test("a file of another program in the WAL directory is left alone", async (t) => {
+test("a foreign file in the WAL directory is not touched", async (t) => {
   const directory = directoryWith(t, { "notes.wal": "mine" });
   assert.equal(await open(directory), undefined);
   assert.deepEqual(readdirSync(directory), ["notes.wal"]);
 });
 
-test("a WAL in another format is refused, not removed as an incomplete first segment", async (t) => {
+test("a WAL in another format is rejected, not removed as a torn first segment", async (t) => {
   // Upstream's etcd names its segments as we do. Each record begins with its length in 64 bits, and the file ends with zeros.
   const start = Buffer.from("04000000000000840804100000000000", "hex");
   const content = Buffer.concat([start, Buffer.alloc(8192, "data"), Buffer.alloc(8192)]);
@@ -48,7 +48,7 @@ test("the disk never removes a directory", (t) => {
   assert.throws(() => nodeDisk().remove(join(directory, "inner")));
 });
 
-test("a restore refuses a WAL directory that is in use", async (t) => {
+test("a restore rejects a WAL directory that is in use", async (t) => {
   const walDir = directoryWith(t, { [segmentName(0, 2)]: "the log of a running member" });
   let printed = "";
   const ports = { disk: nodeDisk(), log: silentLogger, print: (text: string) => void (printed += text) };

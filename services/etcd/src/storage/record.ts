@@ -1,13 +1,12 @@
 import { crc32 } from "node:zlib";
 
 /**
- * The format of the records in the write-ahead log and in snapshots:
+ * The record format of the WAL and of snapshots:
  *
  *   length u32 | type u32 | CRC-32 of the payload u32 | CRC-32 of these three fields u32 | payload
  *
- * The header has a checksum of its own, so that a damaged length isn't mistaken for an incomplete write. The highest bit of the
- * type means that everything before this record had been synced when it was written. So if something before it is wrong, it is
- * damage and not an incomplete write.
+ * The header has its own checksum, so that a corrupt length isn't mistaken for a torn write. The highest bit of the type means that
+ * everything before this record had been synced when it was written, so an invalid record before it is corruption, not a torn write.
  */
 export const RECORD_HEADER_BYTES = 16;
 export const RECORD_BYTES_MAX = 1 << 30;
@@ -47,9 +46,8 @@ export interface DiskRecord {
 /**
  * Reads the record at `offset`. Instead of a record it returns
  * - "end" at the end of the data
- * - "torn" after an incomplete write: bytes are missing, a disk sector is full of zeros, or the record ends in zeros that fill the rest
- *   of the data
- * - "corrupt" for any other damage
+ * - "torn" after a torn write: bytes are missing, a sector is all zeros, or the record ends in zeros that fill the rest of the data
+ * - "corrupt" for any other invalid record
  */
 export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "torn" | "corrupt" {
   if (offset === data.length) return "end";
@@ -69,10 +67,10 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
 }
 
 /**
- * Tells whether a valid record follows that was written after everything before it had been synced. If so, damage at `offset`
- * cannot come from an incomplete write.
+ * Whether a valid record follows that was written after everything before it had been synced. If so, an invalid record at `offset` cannot
+ * be a torn write.
  */
-export function syncedBehind(data: Buffer, offset: number): boolean {
+export function hasSyncedRecordAfter(data: Buffer, offset: number): boolean {
   for (let at = offset + 1; at + RECORD_HEADER_BYTES <= data.length; at++) {
     // Comparing the highest byte of the type first is the cheapest way to skip most positions.
     if (data[at + 7] !== 0x80) continue;

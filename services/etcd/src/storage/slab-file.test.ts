@@ -7,12 +7,12 @@ import { openSlabFile } from "./slab-file.ts";
 
 const quiet = { debug() {}, info() {}, warn() {}, error() {}, with: () => quiet } as never;
 
-test("slabs are read back, their places are used again, and no file remains", async () => {
+test("slabs are read back, their slots are reused, and no file remains", async () => {
   const folder = mkdtempSync(join(tmpdir(), "slabs-"));
   try {
     const file = openSlabFile(folder, quiet);
     const put = (byte: number, length: number) =>
-      new Promise<number>((resolve) => file.write(new Uint8Array(length).fill(byte), (place) => resolve(place!)));
+      new Promise<number>((resolve) => file.write(new Uint8Array(length).fill(byte), (offset) => resolve(offset!)));
     const [a, b, c] = [await put(1, 1000), await put(2, 3 << 20), await put(3, 1 << 20)];
     assert.deepEqual([...file.read(a + 999, 1)], [1]);
     assert.ok(file.read(b, 3 << 20).every((byte) => byte === 2));
@@ -22,7 +22,7 @@ test("slabs are read back, their places are used again, and no file remains", as
     assert.ok(again > a && again < c, "a place in between is taken again");
     assert.deepEqual([...file.read(c, 1), ...file.read(again, 1)], [3, 4]);
     file.free(again);
-    assert.equal(await put(5, 3 << 20), b, "and so are neighbouring places for a large value");
+    assert.equal(await put(5, 3 << 20), b, "and so are contiguous slots for a large value");
     assert.deepEqual([...file.read(file.writeNow(Uint8Array.of(6, 7))!, 2)], [6, 7]);
     assert.throws(() => file.read(c + (5 << 20), 1), /missing/);
     assert.deepEqual(readdirSync(folder), [], "the file has no name");

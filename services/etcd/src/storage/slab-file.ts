@@ -9,9 +9,9 @@ const SLOT_BYTES = 1 << 20;
 const PAUSE_WRITES = 64;
 
 /**
- * Opens the file for values that have no room in memory. It has no name, so it vanishes with the process. That is safe, because a
- * restart reads everything from the snapshot and the log. For the same reason it is never synced, and the kernel caches it as
- * memory allows.
+ * Opens the spill file for values that don't fit in memory. It is unlinked, so it disappears with the process. That is safe, because a
+ * restart reads everything from the snapshot and the WAL. For the same reason it is never fsynced, and stays in the page cache as memory
+ * allows.
  */
 export function openSlabFile(folder: string, log: Logger): SlabFile & { close(): void } {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -26,13 +26,13 @@ export function openSlabFile(folder: string, log: Logger): SlabFile & { close():
   let closing = false;
 
   const take = (count: number): number => {
-    const slot = count === 1 ? free.pop() : takeNeighbours(free, count);
+    const slot = count === 1 ? free.pop() : takeContiguous(free, count);
     const first = slot ?? end;
     if (slot === undefined) end += count;
     slots.set(first, count);
     return first;
   };
-  const giveBack = (first: number): void => {
+  const release = (first: number): void => {
     for (let i = slots.get(first) ?? 0; i > 0; i--) free.push(first + i - 1);
     slots.delete(first);
     if (slots.size > 0) return;
@@ -43,16 +43,16 @@ export function openSlabFile(folder: string, log: Logger): SlabFile & { close():
   const failed = (first: number, error: Error): void => {
     log.warn("values stay in memory: they cannot be written to disk", { error: error.message });
     pause = PAUSE_WRITES;
-    giveBack(first);
+    release(first);
   };
-  /** Tells whether this write is left out because another one has failed recently, and counts it. */
+  /** Whether this write is skipped as backoff after a failure. Counts it if so. */
   const isPausing = (): boolean => {
     if (pause === 0) return false;
     pause--;
     return true;
   };
 
-  /** Waits for a running write, because the number of a closed file descriptor could belong to another file by then. */
+  /** Waits for in-flight writes, because the file descriptor could be reused once it is closed. */
   const close = (): void => {
     closing = true;
     if (writing === 0) closeSync(fd);
@@ -85,22 +85,22 @@ export function openSlabFile(folder: string, log: Logger): SlabFile & { close():
         return undefined;
       }
     },
-    read(place, length) {
+    read(offset, length) {
       const out = new Uint8Array(length);
       for (let at = 0; at < length; ) {
-        const count = readSync(fd, out, at, length - at, place + at);
-        if (count === 0) throw new Error(`values are missing from ${path} at ${place + at}`);
+        const count = readSync(fd, out, at, length - at, offset + at);
+        if (count === 0) throw new Error(`values are missing from ${path} at ${offset + at}`);
         at += count;
       }
       return out;
     },
-    free: (place) => giveBack(place / SLOT_BYTES),
+    free: (offset) => release(offset / SLOT_BYTES),
     close,
   };
 }
 
-/** Takes this many free slots that follow each other, and returns the first one. Without it, large values would let the file grow forever. */
-function takeNeighbours(free: number[], count: number): number | undefined {
+/** Allocates this many contiguous free slots, and returns the first one. Without it, large values would grow the file without bound. */
+function takeContiguous(free: number[], count: number): number | undefined {
   free.sort((a, b) => a - b);
   const at = free.findIndex((slot, i) => free[i + count - 1] === slot + count - 1);
   return at < 0 ? undefined : free.splice(at, count)[0];

@@ -1,6 +1,6 @@
 import type { Entry, HardState } from "@flotilla/raft";
 import { pathOf } from "./disk.ts";
-import { type DiskRecord, readRecord, syncedBehind } from "./record.ts";
+import { type DiskRecord, hasSyncedRecordAfter, readRecord } from "./record.ts";
 import {
   createSegment,
   decodeEntry,
@@ -14,7 +14,7 @@ import {
   type WalOptions,
 } from "./wal.ts";
 
-/** The log is damaged. The message names the file and the offset, and tells what to do. */
+/** The WAL is corrupt. The message names the file and the offset, and explains how to recover. */
 export class CorruptLogError extends Error {
   override name = "CorruptLogError";
 
@@ -34,7 +34,7 @@ export interface WalContents {
 }
 
 /** What has been read so far. */
-interface Found {
+interface ReplayState {
   meta?: WalMeta;
   hardState?: HardState;
   entries: Entry[];
@@ -42,10 +42,9 @@ interface Found {
 }
 
 /**
- * Reads the log from the snapshot at index `after` on, removes an incomplete record at its end, and opens it for appending.
- * Returns undefined if there is no log. Everything that was read is synced first, because the previous process may have ended
- * between a write and its sync.
- * @throws CorruptLogError for any damage except an incomplete last write
+ * Replays the WAL from the snapshot at index `after`, truncates a torn record at its end, and opens it for appending. Returns undefined if
+ * there is no WAL. Everything that was read is synced first, because the previous process may have crashed between a write and its fsync.
+ * @throws CorruptLogError for any corruption except a torn last write
  */
 export async function openWal(options: Omit<WalOptions, "meta">, after: number): Promise<{ wal: Wal; contents: WalContents } | undefined> {
   const { disk, folder } = options;
@@ -54,7 +53,7 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   const read = (name: string) => disk.readInBackground?.(pathOf(folder, name)) ?? disk.read(pathOf(folder, name));
   const readFrom = async (first: number) => {
     const segments = await Promise.all(all.slice(first).map(read));
-    const state: Found = { entries: [], last: after };
+    const state: ReplayState = { entries: [], last: after };
     let good_bytes = 0;
     for (const [i, name] of all.entries()) {
       if (i < first) continue;
@@ -70,12 +69,12 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
     all.findLastIndex((name) => firstIndexOf(name) <= after + 1),
   );
   let found = await readFrom(first);
-  // The last segment may have been cut off while it was created. The metadata and the hard state are in the one before it then.
+  // The last segment may have been torn during its creation. The metadata and the hard state are then in the previous one.
   if (found.good_bytes === 0 && first > 0 && first === all.length - 1) found = await readFrom(first - 1);
   const { state, good_bytes } = found;
   const lastName = all[all.length - 1]!;
   if (!state.meta) {
-    // The very first segment is incomplete, because the process ended while creating it. So nothing in it was ever acknowledged.
+    // The very first segment is torn, because the process crashed while creating it. So nothing in it was ever acknowledged.
     if (all.length > 1) throw new CorruptLogError(lastName, 0, "no metadata");
     disk.remove(pathOf(folder, lastName));
     return undefined;
@@ -88,7 +87,7 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
       good_bytes,
       `the log ends at entry ${last}, before the commit ${hardState!.commit},`,
     );
-  // If the last segment was cut off right at its start, it is created again with the records that every segment begins with.
+  // If the last segment is torn at its very start, it is recreated with the records that every segment begins with.
   const file =
     good_bytes === 0 ? await createSegment(disk, folder, lastName, meta, hardState) : await disk.open(pathOf(folder, lastName), good_bytes);
   await file.sync();
@@ -100,30 +99,30 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
  * Reads a segment. Returns how many of its bytes are valid.
  * @throws CorruptLogError
  */
-function readSegment(data: Buffer, file: string, isLast: boolean, after: number, state: Found): number {
+function readSegment(data: Buffer, file: string, isLast: boolean, after: number, state: ReplayState): number {
   let offset = 0;
   let begun = false;
   for (;;) {
     const record = readRecord(data, offset);
     if (record === "end") return offset;
-    if (record === "torn" && isLast && !syncedBehind(data, offset)) return begun ? offset : 0;
+    if (record === "torn" && isLast && !hasSyncedRecordAfter(data, offset)) return begun ? offset : 0;
     if (record === "torn") throw new CorruptLogError(file, offset, "an incomplete record before the end of the log");
     if (record === "corrupt") throw new CorruptLogError(file, offset, "a record whose checksum does not match");
     begun ||= record.type !== WAL.meta;
-    take(state, record, after, file, offset);
+    replayRecord(state, record, after, file, offset);
     offset = record.end;
   }
 }
 
-function take(state: Found, { type, payload }: DiskRecord, after: number, file: string, offset: number): void {
+function replayRecord(state: ReplayState, { type, payload }: DiskRecord, after: number, file: string, offset: number): void {
   try {
     if (type === WAL.meta) state.meta = JSON.parse(payload.toString()) as WalMeta;
     else if (type === WAL.hardState) state.hardState = decodeHardState(payload);
     else if (type === WAL.restore) restore(state, (JSON.parse(payload.toString()) as { index: number }).index, after, file, offset);
-    else if (type === WAL.entry) place(state, decodeEntry(payload), after, file, offset);
+    else if (type === WAL.entry) addEntry(state, decodeEntry(payload), after, file, offset);
     else throw new CorruptLogError(file, offset, `a record of unknown type ${type}`);
   } catch (error) {
-    // The checksum is right, but the content is unreadable: another version has written it, or somebody has edited it.
+    // The checksum is valid, but the payload is unreadable: it was written by another version, or edited.
     throw error instanceof CorruptLogError ? error : new CorruptLogError(file, offset, `an unreadable record of type ${type}`);
   }
 }
@@ -132,7 +131,7 @@ function take(state: Found, { type, payload }: DiskRecord, after: number, file: 
  * Handles a snapshot that has replaced all earlier entries. The snapshot was on disk before this record was written, so it must
  * be there.
  */
-function restore(state: Found, index: number, after: number, file: string, offset: number): void {
+function restore(state: ReplayState, index: number, after: number, file: string, offset: number): void {
   if (index > after)
     throw new CorruptLogError(file, offset, `the snapshot of entry ${index} is missing or damaged: the log goes on behind it`);
   state.entries.length = 0;
@@ -140,7 +139,7 @@ function restore(state: Found, index: number, after: number, file: string, offse
 }
 
 /** Adds an entry. It replaces an earlier entry with the same index, together with all entries that follow that one. */
-function place(state: Found, entry: Entry, after: number, file: string, offset: number): void {
+function addEntry(state: ReplayState, entry: Entry, after: number, file: string, offset: number): void {
   if (entry.index <= after) return;
   const at = entry.index - after - 1;
   if (at > state.entries.length) throw new CorruptLogError(file, offset, `entry ${entry.index} follows ${after + state.entries.length}`);

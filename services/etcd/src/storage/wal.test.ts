@@ -121,7 +121,7 @@ test("a later entry replaces an earlier one with the same index, and all that fo
   await again.close();
 });
 
-test("an incomplete end of any length is removed, and nothing before it is lost", async () => {
+test("a torn tail of any length is truncated, and nothing before it is lost", async () => {
   const options = fresh();
   await filled(options, 3);
   const whole = readFileSync(lastFile(options.folder));
@@ -135,7 +135,7 @@ test("an incomplete end of any length is removed, and nothing before it is lost"
   }
 });
 
-test("new entries can be appended after an incomplete end was removed", async () => {
+test("new entries can be appended after a torn tail was truncated", async () => {
   const options = fresh();
   await filled(options, 3);
   truncateSync(lastFile(options.folder), readFileSync(lastFile(options.folder)).length - 45);
@@ -149,7 +149,7 @@ test("new entries can be appended after an incomplete end was removed", async ()
   );
 });
 
-test("sectors that never reached the disk count as an incomplete end", async () => {
+test("sectors that never reached the disk count as a torn tail", async () => {
   const options = fresh();
   await filled(options, 2);
   appendFileSync(lastFile(options.folder), Buffer.alloc(4096));
@@ -168,7 +168,7 @@ async function leftOpen(options: ReturnType<typeof fresh>): Promise<{ left: Buff
   return { left, length: readFileSync(lastFile(options.folder)).length };
 }
 
-test("a write that has overwritten only some of the zeros at the end is removed", async () => {
+test("a write that has only partly overwritten the zero padding is truncated", async () => {
   const options = fresh();
   const { left, length } = await leftOpen(options);
   for (let written = length - 16 - 17 - "data 3".length; written <= length; written++) {
@@ -177,7 +177,7 @@ test("a write that has overwritten only some of the zeros at the end is removed"
   }
 });
 
-test("a flipped bit is also refused if zeros follow the records", async () => {
+test("a bit flip is also rejected if zero padding follows the records", async () => {
   const options = fresh();
   const { left, length } = await leftOpen(options);
   for (let at = 0; at < length; at += 3) {
@@ -188,7 +188,7 @@ test("a flipped bit is also refused if zeros follow the records", async () => {
   }
 });
 
-test("a flipped bit anywhere is refused with the file and the offset", async () => {
+test("a bit flip anywhere is rejected with the file and the offset", async () => {
   const options = fresh();
   await filled(options, 3);
   const file = lastFile(options.folder);
@@ -205,7 +205,7 @@ test("a flipped bit anywhere is refused with the file and the offset", async () 
   }
 });
 
-test("an incomplete record is refused if something was written after it and a sync", async () => {
+test("a torn record is rejected if something was written after it and a sync", async () => {
   const zeros = "\0".repeat(1000) + "x".repeat(1000);
   const damages: [string, (log: Buffer) => void][] = [
     ["a sector is gone", (log) => void log.fill(0, 1536, 2048)],
@@ -224,7 +224,7 @@ test("an incomplete record is refused if something was written after it and a sy
   }
 });
 
-test("a segment that is incomplete right at its start is created again", async () => {
+test("a segment that is torn at its very start is recreated", async () => {
   const options = fresh(300);
   await filled(options, 20);
   const last = lastFile(options.folder);
@@ -243,7 +243,7 @@ test("a segment that is incomplete right at its start is created again", async (
   }
 });
 
-test("a member knows its vote again if a snapshot covers everything before a segment that is incomplete at its start", async () => {
+test("a member recovers its vote if a snapshot covers everything before a segment that is torn at its start", async () => {
   const options = fresh(300);
   await filled(options, 20);
   const names = readdirSync(options.folder).sort();
@@ -261,7 +261,7 @@ test("a member knows its vote again if a snapshot covers everything before a seg
   }
 });
 
-test("a log that ends before its own commit index is refused", async () => {
+test("a WAL that ends before its own commit index is rejected", async () => {
   const options = fresh();
   await filled(options, 3);
   const { wal } = (await openWal(options, 0))!;

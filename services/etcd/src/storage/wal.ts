@@ -27,12 +27,12 @@ export interface WalBatch {
 }
 
 const ENTRY_HEADER_BYTES = 17;
-/** A small write that makes its segment grow is followed by this many zeros. */
+/** A small write that grows its segment preallocates this much zero padding. */
 const ZEROS_BYTES = 256 << 10;
-/** Larger writes get no zeros, because few of them would fit into these, and each byte would be written twice. */
+/** Larger writes get no padding, because few of them would fit into it, and each byte would be written twice. */
 const SMALL_WRITE_BYTES_MAX = 8 << 10;
 
-/** Where the log stands after some records: the index of its last entry, and Raft's hard state. */
+/** The state of the WAL after some records: the index of its last entry, and Raft's hard state. */
 interface Position {
   readonly last: number;
   readonly hardState: HardState | undefined;
@@ -42,19 +42,18 @@ interface Pending {
   records: RecordBuffer;
   done: (() => void)[];
   sync: boolean;
-  /** Where the log stands after these records. */
+  /** The state of the WAL after these records. */
   position: Position;
 }
 
 /**
- * The write-ahead log. It consists of segments of records, and existing records never change.
+ * The write-ahead log (WAL): append-only segments of records.
  *
- * Batches are written in order. While a sync runs, new batches collect and share the next one (group commit). Invariants:
- * 1. A batch's callback runs after its records and all earlier ones are durable. If the batch needs no sync, they are only
- *    written.
- * 2. After a failed write or sync, nothing more is written and the member must stop, because nobody knows what the disk contains
- *    (known as "fsyncgate").
- * 3. Only the last segment may end with zeros (see `zerosBehind`).
+ * Batches are written in order. While an fsync runs, new batches accumulate and share the next one (group commit). Invariants:
+ * 1. A batch's callback runs after its records and all earlier ones are durable. If the batch needs no sync, they are only written.
+ * 2. After a failed write or fsync, nothing more is written and the member must exit, because the state of the disk is unknown
+ *   ("fsyncgate").
+ * 3. Only the last segment may end with zero padding (see `padding`).
  */
 export class Wal {
   private readonly disk: Disk;
@@ -64,7 +63,7 @@ export class Wal {
   private readonly onFailure: (error: Error) => void;
   private file: DiskFile;
   private size_bytes: number;
-  /** Where the zeros behind the records of the present segment end. */
+  /** Where the zero padding of the current segment ends. */
   private zerosEnd_bytes = 0;
   /** Number of the newest segment that is known to be on disk. */
   private sequence: number;
@@ -166,9 +165,9 @@ export class Wal {
   }
 
   /**
-   * Returns how many zeros shall follow these bytes. If a file has grown, a sync must also write the file system's journal, which takes
-   * about as long as the data itself. The next writes avoid that, because they only overwrite zeros. The zeros never reach beyond the
-   * size at which the next segment begins, so a complete segment has none.
+   * Returns how much zero padding to write after these bytes. If a file has grown, an fsync must also write the file system's journal,
+   * which takes about as long as the data itself. The next writes avoid that, because they only overwrite padding. It never extends beyond
+   * the segment size limit, so a complete segment has none.
    */
   private zerosBehind({ length }: Buffer): number {
     const end_bytes = this.size_bytes + length;
@@ -224,7 +223,7 @@ export async function createSegment(
 }
 
 export const segmentName = (sequence: number, firstIndex: number) => `${hex(sequence)}-${hex(firstIndex)}.wal`;
-/** Tells our files from those of other programs, which may share a `--wal-dir` and must never be removed. */
+/** Distinguishes our segments from foreign files, which may share a `--wal-dir` and must never be removed. */
 export const isSegmentName = (name: string) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
 export const firstIndexOf = (name: string) => Number.parseInt(name.slice(17, 33), 16);
 export const sequenceOf = (name: string) => Number.parseInt(name.slice(0, 16), 16);

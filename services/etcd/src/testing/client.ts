@@ -1,11 +1,11 @@
-/** A small etcd client for tests and measurements. It avoids overhead, so that it doesn't distort what it measures. */
+/** A small etcd client for tests and benchmarks. It avoids overhead, so that it doesn't distort what it measures. */
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { MemberClient } from "@flotilla/checkers";
 import { Writer } from "@flotilla/rpc/transport";
 
-export class StoreClient extends MemberClient {
-  /** @throws Error if the member cannot be reached or answers with an error */
+export class EtcdClient extends MemberClient {
+  /** @throws Error if the member is unreachable or returns an error */
   async put(key: string, value: string): Promise<void> {
     await this.call("/etcdserverpb.KV/Put", new Writer(value.length + 64).latin1(0x0a, key).latin1(0x12, value).finish());
   }
@@ -66,7 +66,7 @@ export class StoreClient extends MemberClient {
  * Waits until one of the members is the leader. Returns its position in the list.
  * @throws Error after `timeout_ms`
  */
-export async function waitForLeader(clients: readonly StoreClient[], timeout_ms = 180_000): Promise<number> {
+export async function waitForLeader(clients: readonly EtcdClient[], timeout_ms = 180_000): Promise<number> {
   const until = performance.now() + timeout_ms;
   for (;;) {
     for (const [i, c] of clients.entries()) if (await c.leads().catch(() => false)) return i;
@@ -76,11 +76,11 @@ export async function waitForLeader(clients: readonly StoreClient[], timeout_ms 
 }
 
 /**
- * Waits until every member answers a linearizable read, and returns the leader's position in the list. A test that calls each
- * member needs this, because two of three members can elect a leader while the third is still starting.
+ * Waits until every member serves a linearizable read, and returns the leader's index in the list. A test that calls each member needs
+ * this, because a quorum can elect a leader while the other members are still starting.
  * @throws Error after `timeout_ms`
  */
-export async function waitForEachMember(clients: readonly StoreClient[], timeout_ms = 180_000): Promise<number> {
+export async function waitForEachMember(clients: readonly EtcdClient[], timeout_ms = 180_000): Promise<number> {
   const until = performance.now() + timeout_ms;
   for (const c of clients) {
     while (!(await c.get("-").catch(() => undefined))) {

@@ -2,14 +2,14 @@
 import { encodeSetRequest } from "../faults/codec.ts";
 import { FAULTS_PATH } from "../faults/service.ts";
 import { type FaultSet, LINK_OK, type LinkFault } from "../faults/state.ts";
-import { StoreClient } from "./client.ts";
+import { EtcdClient } from "./client.ts";
 
 export class FaultsClient {
-  private readonly client: StoreClient;
+  private readonly client: EtcdClient;
 
   /** @param peerUrl a member serves its faults on the same address as its peers */
   constructor(peerUrl: string) {
-    this.client = new StoreClient(peerUrl);
+    this.client = new EtcdClient(peerUrl);
   }
 
   async set(faults: Partial<FaultSet>): Promise<void> {

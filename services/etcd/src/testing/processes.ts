@@ -1,4 +1,4 @@
-/** Starts members of Flotilla's store or of the real etcd as processes on loopback, for tests and measurements. */
+/** Starts members of Flotilla's or upstream etcd as processes on loopback, for tests and benchmarks. */
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, openSync, rmSync } from "node:fs";
@@ -10,7 +10,7 @@ import { programOf } from "@flotilla/testing/programs.ts";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../../..");
 
-/** Which program to run: Flotilla's store as built for clusters, Flotilla's store as tests run it, or the real etcd. */
+/** Which binary to run: Flotilla's etcd as bundled for clusters, Flotilla's etcd as tests run it, or upstream etcd. */
 export type Kind = "bundle" | "source" | "etcd";
 
 /** Returns the version of the real etcd on the PATH, such as "3.6.13", or undefined if there is none. */
@@ -26,7 +26,7 @@ export interface Member {
   process: ChildProcess | undefined;
 }
 
-export class StoreCluster {
+export class EtcdCluster {
   readonly members: Member[];
   readonly folder: string;
   private readonly kind: Kind;
@@ -39,7 +39,7 @@ export class StoreCluster {
     this.folder = mkdtempSync(join(tmpdir(), `store-${kind}-`));
   }
 
-  static async start(kind: Kind, size = 3, flags: readonly string[] = [], scheme = "http"): Promise<StoreCluster> {
+  static async start(kind: Kind, size = 3, flags: readonly string[] = [], scheme = "http"): Promise<EtcdCluster> {
     const ports = await freePorts(size * 2);
     const members = Array.from({ length: size }, (_, i) => ({
       name: `m${i}`,
@@ -47,7 +47,7 @@ export class StoreCluster {
       peerUrl: `${scheme}://127.0.0.1:${ports[i * 2 + 1]}`,
       process: undefined,
     }));
-    const cluster = new StoreCluster(kind, members, flags);
+    const cluster = new EtcdCluster(kind, members, flags);
     for (const m of members) cluster.run(m);
     return cluster;
   }
@@ -63,7 +63,7 @@ export class StoreCluster {
 
   run(m: Member, more: readonly string[] = []): void {
     const log = openSync(join(this.folder, `${m.name}.log`), "a");
-    const [command, ...first] = this.kind === "etcd" ? ["etcd"] : ownCommand(this.kind === "bundle");
+    const [command, ...first] = this.kind === "etcd" ? ["etcd"] : flotillaCommand(this.kind === "bundle");
     const args = [
       ...first,
       "--name",
@@ -100,7 +100,7 @@ export class StoreCluster {
   }
 }
 
-/** The environment that a cluster sets for its stores. The compiled code is kept, so that a restarted member finds it. */
+/** The environment that a cluster sets for its etcd members. The compile cache persists, so that a restarted member can use it. */
 const ENVIRONMENT = {
   UV_THREADPOOL_SIZE: "2",
   MALLOC_MMAP_THRESHOLD_: "131072",
@@ -110,10 +110,10 @@ const ENVIRONMENT = {
 };
 
 /**
- * Returns the command for Flotilla's store. The bundle runs with the same Node flags as in a cluster. Tests
- * run the sources, unless `npm test` has built the store.
+ * Returns the command for Flotilla's etcd. The bundle runs with the same Node flags as in a cluster. Tests run the sources, unless `npm
+ * test` has built etcd.
  */
-function ownCommand(bundled: boolean): string[] {
+function flotillaCommand(bundled: boolean): string[] {
   const bundle = join(root, "dist/etcd.mjs");
   if (!bundled || !existsSync(bundle)) return [process.execPath, programOf("etcd")];
   return [process.execPath, "--min-semi-space-size=1", "--max-semi-space-size=4", "--v8-pool-size=1", bundle];

@@ -3,27 +3,27 @@ import type { CallStatus, CallStream, Router, Session } from "@flotilla/rpc/tran
 import { type Connection, type Headers, HpackDecoder, type OpenStream, type StreamHandler, Unsent } from "@flotilla/rpc/transport";
 
 /**
- * Simulates the part of HTTP/2 that gRPC uses. Like TCP, a connection delivers everything in order or breaks. Both ends are the
- * real code: the calls of `@flotilla/rpc` and the member's routers.
+ * Simulates the subset of HTTP/2 that gRPC uses. Like TCP, a connection delivers everything in order or breaks. Both ends are the real
+ * code: the calls of `@flotilla/rpc` and the member's routers.
  */
 export interface Wire {
   /** Calls `deliver` on the other side, after everything that was sent before. If the connection is broken, it never calls it. */
   forth(deliver: () => void): void;
   back(deliver: () => void): void;
-  /** Runs code of the process that has opened the connection, or of the one that it leads to. */
+  /** Runs code in the client's process, or in the server's. */
   readonly caller: Enter;
   readonly callee: Enter;
 }
 
-/** Runs code of a process. If the process is paused, the code runs later, and if it has ended, never. */
+/** Runs code in a simulated process. It is deferred while the process is paused, and dropped if it has exited. */
 export type Enter = (code: () => void) => void;
 
-export const atOnce: Enter = (code) => code();
+export const runInline: Enter = (code) => code();
 
 /** The wire of a closed connection. */
-const NOWHERE: Wire = { forth() {}, back() {}, caller: atOnce, callee: atOnce };
+const CLOSED_WIRE: Wire = { forth() {}, back() {}, caller: runInline, callee: runInline };
 
-/** A sender has to wait while more than this is on its way to one receiver. */
+/** The flow control window: a sender has to wait while more than this is in flight to one receiver. */
 const WINDOW_BYTES = 4096;
 const HEADERS_BYTES_MAX = 64 << 10;
 
@@ -41,8 +41,8 @@ export class SimConnection implements Connection {
   /** The session that is shared by all of the server's calls on this connection. */
   private readonly serverSide = { socket: {} as Socket, destroyed: false };
 
-  /** @param over called as soon as the connection is closed, whatever has become of the processes at its ends */
-  constructor(wire: Wire, router: () => Pick<Router, "handle"> | undefined, over = () => {}) {
+  /** @param onClosed called as soon as the connection is closed, whatever the state of the processes at its ends */
+  constructor(wire: Wire, router: () => Pick<Router, "handle"> | undefined, onClosed = () => {}) {
     const back = (deliver: () => void) =>
       wire.back(() => {
         this.heard++;
@@ -50,10 +50,10 @@ export class SimConnection implements Connection {
       });
     this.wire = { ...wire, back };
     this.router = router;
-    this.over = over;
+    this.over = onClosed;
   }
 
-  /** Lets the connection count as established only when the other side has answered. Then `up` is called. */
+  /** Starts the handshake: the connection counts as established once the other side has responded. Then `up` is called. */
   establish(up: () => void): void {
     this.established = false;
     this.ping(() => {
@@ -82,8 +82,8 @@ export class SimConnection implements Connection {
     return client;
   }
 
-  ping(answered: () => void): void {
-    this.wire.forth(() => this.wire.back(answered));
+  ping(onAck: () => void): void {
+    this.wire.forth(() => this.wire.back(onAck));
   }
 
   /** Called once, when the connection breaks or is closed. */
@@ -101,9 +101,9 @@ export class SimConnection implements Connection {
       caller(() => client.over(error));
       callee(() => client.server.over());
     }
-    // Somebody may keep the closed connection. Through it, all processes that have ever ended would stay in memory.
+    // A caller may retain the closed connection, and through it every process that has ever exited.
     this.open.clear();
-    this.wire = NOWHERE;
+    this.wire = CLOSED_WIRE;
     this.onClose = () => {};
   }
 }

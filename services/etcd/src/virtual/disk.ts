@@ -1,9 +1,9 @@
 import type { Disk, DiskFile } from "../storage/disk.ts";
-import { atOnce, type Enter } from "./connection.ts";
+import { type Enter, runInline } from "./connection.ts";
 import type { Simulator } from "./simulator.ts";
 
 interface File {
-  /** The contents in the pieces that were appended. They are joined when the file is read. */
+  /** The appended chunks. They are concatenated when the file is read. */
   pieces: Buffer[];
   length: number;
   /** How many bytes from the start are on the disk for certain. The rest may be lost in a power failure. */
@@ -17,33 +17,36 @@ const SYNC_MS = [0.1, 2] as const;
 const SECTOR_BYTES = 512;
 
 /**
- * The disk of one machine, which keeps its files when a process ends. After a power failure only a part of the unsynced data
- * remains: some prefix of it, perhaps with empty sectors.
+ * The disk of one node, whose files survive process exits. After a power failure only some prefix of the unsynced data remains, perhaps
+ * with zeroed sectors.
  */
 export class SimDisk {
   private readonly simulator: Simulator;
   private readonly onWrong: (what: string) => void;
   private readonly files = new Map<string, File>();
-  /** Removed files whose folder has not been synced since. They may reappear after a power failure. */
+  /** Removed files whose directory has not been fsynced since. They may reappear after a power failure. */
   private readonly limbo = new Map<string, File>();
   private generation = 0;
   /** How many times slower than a good disk it is. */
   slowness = 1;
-  /** A planted bug: the disk reports that it has synced before it has. */
+  /** An injected bug: fsync returns before the data is durable. */
   lies = false;
   /** True if every sync fails. */
   broken = false;
-  /** How much can still be written before the disk is full. */
+  /** The free space on the disk. */
   room_bytes = Infinity;
 
-  /** @param onWrong called if a process uses its files wrongly */
-  constructor(simulator: Simulator, onWrong: (what: string) => void) {
+  /** @param onViolation called if a process misuses its files */
+  constructor(simulator: Simulator, onViolation: (what: string) => void) {
     this.simulator = simulator;
-    this.onWrong = onWrong;
+    this.onWrong = onViolation;
   }
 
-  /** Returns the disk for one process, which learns of results by `enter`. When it ends, its pending operations never complete. */
-  process(enter: Enter = atOnce): Disk {
+  /**
+   * Returns the disk for one process, whose completions are delivered through `enter`. When it exits, its pending operations never
+   * complete.
+   */
+  process(enter: Enter = runInline): Disk {
     const generation = ++this.generation;
     const alive = () => generation === this.generation;
     const work = ([from, to]: readonly [number, number]) =>
@@ -83,7 +86,7 @@ export class SimDisk {
     };
   }
 
-  /** Called when the process has ended. Its pending operations never complete. */
+  /** Called when the process has exited. Its pending operations never complete. */
   processEnds(): void {
     this.generation++;
   }
@@ -146,7 +149,7 @@ export class SimDisk {
     let writing = 0;
     let closed = false;
     const mustBeOpen = () => {
-      // A real file's number may belong to another file by now, which would then be damaged.
+      // A real file descriptor may have been reused by now, and the write would corrupt another file.
       if (closed) this.onWrong("a closed file is written");
     };
     const append = async (data: Buffer, zeros_bytes = 0) => {
@@ -192,7 +195,7 @@ function contents(file: File): Buffer {
   return file.pieces[0]!;
 }
 
-/** Copies into memory of its own. Node puts small buffers into shared pieces of 64 KB, which each small write would keep in memory. */
+/** Copies into an unpooled buffer. Node allocates small buffers from shared 64 KB slabs, which each small write would retain. */
 function copyOf(data: Uint8Array): Buffer {
   const copy = Buffer.allocUnsafeSlow(data.length);
   copy.set(data);

@@ -6,8 +6,8 @@ type State =
   | { readonly kind: "ended" };
 
 /**
- * Everything that happens to a simulated process goes through its gate: timers, messages, and answers of the disk. So a process
- * that has ended never does anything again, and a paused one does everything later, as after SIGSTOP and SIGCONT.
+ * Every event of a simulated process goes through its gate: timers, messages and disk completions. So a process that has exited never runs
+ * again, and a paused one handles everything later, as after SIGSTOP and SIGCONT.
  */
 export class Gate {
   private state: State = { kind: "running" };
@@ -30,7 +30,7 @@ export class Gate {
     if (this.state.kind === "running") this.state = { kind: "paused", timers: [], others: [] };
   }
 
-  /** Lets the process go on. First it runs the timers that are due, and then everything that has arrived, as Node's event loop does. */
+  /** Resumes the process. As in Node's event loop, the timers that are due run first, then the I/O that has arrived. */
   resume(): void {
     if (this.state.kind !== "paused") return;
     const { timers, others } = this.state;
@@ -42,7 +42,7 @@ export class Gate {
     this.state = { kind: "ended" };
   }
 
-  /** Where the clock of the process gets its time and its timers. */
+  /** The source of time and timers for the process's clock. */
   get timeline(): Timeline {
     const { simulator } = this;
     return {
@@ -51,14 +51,14 @@ export class Gate {
         return simulator.now_ms;
       },
       after: (delay_ms, fn) => {
-        let cancelled = false;
+        let canceled = false;
         const due = () => {
-          if (!cancelled) fn();
+          if (!canceled) fn();
         };
         const timer = simulator.after(delay_ms, () => (this.state.kind === "paused" ? this.state.timers.push(due) : this.enter(due)));
         return {
           cancel: () => {
-            cancelled = true;
+            canceled = true;
             timer.cancel();
           },
         };

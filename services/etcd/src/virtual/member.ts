@@ -4,9 +4,9 @@ import type { RawNode, Rules } from "@flotilla/raft";
 import type { Dial } from "@flotilla/rpc";
 import { prepareStart } from "../bootstrap.ts";
 import { configOf } from "../config.ts";
-import { createMember, type Member, shortestLease_s } from "../member.ts";
+import { createMember, type Member, minLeaseTtl_s } from "../member.ts";
 import { type EtcdConfig, FLAGS } from "../options.ts";
-import { atOnce, type Enter, SimConnection } from "./connection.ts";
+import { type Enter, runInline, SimConnection } from "./connection.ts";
 import { SimDisk } from "./disk.ts";
 import { Gate } from "./gate.ts";
 import type { SimNetwork } from "./network.ts";
@@ -22,10 +22,10 @@ export interface Limits {
 /** These limits are small, so that a run of a few seconds includes full segments, snapshots and truncated logs. */
 const SMALL: Limits = { snapshotCount: 60, logEntries_max: 16, segment_bytes_max: 8 << 10 };
 
-/** How often watches tell how far they are. */
+/** The interval of watch progress notifications. */
 const PROGRESS_MS = 700;
 
-/** How long a busy process has to handle what has waited. */
+/** How long a busy process gets to handle its queued events. */
 const TURN_MS = 0.01;
 
 export interface MemberOptions {
@@ -33,13 +33,13 @@ export interface MemberOptions {
   readonly initialCluster: string;
   readonly state: "new" | "existing";
   readonly rules: Partial<Rules>;
-  /** Called for each process that starts, so that a bug can be planted in it. */
+  /** Called for each process that starts, so that a bug can be injected into it. */
   readonly plant: (member: Member) => void;
-  /** Called when something is wrong that no injected fault explains. */
+  /** Called on a failure that no injected fault explains. */
   readonly onWrong: (what: string) => void;
-  /** Whether leaders answer reads by lease. Then all clocks must run at the same rate. */
+  /** Whether leaders serve lease-based reads. All clocks must then run at the same rate. */
   readonly leaseReads?: boolean;
-  /** When the member begins new log segments and takes snapshots. By default very often. */
+  /** When the member cuts WAL segments and takes snapshots. By default very often. */
   readonly limits?: Limits;
 }
 
@@ -50,15 +50,15 @@ type State =
   | { readonly kind: "removed" };
 
 /** A connection that was refused, so that every call on it fails. */
-const REFUSED = new SimConnection({ forth() {}, back() {}, caller: atOnce, callee: atOnce }, () => undefined);
+const REFUSED = new SimConnection({ forth() {}, back() {}, caller: runInline, callee: runInline }, () => undefined);
 REFUSED.close();
 
-/** One machine of the cluster. Its disk lasts, while processes of the real store start and end on it. */
+/** One simulated node. Its disk persists, while processes with the real etcd code start and exit on it. */
 export class SimMember {
   readonly name: string;
   readonly url: string;
   readonly disk: SimDisk;
-  /** How many starts in a row have failed. The next start is delayed accordingly. */
+  /** The number of consecutive failed starts, for the restart backoff. */
   failedStarts = 0;
   private hasLostDisk = false;
   private state: State = { kind: "down" };
@@ -111,8 +111,7 @@ export class SimMember {
     this.boot(clock, gate).catch((error) => {
       if (this.state.kind !== "starting" || this.state.clock !== clock) return;
       this.failedStarts++;
-      // Some failures are expected: the disk is broken or full, or a joining member finds no other member to ask. The process ends and is
-      // started again.
+      // Some failures are expected: the disk is broken or full, or a joining member can reach no peer. The process exits and is restarted.
       if (/EIO|ENOSPC|cannot fetch cluster info|has no member with the peer URLs/.test(error.message))
         return this.stop(`could not start: ${error.message}`, false);
       if (this.hasLostDisk && /has already been bootstrapped/.test(error.message))
@@ -145,7 +144,7 @@ export class SimMember {
     if (this.state.kind === "up") this.state.gate.resume();
   }
 
-  /** Lets each turn of the event loop take this long, so that timers are late and messages wait. */
+  /** Simulates CPU starvation: each event loop iteration takes this long, so that timers fire late and messages queue up. */
   beBusy(turn_ms: number, duration_ms: number): void {
     const { state, simulator } = this;
     if (state.kind !== "up") return;
@@ -156,14 +155,14 @@ export class SimMember {
       state.gate.pause();
       simulator.after(turn_ms, () => {
         state.gate.resume();
-        // By then, everything that has waited has been handled.
+        // By then, all queued events have been handled.
         simulator.after(TURN_MS, turn);
       });
     };
     turn();
   }
 
-  /** Ends the process at once. With `power` the whole machine fails. */
+  /** Kills the process. With `power` the whole node loses power. */
   stop(why: string, power: boolean): void {
     const { state } = this;
     if (state.kind === "down" || state.kind === "removed") return;
@@ -181,14 +180,14 @@ export class SimMember {
     this.disk.broken = false;
   }
 
-  /** The machine fails and returns with an empty disk. The process can't take part in the cluster again. */
+  /** The node fails and returns with an empty disk. The member can't rejoin the cluster. */
   loseDisk(): void {
     this.stop("its disk is gone", true);
     this.disk.wipe();
     this.hasLostDisk = true;
   }
 
-  /** Stops the member for good, because it was removed from the cluster. */
+  /** Stops the member permanently, because it was removed from the cluster. */
   retire(): void {
     this.stop("retired", false);
     this.state = { kind: "removed" };
@@ -210,7 +209,7 @@ export class SimMember {
         dial: this.dial(gate.enter),
         segment_bytes_max: this.limits.segment_bytes_max,
       },
-      shortestLease_s(config),
+      minLeaseTtl_s(config),
     );
     if (!alive()) return;
     const transport = new SimTransport(network, start, this.url, gate.enter);
@@ -279,7 +278,7 @@ export class SimMember {
     });
   }
 
-  /** Returns the function by which a starting member asks other members, before it has links to them. */
+  /** Returns the dialer with which a starting member queries its peers, before its transport exists. */
   private dial(enter: Enter): Dial {
     return (url) => (this.network.isCut(this.url, url) ? undefined : this.network.connect(this.url, url, "peers", enter)) ?? REFUSED;
   }

@@ -1,6 +1,6 @@
 import type { Message, NodeId } from "@flotilla/raft";
 import type { ConnectionEvents, Router } from "@flotilla/rpc/transport";
-import { atOnce, type Enter, SimConnection, type Wire } from "./connection.ts";
+import { type Enter, runInline, SimConnection, type Wire } from "./connection.ts";
 import type { Simulator } from "./simulator.ts";
 import type { SimTransport } from "./transport.ts";
 
@@ -25,14 +25,13 @@ export interface Host {
   readonly enter: Enter;
 }
 
-/** A connection is given up after this time if the other side has vanished without closing it (as in `peer/peer.ts`). */
-export const SILENT_MS = 5000;
-export const HANG_UP_MS = [0.2, 2] as const;
+/** The timeout after which a half-open connection is closed (as in `peer/peer.ts`). */
+export const HALF_OPEN_TIMEOUT_MS = 5000;
+export const CLOSE_DELAY_MS = [0.2, 2] as const;
 
 /**
- * The network between the machines. It loses, duplicates, delays and reorders messages, and can be cut in one or both directions.
- * If a process ends, its connections are closed, so the other side notices it. If a machine vanishes, the other side notices
- * nothing.
+ * The network between the nodes. It drops, duplicates, delays and reorders messages, and can be partitioned in one or both directions. If a
+ * process exits, its connections are closed. If a node loses power, they stay half-open.
  */
 export class SimNetwork {
   faults: NetworkFaults = QUIET;
@@ -56,19 +55,19 @@ export class SimNetwork {
     for (const t of this.transports) t.appeared(host.url);
   }
 
-  /** Called when a process has ended. With `silently` its machine has vanished, so its connections aren't closed at once. */
+  /** Called when a process has exited. With `silently` its node has lost power, so its connections stay half-open until they time out. */
   gone(url: string, silently: boolean): void {
     this.hosts.delete(url);
     const connections = this.connections.get(url) ?? [];
     this.connections.delete(url);
-    this.simulator.after(silently ? SILENT_MS : HANG_UP_MS[0], () => {
+    this.simulator.after(silently ? HALF_OPEN_TIMEOUT_MS : CLOSE_DELAY_MS[0], () => {
       for (const connection of [...connections]) connection.close();
     });
     for (const t of this.transports) t.vanished(url, silently);
   }
 
   /** Opens a connection for calls. Returns undefined if no process listens at this address. */
-  connect(from: string, url: string, what: "clients" | "peers" = "clients", caller = atOnce): SimConnection | undefined {
+  connect(from: string, url: string, what: "clients" | "peers" = "clients", caller = runInline): SimConnection | undefined {
     const host = this.hosts.get(url);
     if (!host) return undefined;
     const open = this.connections.get(url) ?? new Set();
@@ -111,8 +110,8 @@ export class SimNetwork {
   /** Drops everything from `from` to `to`. The opposite direction is cut separately. */
   cut(from: string, to: string): void {
     this.cuts.add(`${from}>${to}`);
-    // Both ends notice the silence after a while and give up their connection.
-    this.simulator.after(SILENT_MS, () => {
+    // Both ends time out after a while and close their connection.
+    this.simulator.after(HALF_OPEN_TIMEOUT_MS, () => {
       if (!this.isCut(from, to)) return;
       for (const t of this.transports) t.silent(from, to);
     });
@@ -123,7 +122,7 @@ export class SimNetwork {
     for (const t of this.transports) t.silent(one, other);
   }
 
-  /** Ends a cut in one direction. */
+  /** Heals a partition in one direction. */
   mend(from: string, to: string): void {
     if (this.cuts.delete(`${from}>${to}`)) for (const t of this.transports) t.healed();
   }
@@ -141,7 +140,7 @@ export class SimNetwork {
     return this.simulator.between(...this.faults.delay_ms);
   }
 
-  /** Sends a message that may be lost, duplicated or overtaken. */
+  /** Sends a message that may be lost, duplicated or reordered. */
   datagram(from: string, to: string, deliver: () => void): void {
     if (this.isCut(from, to) || this.simulator.chance(this.faults.loss)) return;
     const copies = this.simulator.chance(this.faults.duplication) ? 2 : 1;
@@ -149,10 +148,10 @@ export class SimNetwork {
   }
 
   /**
-   * Returns a two-way connection that delivers in order, like TCP. If it meets a cut, nothing more is delivered in that
-   * direction, and after a while `onBroken` is called once.
+   * Returns a bidirectional connection that delivers in order, like TCP. If it hits a partition, nothing more is delivered in that
+   * direction, and after a timeout `onBroken` is called once.
    */
-  wire(from: string, to: string, onBroken: () => void, caller = atOnce, callee = atOnce): Wire {
+  wire(from: string, to: string, onBroken: () => void, caller = runInline, callee = runInline): Wire {
     let broken = false;
     const way = (a: string, b: string, enter: Enter) => {
       let free_us = 0;
@@ -163,7 +162,7 @@ export class SimNetwork {
           if (broken || stuck) return;
           if (!this.isCut(a, b)) return enter(deliver);
           stuck = true;
-          this.simulator.after(SILENT_MS, () => {
+          this.simulator.after(HALF_OPEN_TIMEOUT_MS, () => {
             if (!broken) onBroken();
             broken = true;
           });

@@ -8,16 +8,16 @@ interface Event {
   run: (() => void) | undefined;
 }
 
-/** Lets promises continue after an event, before the next one happens. */
-export type Settle = () => Promise<void>;
+/** Runs pending microtasks after an event, before the next one. */
+export type FlushMicrotasks = () => Promise<void>;
 
-/** A fixed number of rounds keeps the order of long chains of promises reproducible. The store needs no more than these. */
-const fewTurns: Settle = async () => {
+/** A fixed number of rounds keeps the order of long promise chains reproducible. etcd needs no more than these. */
+const flushSomeMicrotasks: FlushMicrotasks = async () => {
   for (let i = 0; i < 6; i++) await undefined;
 };
 
-/** Waits until no promise can continue any more, however long the chains are. This takes several times as long. */
-export const allTurns: Settle = () => new Promise((resolve) => void setImmediate(resolve));
+/** Drains the microtask queue, however long the promise chains are. This takes several times as long. */
+export const flushAllMicrotasks: FlushMicrotasks = () => new Promise((resolve) => void setImmediate(resolve));
 
 /** How many of the last lines of the trace a failure shows. */
 const TAIL_LINES = 60;
@@ -35,14 +35,14 @@ export class Simulator {
   /** A hash of the whole trace, in two halves of 32 bits. */
   private readonly digest: [number, number] = [0xdeadbeef, 0x41c6ce57];
   private readonly print: ((line: string) => void) | undefined;
-  private readonly settle: Settle;
+  private readonly settle: FlushMicrotasks;
   /** The Unix time at which virtual time begins. */
   readonly epoch_ms: number;
 
-  constructor(seed: number, print?: (line: string) => void, settle = fewTurns, epoch_ms = EPOCH_MS) {
+  constructor(seed: number, print?: (line: string) => void, flushMicrotasks = flushSomeMicrotasks, epoch_ms = EPOCH_MS) {
     this.random = seededRandom(seed);
     this.print = print;
-    this.settle = settle;
+    this.settle = flushMicrotasks;
     this.epoch_ms = epoch_ms;
   }
 
@@ -145,7 +145,7 @@ export class Simulator {
   }
 }
 
-/** Adds a text to a hash. The hash only tells runs apart, so it needs not resist anybody. */
+/** Mixes a string into a hash. The hash only distinguishes runs, so it needn't be cryptographic. */
 function mixed(hash: number, text: string, factor: number): number {
   let h = hash;
   for (let at = 0; at < text.length; at++) h = Math.imul(h ^ text.charCodeAt(at), factor);
@@ -154,7 +154,7 @@ function mixed(hash: number, text: string, factor: number): number {
 
 const before = (a: Event, b: Event) => a.at_us < b.at_us || (a.at_us === b.at_us && a.order < b.order);
 
-/** The difference between a machine's clock and virtual time. */
+/** The drift and skew of a node's clock, relative to virtual time. */
 export interface ClockFault {
   /** How many seconds the clock advances per second of virtual time. */
   readonly rate: number;
@@ -162,16 +162,16 @@ export interface ClockFault {
   readonly offset_ms: number;
 }
 
-/** Node's timers wait for a millisecond at least. Without it, a component that waits for a tiny rest of time would do so forever. */
+/** Node's timers wait at least a millisecond. Without this, a component that waits for a tiny remainder would spin forever. */
 const TIMER_MS_MIN = 1;
 
-/** The timer of a process that has ended. */
+/** The timer of a process that has exited. */
 const NEVER: Timer = { cancel() {} };
 
-/** Where a clock gets its time and its timers. */
+/** A clock's source of time and timers. */
 export type Timeline = Pick<Simulator, "now_ms" | "after" | "epoch_ms">;
 
-/** The clock of one process. It may run too fast or too slowly, and its wall clock may jump. Its timers end with the process. */
+/** The clock of one process. It may run fast or slow, and its wall clock may jump. Its timers are canceled when the process exits. */
 export class SimulatorClock implements Clock {
   readonly isSimulated = true;
   private readonly simulator: Timeline;
@@ -222,7 +222,7 @@ export class SimulatorClock implements Clock {
     return { cancel: () => timer.cancel() };
   }
 
-  /** Cancels all timers, because the process has ended. What still runs of it gets none. */
+  /** Cancels all timers, because the process has exited. Later timers never fire. */
   stop(): void {
     this.hasStopped = true;
     for (const timer of this.timers) timer.cancel();

@@ -7,10 +7,10 @@ import { readBatch, writeBatch } from "../peer/codec.ts";
 import { PEER_HEADERS, PEER_PATH } from "../peer/peer.ts";
 import type { PeersEvents, PeerTransport } from "../peer/transport.ts";
 import { type Enter, SimConnection } from "./connection.ts";
-import { HANG_UP_MS, type Host, SILENT_MS, type SimNetwork } from "./network.ts";
+import { CLOSE_DELAY_MS, HALF_OPEN_TIMEOUT_MS, type Host, type SimNetwork } from "./network.ts";
 
 const RECONNECT_MS = [15, 250] as const;
-/** Messages are written here first, and then copied. New memory for each of the many heartbeats would take a browser far longer. */
+/** A scratch buffer for encoding messages, which are then copied. Allocating for each of the many heartbeats is far slower in a browser. */
 const SCRATCH = Buffer.allocUnsafeSlow(4096);
 
 interface SimLink {
@@ -35,7 +35,7 @@ export class SimTransport implements PeerTransport {
   private readonly headers: Record<string, string>;
   private readonly enter: Enter;
 
-  /** @param enter runs code of the process that this transport belongs to */
+  /** @param enter runs code in the process that owns this transport */
   constructor(network: SimNetwork, { self, clusterId, dataId = "" }: Identity, url: string, enter: Enter) {
     this.enter = enter;
     this.network = network;
@@ -90,7 +90,7 @@ export class SimTransport implements PeerTransport {
         if (!host || this.network.host(link.url) !== host) return;
         host.enter(() => {
           if (host.receive(this.self, readBatch(bytes)) || link.connection !== connection) return;
-          // Over real sockets, the Exchange call ends with an error that tells the member of its removal. Here it is told directly.
+          // Over real sockets, the Exchange call fails with a "member removed" error. Here the member is notified directly.
           this.network.datagram(link.url, this.url, () => this.enter(() => this.events.expelled(m.to)));
         });
       };
@@ -115,9 +115,9 @@ export class SimTransport implements PeerTransport {
 
   vanished(url: string, silently: boolean): void {
     this.each(url, (id, link) => {
-      // After a process has ended, the next attempt to connect is refused, which shows the other members that it is gone.
+      // After a process has exited, the next connection attempt is refused, which shows its peers that it is down.
       const cut = this.network.isCut(url, this.url) || this.network.isCut(this.url, url);
-      const delay_ms = silently || cut ? SILENT_MS : this.network.simulator.between(...HANG_UP_MS);
+      const delay_ms = silently || cut ? HALF_OPEN_TIMEOUT_MS : this.network.simulator.between(...CLOSE_DELAY_MS);
       const { connection } = link;
       this.network.simulator.after(delay_ms, () => {
         this.broken(id, link, connection);
@@ -162,7 +162,7 @@ export class SimTransport implements PeerTransport {
         this.broken(id, link, connection);
       },
     });
-    // The answer comes after a refusal of the Exchange call, which closes the connection.
+    // The ping returns after any rejection of the Exchange call, which closes the connection.
     connection.ping(() => {
       if (link.connection !== connection) return;
       const waiting = link.waiting ?? [];

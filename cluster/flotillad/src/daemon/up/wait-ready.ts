@@ -91,7 +91,9 @@ export async function waitUntilReady(
     nodesReady(client, clock, names, deadline_ms, report, checkAbort),
   );
   if (state.down.length > 0) {
-    steps.info(`Stopped or killed on purpose, and left so: ${state.down.join(", ")}; start with: flotilla start ${state.down[0]}`);
+    steps.info(
+      `Not starting nodes that were stopped or killed manually: ${state.down.join(", ")}; start with: flotilla start ${state.down[0]}`,
+    );
   }
   if (!(await retryUnavailable(clock, deadline_ms, () => hasDns(client), checkAbort))) return;
   const lookup = () => queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);

@@ -8,7 +8,7 @@ import {
   statusCommands,
   whyCommand,
 } from "@flotilla/cli/portable-commands.ts";
-import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { runInline } from "@flotilla/etcd/virtual/connection.ts";
 import type { Dial } from "@flotilla/rpc";
 import type { Command } from "commander";
 import { etcdctl } from "../../containers/images/etcd.ts";
@@ -27,7 +27,7 @@ const endpointsOf = ({ cluster }: Site): string => [...cluster.members.values()]
 const dialStore =
   ({ cluster }: Site): Dial =>
   (target, _tls, events) =>
-    cluster.network.dial("http://laptop", target, events, atOnce);
+    cluster.network.dial("http://laptop", target, events, runInline);
 
 /** The command line of flotilla as a program of the shell. Its commands are the same as on a real machine. */
 export const flotillaProgram = (site: Site): Program => ({

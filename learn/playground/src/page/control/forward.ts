@@ -1,4 +1,4 @@
-import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { runInline } from "@flotilla/etcd/virtual/connection.ts";
 import type { Environment } from "@flotilla/kubectl";
 import { NetworkError, type Server } from "../../network/pod-network.ts";
 import type { Site } from "../site.ts";
@@ -12,7 +12,7 @@ const FREE_TO = 61_000;
 export function forwardFrom({ cluster, simulator }: Site): NonNullable<Environment["forward"]> {
   return ({ spec, status }, { local, remote, used, lost }) => {
     // The kubelet connects from inside of the pod.
-    const inside = { address: status!.podIP!, node: spec.nodeName!, enter: atOnce };
+    const inside = { address: status!.podIP!, node: spec.nodeName!, enter: runInline };
     const connect = async <T>(client: string, use: (server: Server) => T | Promise<T> | undefined): Promise<T> => {
       if (client !== OUTSIDE.address) throw new NetworkError("Connection refused");
       used();

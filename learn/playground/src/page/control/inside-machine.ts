@@ -1,5 +1,5 @@
 import { UsageError } from "@flotilla/control/errors.ts";
-import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { runInline } from "@flotilla/etcd/virtual/connection.ts";
 import { Container } from "../../containers/container.ts";
 import type { Place } from "../../network/pod-network.ts";
 import { File, FileTree, type Mount } from "../../shell/files.ts";
@@ -32,7 +32,7 @@ export function insideMachine(site: Site, name: string): Container {
   return machineAt(
     site,
     name,
-    { address: machine.facts.address, node: name, enter: atOnce },
+    { address: machine.facts.address, node: name, enter: runInline },
     new Map([[DATA, { entry: data.root, readOnly: true }]]),
   );
 }

@@ -1,13 +1,13 @@
 import { Services } from "@flotilla/api";
 import { withTimeout } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { runInline } from "@flotilla/etcd/virtual/connection.ts";
 import { NetworkError, type Place, type Server } from "../../network/pod-network.ts";
 import type { Site } from "../site.ts";
 
 const TIMEOUT_MS = 2000;
 /** Somebody who is on none of the machines. */
-export const OUTSIDE: Place = { address: "172.30.0.1", node: "outside", enter: atOnce };
+export const OUTSIDE: Place = { address: "172.30.0.1", node: "outside", enter: runInline };
 
 /** Returns an address under which somebody outside of the cluster reaches a Service. @throws UsageError if there is none */
 export async function urlOfService(site: Site, namespace: string, name: string): Promise<string> {

@@ -24,7 +24,7 @@ interface Page {
 
 type Visit = (key: Buffer, value: Buffer) => void;
 
-/** Reads a bbolt database from memory. All methods throw an Error that describes the damage if the database is corrupt. */
+/** Reads a bbolt database from memory. All methods throw a descriptive Error if the database is corrupt. */
 export class BoltReader {
   private readonly data: Buffer;
   private readonly page_bytes: number;

@@ -13,7 +13,7 @@ import {
   VERSION,
 } from "./format.ts";
 
-/** The items of a bucket, sorted by key. The writer first asks for all sizes, and later once for each item itself. */
+/** The items of a bucket, sorted by key. The writer first reads all sizes, and later each item once. */
 export interface Bucket {
   readonly name: string;
   readonly count: number;
@@ -45,8 +45,8 @@ const CHILDREN_MIN = 2;
 const CHUNK_BYTES = 256 << 10;
 
 /**
- * Writes a database with these buckets, which must be sorted by name. The pieces follow each other from the first byte to the
- * last. The database is meant to be read only, so its pages are full and it has no free pages.
+ * Yields a database with these buckets, which must be sorted by name, in sequential chunks. The database is meant to be read-only, so its
+ * pages are full and its freelist is empty.
  */
 export function* writeBolt(buckets: readonly Bucket[]): Generator<Buffer> {
   let next = ROOT_PAGE + 1;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StallWatch, successor } from "./step-aside.ts";
+import { DiskStallDetector, successor } from "./disk-stall.ts";
 
-type Looked = Parameters<StallWatch["look"]>[1];
-type Asked = Parameters<typeof successor>[0];
+type NodeView = Parameters<DiskStallDetector["look"]>[1];
+type LeaderView = Parameters<typeof successor>[0];
 
-test("a leader steps down when its disk is stuck for too long while the others make progress", () => {
+test("a leader steps down when its disk stalls for too long while the others make progress", () => {
   // [time, role, committed, persisted, whether the leader steps down]
-  const rows: [number, Looked["role"], number, number, boolean][] = [
+  const rows: [number, NodeView["role"], number, number, boolean][] = [
     [0, "leader", 10, 10, false],
     [100, "leader", 12, 10, false],
     [450, "leader", 20, 10, false],
@@ -20,9 +20,9 @@ test("a leader steps down when its disk is stuck for too long while the others m
     [5000, "leader", 80, 80, false],
     [9000, "follower", 99, 80, false],
   ];
-  const watch = new StallWatch(500);
+  const watch = new DiskStallDetector(500);
   for (const [now_ms, role, committed, persisted, aside] of rows) {
-    const node = { role, log: { committed, persisted } } as unknown as Looked;
+    const node = { role, log: { committed, persisted } } as unknown as NodeView;
     assert.equal(watch.look(now_ms, node), aside, `at ${now_ms}`);
   }
 });
@@ -60,6 +60,6 @@ test("its successor is the recently active voter with the longest log", () => {
       undefined,
     ],
   ];
-  for (const [progress, expected] of rows) assert.equal(successor(node(progress) as unknown as Asked), expected);
-  assert.equal(successor({ ...node([]), progress: undefined } as unknown as Asked), undefined);
+  for (const [progress, expected] of rows) assert.equal(successor(node(progress) as unknown as LeaderView), expected);
+  assert.equal(successor({ ...node([]), progress: undefined } as unknown as LeaderView), undefined);
 });

@@ -1,14 +1,14 @@
 import type { NodeId, RawNode } from "@flotilla/raft";
 
 /**
- * Decides when a leader should give up its leadership. This is the case when its own disk is stuck while a majority of the other
- * members has written entries that still wait here.
+ * Detects a leader with a stalled disk: a quorum of the other members has persisted entries that are still not durable here. The leader
+ * should then transfer leadership.
  *
- * Such a cluster still commits and answers its clients. But the leader accepts all new proposals, so its unwritten log would keep
- * growing, while a follower with a slow disk is slowed down by its leader's flow control. If a majority of the disks is slow, the
- * leader stays, because no other member would do better.
+ * Such a cluster still commits and serves its clients. But the leader accepts all new proposals, so its unstable log would grow without
+ * bound, whereas a follower with a slow disk is throttled by flow control. If most disks are slow, the leader stays, because no other
+ * member would do better.
  */
-export class StallWatch {
+export class DiskStallDetector {
   private readonly stall_ms: number;
   private persisted = 0;
   private since_ms = 0;

@@ -3,11 +3,10 @@ import { decodeCommand, kindOf } from "../codec/command.ts";
 import type { PublishEntry } from "./state-machine.ts";
 
 /**
- * Maps each member to its data directory, according to the log that was read at the start. These entries are applied only once
- * there is a leader. But the data directories must be known before the election: a member that lost its disk has forgotten its
- * votes, so its vote must not count.
+ * Maps each member to its data directory id, according to the WAL that was read at startup. These entries are applied only once there is a
+ * leader, but the ids must be known before the election: a member that lost its disk has forgotten its votes, so its vote must not count.
  */
-export function loggedPublications(entries: readonly Entry[]): Map<number, string> {
+export function publishedDataIds(entries: readonly Entry[]): Map<number, string> {
   const known = new Map<number, string>();
   for (const entry of entries) {
     if (entry.kind !== "normal" || entry.data.length === 0 || kindOf(entry.data[0]!) !== "publish") continue;

@@ -5,20 +5,20 @@ import { CLOCK_RATE_MAX } from "./nemesis.ts";
 export interface HeldLease {
   readonly id: string;
   readonly ttl_s: number;
-  /** When the client asked for the lease and for each renewal that was confirmed. */
+  /** When the client sent the grant and each renewal that was acknowledged. */
   readonly confirmed_ms: number[];
-  /** The keys that were put with this lease, even if there was no answer. */
+  /** The keys that were put with this lease, even if there was no response. */
   readonly keys: string[];
-  /** The client has asked to end the lease. `revision` is in the answer, if there was one. */
+  /** Set once the client has requested revocation. `revision` is from the response, if there was one. */
   revoked?: { readonly asked_ms: number; revision?: number };
 }
 
-/** Returns the shortest time for which a lease must last. Members' clocks may run too fast, so this is less than was promised. */
-export const shortestLife_ms = ({ ttl_s }: Pick<HeldLease, "ttl_s">) => (ttl_s * 1000) / CLOCK_RATE_MAX;
+/** Returns the minimum lifetime of a lease. Members' clocks may run fast, so this is less than the TTL. */
+export const minLifetime_ms = ({ ttl_s }: Pick<HeldLease, "ttl_s">) => (ttl_s * 1000) / CLOCK_RATE_MAX;
 
 /**
- * Checks that the keys of leases were deleted when their lease ended: all together, and neither too early nor never. All leases must
- * have had the time to end. `writtenAt_ms` tells when a revision was first applied. Returns what is wrong, or undefined.
+ * Checks that the keys of each lease were deleted when it expired or was revoked: atomically, and not too early. All leases must have had
+ * time to expire. `writtenAt_ms` returns when a revision was first applied. Returns the violation, or undefined.
  */
 export function checkLeases(
   leases: readonly HeldLease[],
@@ -43,7 +43,7 @@ export function checkLeases(
     const ended_ms = writtenAt_ms(end);
     if (revoked && ended_ms >= revoked.asked_ms) continue;
     const last_ms = Math.max(...lease.confirmed_ms);
-    if (ended_ms < last_ms + shortestLife_ms(lease)) {
+    if (ended_ms < last_ms + minLifetime_ms(lease)) {
       return `the keys of lease ${lease.id} were deleted ${Math.round(ended_ms - last_ms)} ms after it was renewed for ${lease.ttl_s} s`;
     }
   }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Member } from "../members.ts";
-import { withStrangers } from "./strangers.ts";
+import { withRemotes } from "./remotes.ts";
 import type { PeerTransport } from "./transport.ts";
 
 const member = (id: number, url = `http://m${id}:2380`): Member => ({
@@ -29,11 +29,11 @@ function recording(): PeerTransport & { linked: string[] } {
   return transport;
 }
 
-// The simulation found this case: a member was down while its leader joined the cluster. It got entries from this leader, but
-// could not answer and stayed behind forever.
-test("a leader that the member's own log doesn't name yet can be answered", () => {
+// Found by the simulation: a member was down while its leader joined the cluster. It got entries from this leader, but could not respond
+// and never caught up.
+test("a member can respond to a leader that its own log doesn't name yet", () => {
   const inner = recording();
-  const peers = withStrangers(inner, 1);
+  const peers = withRemotes(inner, 1);
   peers.sync([member(1), member(2)]);
   peers.heardFrom(7, ["http://new:2380"]);
   assert.deepEqual(inner.linked, ["1 http://m1:2380", "2 http://m2:2380", "7 http://new:2380"]);
@@ -43,7 +43,7 @@ test("a leader that the member's own log doesn't name yet can be answered", () =
 
 test("once the log names a member, only the address in the log counts", () => {
   const inner = recording();
-  const peers = withStrangers(inner, 1);
+  const peers = withRemotes(inner, 1);
   peers.sync([member(1)]);
   peers.heardFrom(7, ["http://old:2380"]);
   peers.sync([member(1), member(7, "http://right:2380")]);
@@ -54,7 +54,7 @@ test("once the log names a member, only the address in the log counts", () => {
 
 test("known members, the member itself and callers without an address change nothing", () => {
   const inner = recording();
-  const peers = withStrangers(inner, 1);
+  const peers = withRemotes(inner, 1);
   peers.sync([member(1), member(2)]);
   peers.heardFrom(2, ["http://elsewhere:2380"]);
   peers.heardFrom(1, ["http://m1:2380"]);

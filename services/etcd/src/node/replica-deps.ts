@@ -5,8 +5,8 @@ import type { Wal } from "../storage/wal.ts";
 import type { StateMachine } from "./state-machine.ts";
 import type { Ticker } from "./ticker.ts";
 
-/** What a replica gets from outside. */
-export interface ReplicaPorts {
+/** The dependencies of a replica. */
+export interface ReplicaDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -22,11 +22,11 @@ export interface ReplicaPorts {
 export interface ReplicaEvents {
   /** Called when Raft wants to send a snapshot to a follower. The outcome is reported with `node.reportSnapshot`. */
   sendSnapshot(message: InstallSnapshot): void;
-  /** Returns the machine that was read from a received snapshot. Called when Raft has accepted that snapshot. */
+  /** Returns the state machine that was restored from a received snapshot. Called when Raft has accepted that snapshot. */
   takeInstalled(index: number): StateMachine;
   /** Called after committed entries have been applied, with the time that this took. */
   applied(took_ms: number): void;
-  /** Called when members have joined or left, also if a snapshot tells it. */
+  /** Called when the membership has changed, including through a snapshot. */
   membersChanged(): void;
   leaderChanged(leader: NodeId): void;
   /** Called regularly while this member runs, at most ten times a second if it is idle. */

@@ -5,19 +5,19 @@ import { NONE, type NodeId, type RawNode } from "@flotilla/raft";
 const WAIT_MS_MAX = 30_000;
 
 /**
- * Decides when the process of a removed member may end.
+ * Decides when a removed member may exit.
  *
- * A follower may end at once, because its leader knows of the removal. But a removed leader may be the only member who knows that
- * this change is committed. If it ended now, the others would still need its vote to elect a new leader, and a cluster of two
- * members would be lost. So it goes on until a majority of the others refuses its messages, which shows that they know. The same
- * holds if it has just been restarted and knows no leader.
+ * A follower may exit immediately, because its leader knows of the removal. But a removed leader may be the only member that knows this
+ * change is committed. If it exited now, the others would still need its vote to elect a new leader, and a two-member cluster would lose
+ * quorum for good. So it keeps running until a quorum of the others rejects its messages, which shows that they know. The same holds if it
+ * has just restarted and knows no leader.
  */
-export class Departure {
+export class RemovalTracker {
   private readonly clock: Clock;
   private readonly self: NodeId;
   private readonly node: Pick<RawNode, "leader" | "conf">;
   private readonly leave: () => void;
-  /** The members that refuse this one because it was removed. */
+  /** The peers that reject this member as removed. */
   private readonly informed = new Set<NodeId>();
   private state: "member" | "removed" | "left" = "member";
   private timer: Timer | undefined;
@@ -37,10 +37,10 @@ export class Departure {
     this.check();
   }
 
-  /** Called when the member `by` refuses this one. */
+  /** Called when the member `by` rejects this one as removed. */
   refused(by: NodeId): void {
     this.informed.add(by);
-    // The id of a removed member is never used again, so the word of a single member is enough.
+    // The id of a removed member is never reused, so a single rejection is conclusive.
     if (this.state === "member") this.end();
     else this.check();
   }

@@ -4,12 +4,12 @@ import type { Member } from "../member.ts";
 import type { SimDisk } from "../virtual/disk.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
-export interface PlantedBug {
+export interface InjectedBug {
   readonly rules?: Partial<Rules>;
   readonly disk?: (disk: SimDisk) => void;
   /** Called for each process that starts. */
   readonly member?: (member: Member, simulator: Simulator) => void;
-  /** A seed whose faults bring the bug to light. The search begins there. */
+  /** A seed whose faults trigger the bug. The search begins there. */
   readonly seed?: number;
   /** Matches the messages of the checkers that find the bug. */
   readonly found: RegExp;
@@ -19,8 +19,8 @@ const RAFT =
   /election safety|state machine safety|leader completeness|log matching|two leaders|conflicts with a committed one|beyond the log's end/;
 
 /**
- * Bugs that are planted in a cluster to prove that the checkers find them. Bugs of Raft alone, such as voting twice in a term,
- * are tested in packages/raft, where a run takes a fiftieth of the time.
+ * Bugs that are injected into a cluster to prove that the checkers find them. Pure Raft bugs, such as voting twice in a term, are tested in
+ * packages/raft, where a run takes a fiftieth of the time.
  */
 const BUGS = {
   "a vote for an older log": { rules: { isUpToDate: () => true }, seed: 11, found: RAFT },
@@ -31,7 +31,7 @@ const BUGS = {
     seed: 3,
     found: new RegExp(`${RAFT.source}|is not there|not linearizable|does not agree|does not start|is unreadable`),
   },
-  "a leader's read that no majority has confirmed": {
+  "a leader's read that no quorum has confirmed": {
     member({ replica }) {
       replica.linearizable = (run) => run(undefined);
     },
@@ -49,7 +49,7 @@ const BUGS = {
     },
     found: /was delivered twice/,
   },
-  "a new leader that judges leases before it knows them": {
+  "a new leader that serves lease requests before it has caught up": {
     member({ replica }) {
       replica.confirmLeader = async () => {
         if (!replica.isLeader) throw new Error("not leader");
@@ -88,7 +88,7 @@ const BUGS = {
     },
     found: /was not deleted|has another revision|writes revision/,
   },
-  "a member that applies a command otherwise": {
+  "a member that applies a command differently": {
     member({ replica: { machine } }, simulator) {
       const apply = machine.apply.bind(machine);
       let broken = false;
@@ -100,7 +100,7 @@ const BUGS = {
     },
     found: /has another revision|writes revision/,
   },
-  "a member that forgets what it proposes again after a timeout": {
+  "a member that drops proposals that are retried after a timeout": {
     member({ replica: { proposals } }) {
       const expire = proposals.expire.bind(proposals);
       proposals.expire = (now_ms, term) => {
@@ -114,10 +114,10 @@ const BUGS = {
     seed: 45,
     found: /has never published its URLs/,
   },
-} as const satisfies Record<string, PlantedBug>;
+} as const satisfies Record<string, InjectedBug>;
 
-export type Plant = keyof typeof BUGS;
-export const PLANTS: Readonly<Record<Plant, PlantedBug>> = BUGS;
+export type BugName = keyof typeof BUGS;
+export const INJECTED_BUGS: Readonly<Record<BugName, InjectedBug>> = BUGS;
 
 /** Changes the events that a hub sends to its watchers. */
 function wrapSinks(hub: Member["replica"]["machine"]["watch"], change: (versions: Version[]) => Version[]): void {

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { campaignDelay_ms, quorumConnected } from "./hints.ts";
+import { campaignDelay_ms, quorumConnected } from "./early-election.ts";
 
 const conf = (voters: number[], outgoing: number[] = []) => ({ voters, outgoing, learners: [], learnersNext: [] });
 
-test("members campaign one after the other, without counting the failed leader", () => {
+test("campaigns are staggered by rank, not counting the failed leader", () => {
   const delays = [2, 3, 5].map((id) => campaignDelay_ms(id, conf([1, 2, 3, 5]), 1, seededRandom(7)));
   assert.ok(delays[0]! < 10 && delays[1]! >= 30 && delays[1]! < 40 && delays[2]! >= 60, String(delays));
 });
 
-test("members ask for an election only if they can reach a majority", () => {
+test("members campaign early only if they can reach a quorum", () => {
   const cases: [ReturnType<typeof conf>, number[], boolean][] = [
     [conf([1]), [], true],
     [conf([1, 2, 3]), [], false],
