@@ -26,7 +26,7 @@ export { bindingProblem, boundPod } from "./kinds/core/pod/bind.ts";
 export { withHeldRequests } from "./kinds/core/pod/held-requests.ts";
 export * from "./kinds/core/pod/state.ts";
 export * from "./kinds/core/pod-spec/resources.ts";
-export { refuseWrongAddresses } from "./kinds/core/service/addresses.ts";
+export { checkClusterIps } from "./kinds/core/service/addresses.ts";
 export { KUBE_PROXY_HEALTH_PORT, sourceRangesOf, takesExternalTraffic } from "./kinds/core/service/load-balancer.ts";
 export { isHeadless, needsHealthCheck, takesAddress, takesNodePorts } from "./kinds/core/service/traits.ts";
 export { anything, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "./kinds/flowcontrol/mandatory.ts";

@@ -1,9 +1,9 @@
-/** Texts for table cells that several kinds have. */
+/** Table cell formatting shared by several kinds. */
 
 export const NONE = "<none>";
 export const UNSET = "<unset>";
 
-/** Joins the first texts and counts the others, such as "a,b,c + 2 more...". */
+/** Joins the first few strings and counts the rest, such as "a,b,c + 2 more...". */
 export function firstFew(texts: readonly string[], shown_max = 3, separator = ","): string {
   const more = texts.length > shown_max ? ` + ${texts.length - shown_max} more...` : "";
   return texts.slice(0, shown_max).join(separator) + more;
@@ -15,7 +15,7 @@ export function formatLabels(labels: Record<string, string> | undefined): string
   return pairs.sort().join(",") || NONE;
 }
 
-/** Returns the addresses or host names of a load balancer, sorted and each only once. */
+/** Returns the IPs or hostnames of a load balancer, sorted and deduplicated. */
 export function balancerAddresses(ingress: readonly { ip?: string; hostname?: string }[] = []): string[] {
   const all = ingress.map(({ ip, hostname }) => ip || hostname || "");
   return [...new Set(all)].filter((text) => text !== "").sort();

@@ -1,12 +1,12 @@
 import {
   type ApiError,
   apiError,
+  checkClusterIps,
   errorWithoutReason,
   FieldErrors,
   invalidError,
   type KubeObject,
   needsHealthCheck,
-  refuseWrongAddresses,
   type Service,
   takesNodePorts,
 } from "@flotilla/api";
@@ -64,7 +64,7 @@ async function allocate(network: Reservations, service: Service, old: Service | 
   if (!spec) return;
   if (hasAddress(spec.type)) {
     if (spec.clusterIP) spec.clusterIPs ??= [spec.clusterIP];
-    refuseWrongAddresses(service, old);
+    checkClusterIps(service, old);
     const errors = new FieldErrors();
     settleFamilies(spec, old?.spec, network.families, errors);
     if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec))) throw invalidError("", "Service", service.metadata.name!, errors);

@@ -2,7 +2,7 @@ import { column, defineResource, nameColumn } from "../../define.ts";
 import { findCondition } from "../../meta/conditions.ts";
 import { type ComponentStatus, ComponentStatuses } from "./types.ts";
 
-/** The API server asks the components at each request, so nothing is stored. */
+/** The API server probes the components on each request, so nothing is stored. */
 export const componentStatuses = defineResource(ComponentStatuses, {
   shortNames: ["cs"],
   deprecation: "v1 ComponentStatus is deprecated in v1.19+",

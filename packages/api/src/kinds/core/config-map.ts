@@ -31,7 +31,7 @@ export const configMaps = defineResource(ConfigMaps, {
   },
 });
 
-/** Returns how many bytes a base64 text stands for. */
+/** Returns the decoded length of a base64 string, in bytes. */
 export const decodedLength = (text: string): number => (text.length * 3) / 4 - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
 
 /** For ConfigMaps and Secrets: once `immutable` is true, neither the data nor `immutable` can change. */

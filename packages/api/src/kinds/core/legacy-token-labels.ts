@@ -1,6 +1,6 @@
-/** Labels of Secrets with a service account token that never expires (KEP-2799). Their values are days, such as "2026-02-28". */
+/** Labels on Secrets that hold a legacy, non-expiring service account token (KEP-2799). Their values are dates, such as "2026-02-28". */
 
-/** The day on which a client last used the token. The API server writes it. */
+/** The date on which a client last used the token. Set by the API server. */
 export const LAST_USED = "kubernetes.io/legacy-token-last-used";
-/** The day since which the API server refuses the token, because nobody had used it for long. The controller manager writes it. */
+/** The date since which the API server rejects the token because it was unused for too long. Set by the controller manager. */
 export const INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";

@@ -67,16 +67,16 @@ function validateType({ type = "", metadata }: Secret, data: Record<string, stri
   }
 }
 
-/** Checks the passwords for registries, which must be a JSON object. */
+/** Validates registry credentials, which must be a JSON object. */
 function validateRegistries(encoded: string | undefined, field: string, errors: FieldErrors): void {
   if (encoded === undefined) return errors.required(field);
-  const refuse = (why: string) => errors.invalid(field, "<secret contents redacted>", why);
+  const reject = (why: string) => errors.invalid(field, "<secret contents redacted>", why);
   try {
     const value = parseJson(bodyText(fromBase64(encoded)));
-    if (value !== null && !isObject(value)) refuse(`json: cannot unmarshal ${goKind(value)} into Go value of type map[string]interface {}`);
+    if (value !== null && !isObject(value)) reject(`json: cannot unmarshal ${goKind(value)} into Go value of type map[string]interface {}`);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    refuse(error.message);
+    reject(error.message);
   }
 }
 

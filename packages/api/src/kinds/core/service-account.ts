@@ -19,7 +19,7 @@ function namesOnly(account: ServiceAccount): void {
 
 /** Only the client that adds the annotation is warned. */
 function warnings(account: ServiceAccount, old?: ServiceAccount): string[] {
-  const [has, had] = [account, old].map((one) => one?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined);
+  const [has, previous] = [account, old].map((one) => one?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined);
   const why = "deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets";
-  return has && !had ? [`metadata.annotations[${ENFORCE_MOUNTABLE}]: ${why}`] : [];
+  return has && !previous ? [`metadata.annotations[${ENFORCE_MOUNTABLE}]: ${why}`] : [];
 }

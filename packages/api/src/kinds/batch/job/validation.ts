@@ -58,7 +58,7 @@ export function validateJob(job: Job, errors: FieldErrors): void {
   validateHostNames(job, errors);
 }
 
-/** The host name of an indexed job's pod consists of the job's name and the index. The last index makes the longest one. */
+/** An Indexed Job's pod hostname is the Job's name plus the index, so the last index gives the longest one. */
 function validateHostNames({ metadata: { name = "" }, spec }: Job, errors: FieldErrors): void {
   const { completionMode, completions = 0 } = spec ?? {};
   if (completionMode !== "Indexed" || completions <= 0) return;
@@ -158,8 +158,8 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
   const [spec, before] = [job.spec, old.spec];
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
-  if (!isAtRest(old)) immutableStruct("core/v1.PodTemplateSpec", "spec.template", spec.template, before.template, errors);
-  else if (!sameMeaning("core/v1.PodSpec", withOpenFieldsOf(spec.template.spec!, before.template.spec!), before.template.spec)) {
+  if (!isSuspendedWithoutPods(old)) immutableStruct("core/v1.PodTemplateSpec", "spec.template", spec.template, before.template, errors);
+  else if (!sameMeaning("core/v1.PodSpec", maskMutableFields(spec.template.spec!, before.template.spec!), before.template.spec)) {
     errors.invalid("spec.template.spec", internalForm("core/v1.PodSpec", spec.template.spec), "field is immutable");
   }
   for (const name of Object.keys(IMMUTABLE) as (keyof typeof IMMUTABLE)[]) {
@@ -182,16 +182,16 @@ function validateCompletionsUpdate(spec: JobSpec, before: JobSpec, errors: Field
  * Returns whether a job is suspended and has no pods. In this state the resources and the placement of its next pods may
  * change (KEP-2926, KEP-5440).
  */
-function isAtRest({ spec, status }: Job): boolean {
+function isSuspendedWithoutPods({ spec, status }: Job): boolean {
   const stopped = status?.startTime === undefined || isConditionTrue(status.conditions, "Suspended");
   return spec?.suspend === true && stopped && !status?.active;
 }
 
 /**
- * Returns the new pod spec with the old values in the fields that may change while a job is suspended without pods. Of the affinities,
- * only that to nodes may change.
+ * Returns the new pod spec with the old values in the fields that are mutable while a Job is suspended without pods. Of the affinities,
+ * only node affinity is mutable.
  */
-function withOpenFieldsOf(spec: PodSpec, before: PodSpec): PodSpec {
+function maskMutableFields(spec: PodSpec, before: PodSpec): PodSpec {
   const { nodeSelector, tolerations, schedulingGates } = before;
   const { nodeAffinity: _, ...others } = spec.affinity ?? {};
   const { nodeAffinity } = before.affinity ?? {};

@@ -24,7 +24,7 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
         // This subresource changes conditions and nothing else.
         prepareForUpdate(csr, old, { now_ms }) {
           csr.spec = old.spec;
-          csr.status = { ...old.status, conditions: stamped(csr, old, now_ms) };
+          csr.status = { ...old.status, conditions: withTimestamps(csr, old, now_ms) };
         },
         validateUpdate: (csr, old, errors) => validateStatusChange(csr, old, "approve", errors),
       },
@@ -34,7 +34,7 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
         prepareForUpdate(csr, old, { now_ms }) {
           csr.spec = old.spec;
           keepDecisions(csr, old);
-          if (csr.status?.conditions) csr.status.conditions = stamped(csr, old, now_ms);
+          if (csr.status?.conditions) csr.status.conditions = withTimestamps(csr, old, now_ms);
         },
         validateUpdate: (csr, old, errors) => validateStatusChange(csr, old, "sign", errors),
       }),
@@ -53,15 +53,15 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
     specHasNoManagers: true,
     // Kubelets name their requests after a hash in base64.
     nameErrors: pathSegmentErrors,
-    // Upstream stores an empty certificate in another way than none.
+    // Upstream stores an empty certificate differently from a missing one.
     isAlwaysWritten: ({ status }) => hasSentEmpty(status, "certificate"),
     prepareForCreate(csr, { user }) {
       csr.status = {};
       if (!user || !csr.spec) return;
-      // Whatever the client says about itself is replaced.
-      const { uid: _, groups: __, extra: ___, ...asked } = csr.spec;
+      // The requester's identity comes from authentication, overriding whatever the client sent.
+      const { uid: _, groups: __, extra: ___, ...requested } = csr.spec;
       const { username, uid, groups, extra } = user;
-      csr.spec = { ...asked, username, ...(uid ? { uid } : {}), ...(groups ? { groups } : {}), ...(extra ? { extra } : {}) };
+      csr.spec = { ...requested, username, ...(uid ? { uid } : {}), ...(groups ? { groups } : {}), ...(extra ? { extra } : {}) };
     },
     prepareForUpdate(csr, old) {
       csr.spec = old.spec;
@@ -108,8 +108,8 @@ function condition(csr: CertificateSigningRequest): string {
   return words.join(",");
 }
 
-/** Fills in the times that the writer of a condition left out. A condition whose status stays keeps its transition time. */
-function stamped(csr: CertificateSigningRequest, old: CertificateSigningRequest, now_ms: number) {
+/** Fills in missing condition timestamps. A condition whose status is unchanged keeps its transition time. */
+function withTimestamps(csr: CertificateSigningRequest, old: CertificateSigningRequest, now_ms: number) {
   const keyOf = ({ type, status }: { type: string; status: string }) => JSON.stringify([type, status]);
   const before = new Map((old.status?.conditions ?? []).toReversed().map((each) => [keyOf(each), each]));
   const now = rfc3339(now_ms);

@@ -42,12 +42,12 @@ test("clients that may approve signing requests may not sign them, and signers m
     const changed = update("CertificateSigningRequest", client({}), set(status), subresource);
     assert.deepEqual(changed.causes, causes, JSON.stringify(status));
   }
-  const stamped = update(
+  const withTimestamps = update(
     "CertificateSigningRequest",
     client({}),
     set({ conditions: [approved], certificate: CERTIFICATE }),
     "approval",
   ).object;
   const time = "1970-01-01T00:00:00Z";
-  assert.deepEqual(stamped.status, { conditions: [{ ...approved, lastUpdateTime: time, lastTransitionTime: time }] });
+  assert.deepEqual(withTimestamps.status, { conditions: [{ ...approved, lastUpdateTime: time, lastTransitionTime: time }] });
 });

@@ -12,8 +12,8 @@ export const DECISIONS = ["Approved", "Denied"];
 const ALWAYS_TRUE = [...DECISIONS, "Failed"];
 
 /**
- * Checks that the request is a PEM block with a PKCS#10 request (RFC 7468 §7). The signer checks what is in it.
- * @param request base64 of the PEM text
+ * Checks that the request is a PEM block with a PKCS#10 request (RFC 7468 §7). The signer validates its content.
+ * @param request base64-encoded PEM
  */
 export function validateRequest(request: string | undefined, errors: FieldErrors): void {
   const [first] = pemBlocksOf(request ?? "");
@@ -47,7 +47,7 @@ export function validateSignerName(name: string | undefined, errors: FieldErrors
   if (byteLength(name) > SIGNER_BYTES_MAX) errors.tooLong(at, SIGNER_BYTES_MAX);
 }
 
-/** Reports only the first wrong label of a segment, because the next ones would repeat the same message. */
+/** Reports only the first invalid label of a segment, because the next ones would repeat the same message. */
 function validateLabels(at: string, segment: string, check: (label: string) => string[], errors: FieldErrors): void {
   for (const label of segment.split(".")) {
     const wrong = check(label);

@@ -20,7 +20,7 @@ export const endpoints = defineResource(EndpointsResource, {
   },
 });
 
-/** Endpoints from a controller aren't checked, because it writes addresses in the usual form. */
+/** Endpoints managed by the endpoints controller are skipped, because it writes IPs in canonical form. */
 function warnings({ metadata, subsets = [] }: Endpoints): string[] {
   if (metadata.labels?.["endpoints.kubernetes.io/managed-by"] === "endpoint-controller") return [];
   return subsets.flatMap((subset, index) =>

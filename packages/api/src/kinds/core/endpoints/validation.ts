@@ -1,4 +1,4 @@
-/** Checks Endpoints, which say where a service's traffic goes. Addresses that would lead back to the node itself are refused. */
+/** Validates Endpoints. Special addresses that would route back to the node itself are rejected. */
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, portNumberErrors, qualifiedNameErrors } from "../../../names.ts";
 import { oneOf } from "../../../validation/common.ts";

@@ -53,7 +53,7 @@ function validateSeries({ series }: Event, errors: FieldErrors): void {
   if (series.lastObservedTime === undefined) errors.required("series.lastObservedTime");
 }
 
-/** Fields that an update can't change, with what messages show if they are unset, or with their types. */
+/** Immutable fields, each with the value that errors show if it is unset, or with its type. */
 const FIXED = {
   involvedObject: { type: "core/v1.ObjectReference" },
   reason: "",

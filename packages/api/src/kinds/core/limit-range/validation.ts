@@ -26,7 +26,7 @@ export function validateLimitRange(range: LimitRange, errors: FieldErrors): void
     if (limit.type === "PersistentVolumeClaim" && limit.min?.["storage"] === undefined && limit.max?.["storage"] === undefined) {
       errors.required(`${at}.limits`, "either minimum or maximum storage value is required, but neither was provided");
     }
-    // The defaults of a pod were refused above, so they aren't compared.
+    // Defaults for type Pod were rejected above, so they aren't compared.
     const { default: _, defaultRequest: __, ...others } = limit;
     const compared: Limit = limit.type === "Pod" ? others : limit;
     const names = new Set(LISTS.flatMap((list) => Object.keys(compared[list] ?? {})));
@@ -56,30 +56,30 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
   const [max, min, limited, requested, ratio] = LISTS.map(value);
   const text = (quantity: Quantity) => formatQuantity(quantity);
   const above = (a: Quantity | undefined, b: Quantity | undefined): boolean => !!a && !!b && compareQuantity(a, b) > 0;
-  const complain = (list: string, shown: Quantity, problem: string) => errors.invalid(`${field}.${list}[${name}]`, text(shown), problem);
-  if (min && max && above(min, max)) complain("min", min, `min value ${text(min)} is greater than max value ${text(max)}`);
+  const report = (list: string, shown: Quantity, problem: string) => errors.invalid(`${field}.${list}[${name}]`, text(shown), problem);
+  if (min && max && above(min, max)) report("min", min, `min value ${text(min)} is greater than max value ${text(max)}`);
   if (min && requested && above(min, requested)) {
-    complain("defaultRequest", requested, `min value ${text(min)} is greater than default request value ${text(requested)}`);
+    report("defaultRequest", requested, `min value ${text(min)} is greater than default request value ${text(requested)}`);
   }
   if (requested && max && above(requested, max)) {
-    complain("defaultRequest", requested, `default request value ${text(requested)} is greater than max value ${text(max)}`);
+    report("defaultRequest", requested, `default request value ${text(requested)} is greater than max value ${text(max)}`);
   }
   if (requested && limited && above(requested, limited)) {
-    complain("defaultRequest", requested, `default request value ${text(requested)} is greater than default limit value ${text(limited)}`);
+    report("defaultRequest", requested, `default request value ${text(requested)} is greater than default limit value ${text(limited)}`);
   }
   if (min && limited && above(min, limited))
-    complain("default", min, `min value ${text(min)} is greater than default value ${text(limited)}`);
+    report("default", min, `min value ${text(min)} is greater than default value ${text(limited)}`);
   if (limited && max && above(limited, max))
-    complain("default", max, `default value ${text(limited)} is greater than max value ${text(max)}`);
-  if (ratio && ratio.nanos < ONE) complain("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is less than 1`);
+    report("default", max, `default value ${text(limited)} is greater than max value ${text(max)}`);
+  if (ratio && ratio.nanos < ONE) report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is less than 1`);
   if (ratio && min && max && min.nanos !== 0n) {
     const widest = Number(max.nanos) / Number(min.nanos);
     if (Number(ratio.nanos) / Number(ONE) > widest) {
-      complain("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is greater than max/min = ${widest.toFixed(6)}`);
+      report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is greater than max/min = ${widest.toFixed(6)}`);
     }
   }
   if (limited && requested && !mayOvercommit(name) && compareQuantity(limited, requested) !== 0) {
     const problem = `default value ${text(limited)} must equal to defaultRequest value ${text(requested)} in ${name}`;
-    complain("defaultRequest", requested, problem);
+    report("defaultRequest", requested, problem);
   }
 }

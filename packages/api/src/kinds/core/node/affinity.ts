@@ -1,4 +1,4 @@
-/** Tells which nodes a pod may run on by its nodeSelector and its required node affinity (component-helpers nodeaffinity). */
+/** Matches nodes against a pod's nodeSelector and required node affinity (upstream: component-helpers nodeaffinity). */
 import { matchesLabels, matchesRequirement, type SelectorOperator } from "../../../selectors.ts";
 import type { Node, PodSpec } from "../types.ts";
 

@@ -31,7 +31,7 @@ export const nodes = defineResource(Nodes, {
     syncPodCidrs(node);
   },
   strategy: {
-    // Kubelets can't take their configuration from here any more.
+    // Dynamic kubelet configuration is no longer supported.
     prepareForCreate: (node) => void delete node.spec?.configSource,
     prepareForUpdate(node, old) {
       if (!old.spec?.configSource) delete node.spec?.configSource;

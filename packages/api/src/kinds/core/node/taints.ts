@@ -1,4 +1,4 @@
-/** Tells which taints a pod's tolerations tolerate (core/v1 ToleratesTaint). */
+/** Matches tolerations against taints (upstream: core/v1 ToleratesTaint). */
 
 import type { Int64 } from "../../../types.ts";
 

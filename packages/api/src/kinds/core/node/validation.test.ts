@@ -35,7 +35,7 @@ test("a node registers with its status", () => {
   assert.deepEqual(object.status.capacity, { cpu: "1" });
 });
 
-test("updates of a node can't change what identifies it", () => {
+test("a node's identifying fields are immutable", () => {
   const causes = (before: object, after: object) =>
     update("Node", { spec: before }, (node) => {
       node.spec = after;

@@ -94,7 +94,7 @@ export function validateNodeUpdate(node: Node, old: Node, errors: FieldErrors): 
   if ((spec.externalID ?? "") !== (before.externalID ?? "")) errors.forbidden("spec.externalID", "may not be updated");
 }
 
-/** Checks what kubelets write. New nodes have a status, too, but only in updates must its addresses differ. */
+/** Validates a status update. New nodes have a status too, but duplicate addresses are only rejected on update. */
 export function validateNodeStatus({ status = {} }: Node, _old: Node, errors: FieldErrors): void {
   validateResources(status, errors);
   const seen = new Set<string>();
@@ -114,9 +114,9 @@ function validateResources({ capacity = {}, allocatable = {}, declaredFeatures =
     const before = declaredFeatures[index - 1];
     if (before === name) errors.duplicate(at, name);
     else if (before !== undefined && before > name) errors.invalid(at, name, "list must be sorted alphabetically");
-    const refuse = (why: string) => errors.invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${why}`);
-    if (byteLength(name) > FEATURE_BYTES_MAX) refuse(`must be no more than ${FEATURE_BYTES_MAX} characters`);
-    else if (!FEATURE.test(name)) refuse(FEATURE_FORM);
+    const reject = (why: string) => errors.invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${why}`);
+    if (byteLength(name) > FEATURE_BYTES_MAX) reject(`must be no more than ${FEATURE_BYTES_MAX} characters`);
+    else if (!FEATURE.test(name)) reject(FEATURE_FORM);
   }
 }
 

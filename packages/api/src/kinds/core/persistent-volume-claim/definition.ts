@@ -43,8 +43,8 @@ export const persistentVolumeClaims = defineResource<PersistentVolumeClaim>(Pers
 });
 
 /**
- * Drops sources that mean nothing here, as upstream does: those in other namespaces, since that feature is off, and those that
- * only the newer field dataSourceRef may have.
+ * Drops unsupported data sources, as upstream does: cross-namespace ones, since that feature gate is disabled, and those that only the
+ * newer dataSourceRef may hold.
  */
 function dropSources({ spec }: PersistentVolumeClaim): void {
   if (spec?.dataSourceRef?.namespace) delete spec.dataSourceRef;

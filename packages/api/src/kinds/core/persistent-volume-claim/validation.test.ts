@@ -23,7 +23,7 @@ test("a claim's VolumeAttributesClass may change, but can't be removed once the 
   ]);
 });
 
-test("a claim can ask for less only if its volume hasn't reached the size yet", () => {
+test("a claim's request can shrink only if its volume hasn't reached that size yet", () => {
   const claim = (storage: string, capacity?: string): PersistentVolumeClaim => ({
     metadata: {},
     spec: { resources: { requests: { storage } } },
@@ -39,7 +39,7 @@ test("a claim can ask for less only if its volume hasn't reached the size yet", 
   assert.deepEqual(refused(claim("1Gi"), claim("3Gi")), ["spec"]); // an unbound claim can't change at all
 });
 
-test("a claim is filled from one source, which dataSource and dataSourceRef both name", () => {
+test("dataSource and dataSourceRef must refer to the same source", () => {
   const body = (sources: Tree) => ({ spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...sources } });
   const stored = (sources: Tree) => {
     const claim = make("PersistentVolumeClaim", body(sources)) as PersistentVolumeClaim;
@@ -63,7 +63,7 @@ test("a claim of 500m, which is half a byte, gets a warning", () => {
   ]);
 });
 
-test("a volume that shall be recycled gets a warning", () => {
+test("the Recycle reclaim policy causes a warning", () => {
   const hostPath = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/data" } };
   const warnings = (spec: Tree) =>
     beforeCreate(defOf("PersistentVolume"), make("PersistentVolume", { spec: { ...hostPath, ...spec } }), context);

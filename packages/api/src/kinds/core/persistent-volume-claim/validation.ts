@@ -13,7 +13,7 @@ type ClaimSpec = NonNullable<PersistentVolumeClaim["spec"]>;
 
 const MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 export const VOLUME_MODES = ["Block", "Filesystem"];
-/** Named the storage class before spec.storageClassName existed. */
+/** The beta annotation that preceded spec.storageClassName. */
 export const OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
 const CLAIM_MUTABLE = "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
 
@@ -71,10 +71,10 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   // The class may be set once, too, unless the old annotation names another one.
   const setsClass = before.storageClassName === undefined && (oldClass === undefined || oldClass === spec.storageClassName);
   if (setsClass) restored.storageClassName = before.storageClassName;
-  const [asked, had] = [spec.resources?.requests?.["storage"], before.resources?.requests?.["storage"]];
+  const [requested, previous] = [spec.resources?.requests?.["storage"], before.resources?.requests?.["storage"]];
   if (claim.status?.phase === "Bound") {
-    if (isSent(spec.resources, "requests") && had !== undefined) {
-      restored.resources = { ...spec.resources, requests: { ...spec.resources?.requests, storage: had } };
+    if (isSent(spec.resources, "requests") && previous !== undefined) {
+      restored.resources = { ...spec.resources, requests: { ...spec.resources?.requests, storage: previous } };
     }
     restored.volumeAttributesClassName = before.volumeAttributesClassName;
   }
@@ -86,7 +86,7 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   const capacity = old.status?.capacity?.["storage"] ?? "0";
   const smaller = (a: string, b: string) => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
   // After a failed expansion the request may shrink again, but not below the volume's actual size.
-  if (smaller(asked ?? "0", had ?? "0") && !smaller(capacity, asked ?? "0")) {
+  if (smaller(requested ?? "0", previous ?? "0") && !smaller(capacity, requested ?? "0")) {
     errors.forbidden("spec.resources.requests.storage", "field can not be less than status.capacity");
   }
   // Upstream's message names the field without "spec".
@@ -131,7 +131,7 @@ export function validateClaimStatus({ status }: PersistentVolumeClaim, _old: Per
   }
 }
 
-/** Claims can only have storage, and resources of other projects. Returns whether this is one of them. */
+/** Checks that the resource is storage or a non-native resource, the only ones that claims can have, and returns whether it is. */
 function isClaimed(name: string, field: string, errors: FieldErrors): boolean {
   const problems = qualifiedNameErrors(name);
   errors.invalidEach(field, name, problems);

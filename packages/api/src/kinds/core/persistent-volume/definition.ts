@@ -15,7 +15,7 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
       prepareForUpdate(volume, old, { now_ms }) {
         const { status } = volume;
         const before = old.status?.lastPhaseTransitionTime;
-        // A client may name the time itself.
+        // A client may set the time itself.
         if (!status || (status.lastPhaseTransitionTime ?? before) !== before) return;
         const time = status.phase === old.status?.phase ? before : rfc3339(now_ms);
         if (time !== undefined) status.lastPhaseTransitionTime = time;

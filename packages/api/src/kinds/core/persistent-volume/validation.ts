@@ -23,7 +23,7 @@ const SOURCES = (
   "vsphereVolume photonPersistentDisk portworxVolume azureDisk scaleIO local storageos csi"
 ).split(" ");
 
-/** Had the mount options before spec.mountOptions existed. Only the sources that could be mounted with options then may have it. */
+/** The beta annotation that preceded spec.mountOptions. Allowed only for the sources that supported mount options at the time. */
 export const OLD_MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
 const WITH_OLD_MOUNT_OPTIONS = (
   "gcePersistentDisk awsElasticBlockStore glusterfs nfs rbd quobyte cephfs iscsi cinder azureFile vsphereVolume " +
@@ -95,10 +95,10 @@ function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volum
   if (first === undefined) return errors.required(at, "must specify a volume type");
   const source = spec[first as keyof VolumeSpec];
   if (first === "iscsi" && spec.iscsi) portalName(volume, spec.iscsi, `${at}.iscsi.targetportal`, spec.iscsi.targetPortal, errors);
-  (OWN_SOURCES[first] ?? COMMON_SOURCES[first])?.(source, `${at}.${first}`, errors);
+  (PV_SOURCES[first] ?? COMMON_SOURCES[first])?.(source, `${at}.${first}`, errors);
   if (first === "local" && !spec.nodeAffinity) errors.required(`${at}.nodeAffinity`, "Local volume requires node affinity");
   for (const extra of others) {
-    // Upstream doesn't count a FlexVolume as one too many, and spells cephfs in another way.
+    // Upstream doesn't count a FlexVolume as an extra source, and spells cephfs differently.
     if (extra === "flexVolume") COMMON_SOURCES[extra]?.(spec.flexVolume, `${at}.${extra}`, errors);
     else errors.forbidden(`${at}.${extra === "cephfs" ? "cephFS" : extra}`, "may not specify more than 1 volume type");
   }
@@ -107,7 +107,7 @@ function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volum
   }
 }
 
-/** Returns whether a path leads to "/", as "//" and "/a/.." do. */
+/** Returns whether a path resolves to "/", as "//" and "/a/.." do. */
 function isRoot(path: string): boolean {
   const names: string[] = [];
   for (const name of path.split("/")) {
@@ -126,7 +126,7 @@ const withNamespace =
   };
 
 /** Rules for sources that pods don't have, or have in another form. */
-const OWN_SOURCES: Readonly<Record<string, SourceCheck>> = {
+const PV_SOURCES: Readonly<Record<string, SourceCheck>> = {
   local({ path }: { path?: string }, field, errors) {
     if (!path) return errors.required(`${field}.path`);
     noBacksteps(path, `${field}.path`, errors);
@@ -191,7 +191,7 @@ export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: 
   }
 }
 
-/** Labels of nodes that have got another name since their beta. */
+/** Beta node labels and their GA names. */
 const BETA_LABELS = new Map([
   ["failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"],
   ["failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"],

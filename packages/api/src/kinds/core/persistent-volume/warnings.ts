@@ -1,4 +1,4 @@
-/** Finds what volumes can still have, but what has a successor or does nothing any more (upstream: pkg/api/persistentvolume). */
+/** Warnings for deprecated PersistentVolume fields (upstream: pkg/api/persistentvolume). */
 import { deprecatedSources, deprecatedTermLabels } from "../pod-spec/warnings/deprecations.ts";
 import type { PersistentVolume } from "../types.ts";
 import { OLD_MOUNT_OPTIONS } from "./validation.ts";

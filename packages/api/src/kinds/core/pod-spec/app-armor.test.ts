@@ -23,7 +23,7 @@ refuses("Pod", [
   [pod("unconfined", undefined, undefined, `${KEY}2`), [`metadata.annotations[${KEY}2]: Invalid value: "c2": container not found`]],
 ]);
 
-test("a container gets the profile of its annotation, and the user is told about the field", () => {
+test("an AppArmor annotation is copied to the container's field, with a deprecation warning", () => {
   const created = (body: Tree): unknown => {
     const object = make("Pod", body) as { spec?: { containers: { securityContext?: { appArmorProfile?: unknown } }[] } };
     const warnings = beforeCreate(defOf("Pod"), object as never, context);

@@ -1,4 +1,4 @@
-/** The annotations in which pods named their AppArmor profiles before Kubernetes 1.30, when they got a field for them (KEP-24). */
+/** The annotations that set AppArmor profiles before Kubernetes 1.30 added a field (KEP-24). */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import type { Container, PodSpec } from "../types.ts";
@@ -18,14 +18,17 @@ function profileOf(value: string): Profile | undefined {
   return path === "" || path !== path.trim() ? undefined : { type: "Localhost", localhostProfile: path };
 }
 
-/** Whether a container's profile is only in an annotation, so that users should be told about the field. */
+/** Whether a container's profile is set only by annotation, which calls for a deprecation warning. */
 function isOutdated(value: string, container: Container, spec: PodSpec): boolean {
   if (container.securityContext?.appArmorProfile) return false;
   const profile = profileOf(value);
   return profile === undefined || !jsonEqual(profile, spec.securityContext?.appArmorProfile);
 }
 
-/** Tells if a container's annotation should be replaced by the field. @param root path of the template with a point behind it, or "" */
+/**
+ * Warns if a container's annotation should be replaced by the field.
+ * @param root path of the template with a trailing dot, or ""
+ */
 export function appArmorWarnings(container: Container, spec: PodSpec, annotations: Annotations, root: string): string[] {
   const key = APP_ARMOR_PREFIX + container.name;
   if (annotations[key] === undefined || !isOutdated(annotations[key], container, spec)) return [];
@@ -34,7 +37,7 @@ export function appArmorWarnings(container: Container, spec: PodSpec, annotation
 
 export const containersOf = (spec: PodSpec): Container[] => LISTS.flatMap((list) => spec[list] ?? []);
 
-/** Copies the profiles from the annotations of a new pod to the fields, which are all that kubelets look at. */
+/** Copies the profiles from a new pod's annotations to the fields, since kubelets read only the fields. */
 export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations): void {
   if (spec.os?.name === "windows") return;
   for (const container of containersOf(spec)) {
@@ -47,18 +50,18 @@ export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations
 }
 
 /**
- * Checks the annotations of a pod or a template.
- * @param place path of the annotations
+ * Validates the annotations of a pod or a template.
+ * @param fieldPath path of the annotations
  */
-export function validateAppArmorAnnotations(annotations: Annotations, place: string, spec: PodSpec, errors: FieldErrors): void {
+export function validateAppArmorAnnotations(annotations: Annotations, fieldPath: string, spec: PodSpec, errors: FieldErrors): void {
   const keys = Object.keys(annotations).filter((key) => key.startsWith(APP_ARMOR_PREFIX));
   if (keys.length === 0) return;
   const names = new Set(containersOf(spec).map(({ name }) => name));
   for (const key of keys) {
     const [name, value] = [key.slice(APP_ARMOR_PREFIX.length), annotations[key]!];
-    if (!names.has(name)) errors.invalid(`${place}[${key}]`, name, "container not found");
+    if (!names.has(name)) errors.invalid(`${fieldPath}[${key}]`, name, "container not found");
     if (value !== "" && value !== "runtime/default" && value !== "unconfined" && !value.startsWith(LOCALHOST)) {
-      errors.invalid(`${place}[${key}]`, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`);
+      errors.invalid(`${fieldPath}[${key}]`, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`);
     }
   }
 }

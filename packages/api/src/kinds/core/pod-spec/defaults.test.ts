@@ -22,7 +22,7 @@ test("image pull policy by tag", () => {
   for (const [image, want] of table) assert.equal(pullPolicy(image), want, image);
 });
 
-test("a pod with few fields gets upstream's defaults, and a second time nothing changes", () => {
+test("a minimal pod gets upstream's defaults, and defaulting is idempotent", () => {
   const spec: PodSpec = {
     containers: [
       {

@@ -8,7 +8,7 @@ import { defaultVolumeSources } from "./volume-source-defaults.ts";
 const DEFAULT_MODE = 0o644;
 const TOKEN_EXPIRATION_SECONDS = 3600;
 
-/** Init containers were once given in these annotations. They are removed, so that no old kubelet runs containers that nobody has checked. */
+/** Init containers used to be declared in these annotations. They are removed, so that an old kubelet can't run unvalidated containers. */
 const INIT_ANNOTATIONS = ["alpha", "beta"].flatMap((stage) =>
   ["init-containers", "init-container-statuses"].map((name) => `pod.${stage}.kubernetes.io/${name}`),
 );
@@ -47,7 +47,7 @@ function defaultContainer(container: Container): void {
   for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) if (probe) defaultProbe(probe);
   const unused = container.lifecycle && sentOff(container.lifecycle);
   if (container.lifecycle && unused && Object.keys(container.lifecycle).length === 0) {
-    // A lifecycle that only had a field whose feature is off is none.
+    // Drop a lifecycle whose only field is behind a disabled feature gate.
     rememberOff(container, "lifecycle", unused);
     delete container.lifecycle;
   }
@@ -58,7 +58,7 @@ function defaultContainer(container: Container): void {
 const HOST = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
 const COMPONENT = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
 const DIGEST = "sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}";
-/** A name of an image: registry, path, tag and digest (distribution/reference). Upstream guesses no tag for anything else. */
+/** An image reference: registry, path, tag and digest (distribution/reference). Upstream infers no tag for anything else. */
 const IMAGE = new RegExp(
   `^(?:(?:${HOST}(?:\\.${HOST})*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?/)?${COMPONENT}(?:/${COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@(?:${DIGEST}))?$`,
 );
@@ -66,8 +66,8 @@ const IMAGE = new RegExp(
 const NAME_MAX = 255;
 
 /**
- * Returns the default pull policy. "latest", or no tag at all, may name another image tomorrow, so such an image is always
- * pulled. A digest without a tag always names the same image.
+ * Returns the default pull policy. An image with the tag "latest", or with no tag, is always pulled, because that tag moves. A digest
+ * without a tag is immutable.
  */
 function pullPolicyOf(image = ""): "Always" | "IfNotPresent" {
   if (image.length > NAME_MAX || !IMAGE.test(image)) return "IfNotPresent";
@@ -124,7 +124,7 @@ function defaultDownwardItems(items: DownwardItem[] | undefined): void {
   }
 }
 
-/** Fills in the resources of a pod as a whole. A missing request is what the containers ask for, or else the pod's limit. */
+/** Defaults pod-level resources. A missing request becomes the containers' aggregate request, or else the pod's limit. */
 function defaultPodResources(spec: PodSpec, resources: NonNullable<PodSpec["resources"]>): void {
   if (Object.keys({ ...resources.requests, ...resources.limits }).length === 0) return;
   // Huge pages that the pod requests itself don't get a limit from its containers.
@@ -135,9 +135,9 @@ function defaultPodResources(spec: PodSpec, resources: NonNullable<PodSpec["reso
   if (Object.keys(limits).length === 0) return;
   resources.limits = limits;
   // Huge pages can't be overcommitted, so their request always equals the limit.
-  const asked = Object.entries(containerResources(spec, "requests")).filter(([name]) => name === "cpu" || name === "memory");
+  const requested = Object.entries(containerResources(spec, "requests")).filter(([name]) => name === "cpu" || name === "memory");
   const limited = Object.entries(limits).filter(([name]) => isPodLevelResource(name));
-  const requests = { ...Object.fromEntries([...limited, ...asked]), ...resources.requests };
+  const requests = { ...Object.fromEntries([...limited, ...requested]), ...resources.requests };
   if (Object.keys(requests).length > 0) resources.requests = requests;
 }
 

@@ -1,7 +1,4 @@
-/**
- * Computes a pod's requests and limits and its quality of service (upstream: component-helpers/resource,
- * apis/core/v1/helper/qos).
- */
+/** Computes a pod's requests, limits and QoS class (upstream: component-helpers/resource, apis/core/v1/helper/qos). */
 import { addResourceLists, maxResourceLists, parseQuantity, type ResourceList } from "../../../quantity.ts";
 import type { Container, PodSpec } from "../types.ts";
 
@@ -11,13 +8,13 @@ export const isSidecar = (container: Container): boolean => container.restartPol
 export const podRequests = (spec: PodSpec): ResourceList => podResources(spec, "requests");
 export const podLimits = (spec: PodSpec): ResourceList => podResources(spec, "limits");
 
-/** Returns whether `spec.resources` may set this resource for the pod as a whole (KEP-2837). */
+/** Returns whether this resource may be set at pod level, in `spec.resources` (KEP-2837). */
 export const isPodLevelResource = (name: string): boolean => name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 
 export const hasPodLevelResources = ({ resources }: PodSpec): boolean =>
   Object.keys({ ...resources?.requests, ...resources?.limits }).some(isPodLevelResource);
 
-/** Returns the pod's requests or limits with its overhead. A value for the pod as a whole replaces that of its containers. */
+/** Returns the pod's requests or limits, including overhead. A pod-level value replaces the containers' aggregate. */
 function podResources(spec: PodSpec, which: "requests" | "limits"): ResourceList {
   const own = Object.entries(spec.resources?.[which] ?? {}).filter(([name]) => isPodLevelResource(name));
   const total = { ...containerResources(spec, which), ...Object.fromEntries(own) };
@@ -25,8 +22,8 @@ function podResources(spec: PodSpec, which: "requests" | "limits"): ResourceList
 }
 
 /**
- * Returns how much of each resource the containers need. The main containers and the sidecars run together, so their needs
- * are added. Each init container runs alone with the sidecars that were started before it. The highest of these needs counts.
+ * Returns the containers' aggregate requests or limits. Regular containers and sidecars run concurrently, so they are summed. Each init
+ * container runs only with the sidecars started before it. The result is the maximum over these phases.
  */
 export function containerResources(spec: PodSpec, which: "requests" | "limits"): ResourceList {
   let running: ResourceList = {};
@@ -55,8 +52,8 @@ function addOverhead(total: ResourceList, overhead: ResourceList, which: "reques
 export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 
 /**
- * Returns the quality of service, for which only cpu and memory count. "Guaranteed" means that the pod as a whole, or else
- * each of its containers, has limits equal to its requests.
+ * Returns the QoS class, for which only cpu and memory count. "Guaranteed" means that limits equal requests at pod level, or else in each
+ * container.
  */
 export function podQosClass(spec: PodSpec): QosClass {
   let any = false;

@@ -41,8 +41,8 @@ export function configMapNamesOf(spec: PodSpec): string[] {
 }
 
 /**
- * Returns which objects of the API a static pod refers to. It must not refer to any, for two reasons: it runs without an API
- * server, and a node could read any secret by claiming that one of its static pods needs it.
+ * Returns the type of API object that a static pod refers to, if any. It must not refer to any: it runs without an API server, and a node
+ * could otherwise read any Secret by claiming that a static pod needs it.
  */
 export function referencesOfStaticPod({ spec }: Pod): string | undefined {
   if (!spec) return undefined;

@@ -1,4 +1,4 @@
-/** Makes a pod's row in a table (upstream: pkg/printers/internalversion/printers.go). */
+/** Computes a pod's table row (upstream: pkg/printers/internalversion/printers.go). */
 import { ageOf } from "../../../duration.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import { isSidecar } from "../pod-spec/resources.ts";
@@ -44,7 +44,7 @@ interface Restarts {
 const NO_RESTARTS: Restarts = { count: 0, last: undefined };
 
 function countRestart(sum: Restarts, status: ContainerStatus): Restarts {
-  const finished = status.lastState?.terminated?.finishedAt ?? undefined; // a time that nobody has set is stored as null
+  const finished = status.lastState?.terminated?.finishedAt ?? undefined; // an unset time is stored as null
   return mergeRestarts(sum, { count: status.restartCount ?? 0, last: finished });
 }
 
@@ -58,7 +58,7 @@ function restartsText({ count, last }: Restarts, now_ms: number): string {
 }
 
 interface InitProgress {
-  /** Says why the main containers don't run yet. It is undefined if initialisation is over. */
+  /** Why the regular containers aren't running yet, or undefined if initialization is complete. */
   reason: string | undefined;
   ready: number;
   restarts: Restarts;

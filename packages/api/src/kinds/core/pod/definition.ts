@@ -17,7 +17,7 @@ import { validatePodStatusUpdate } from "./status-validation.ts";
 import { podWarnings, validateEphemeralUpdate, validatePod, validatePodCreate, validatePodUpdate } from "./validation.ts";
 
 const completed = (reason: string, message: string) => [{ type: "Completed", status: "True", reason, message }];
-const ENDED: Record<string, RowCondition[]> = {
+const TERMINAL_CONDITIONS: Record<string, RowCondition[]> = {
   Succeeded: completed("Succeeded", "The pod has completed successfully."),
   Failed: completed("Failed", "The pod failed."),
 };
@@ -94,7 +94,7 @@ export const pods = defineResource(Pods, {
     defaultPodOnly(pod.spec);
     defaultPodTemplate(pod);
   },
-  rowConditions: ({ status }) => (status?.phase ? ENDED[status.phase] : undefined),
+  rowConditions: ({ status }) => (status?.phase ? TERMINAL_CONDITIONS[status.phase] : undefined),
   strategy: {
     tracksGeneration: true,
     prepareForCreate(pod, { now_ms }, warn) {
@@ -114,9 +114,9 @@ export const pods = defineResource(Pods, {
     validateCreate: validatePodCreate,
     validateUpdate: validatePodUpdate,
     warnings: podWarnings,
-    gracePeriodSeconds(pod, asked) {
+    gracePeriodSeconds(pod, requested) {
       if (!pod.spec?.nodeName || isPodTerminal(pod)) return 0;
-      const grace_seconds = asked ?? pod.spec.terminationGracePeriodSeconds ?? 30;
+      const grace_seconds = requested ?? pod.spec.terminationGracePeriodSeconds ?? 30;
       return grace_seconds < 0 ? 1 : grace_seconds;
     },
   },

@@ -5,7 +5,7 @@ import { context, defOf, make, type Tree } from "../../testing/causes.ts";
 
 const now_ms = Date.parse("2026-01-01T00:01:00Z");
 
-/** Deletes a pod that has this metadata, and returns what becomes of it. */
+/** Deletes a pod with this metadata and returns the outcome. */
 function deleted(metadata: Tree, gracePeriodSeconds?: number, spec: Tree = { nodeName: "n" }) {
   const pod = make("Pod", { metadata, spec: { containers: [{ name: "c", image: "i" }], ...spec } });
   const { action, object } = beforeDelete(defOf("Pod"), pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }, {
@@ -15,7 +15,7 @@ function deleted(metadata: Tree, gracePeriodSeconds?: number, spec: Tree = { nod
   return [action, object.metadata.deletionTimestamp, object.metadata.deletionGracePeriodSeconds];
 }
 
-test("the last version of a pod says when it was deleted, also if nothing had to wait for it", () => {
+test("a pod's final state has a deletionTimestamp, even if it is deleted immediately", () => {
   assert.deepEqual(deleted({}, undefined, {}), ["remove", "2026-01-01T00:01:00Z", 0]);
   assert.deepEqual(deleted({}, 0), ["remove", "2026-01-01T00:01:00Z", 0]);
   const before = { deletionTimestamp: "2026-01-01T00:01:20Z", deletionGracePeriodSeconds: 30 };

@@ -16,28 +16,28 @@ export function validateGatesUpdate(spec: PodSpec, before: PodSpec, errors: Fiel
   });
 }
 
-/** The choice of nodes may get narrower. Checks that, and then puts the old choice into `masked`. */
+/** Node selection may only be narrowed. Validates that, then copies the old values into `masked`. */
 export function maskGated(masked: PodSpec, spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
   const kept = Object.entries(before.nodeSelector ?? {}).every(([key, value]) => spec.nodeSelector?.[key] === value);
   if (!kept)
     errors.invalid("spec.nodeSelector", spec.nodeSelector, "only additions to spec.nodeSelector are allowed (no mutations or deletions)");
   masked.nodeSelector = before.nodeSelector;
   const { nodeAffinity, ...others } = spec.affinity ?? {};
-  const had = before.affinity?.nodeAffinity;
-  if (jsonEqual(nodeAffinity, had)) return;
-  validateNarrower(nodeAffinity, had, errors);
+  const previous = before.affinity?.nodeAffinity;
+  if (jsonEqual(nodeAffinity, previous)) return;
+  validateNarrower(nodeAffinity, previous, errors);
   const isSet = before.affinity !== undefined || Object.keys(others).length > 0;
-  masked.affinity = isSet ? { ...others, ...(had ? { nodeAffinity: had } : {}) } : undefined;
+  masked.affinity = isSet ? { ...others, ...(previous ? { nodeAffinity: previous } : {}) } : undefined;
 }
 
-/** Checks that each required term still has its requirements. Others may have been added behind them. Preferences don't matter. */
+/** Checks that each required term keeps its requirements; more may be appended. Preferred terms are unrestricted. */
 function validateNarrower(now: NodeAffinity | undefined, before: NodeAffinity | undefined, errors: FieldErrors): void {
   const field = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms";
-  const [terms = [], had = []] = [now, before].map((each) => each?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms);
-  if (had.length === 0) return;
-  if (terms.length !== had.length)
+  const [terms = [], previous = []] = [now, before].map((each) => each?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms);
+  if (previous.length === 0) return;
+  if (terms.length !== previous.length)
     return errors.invalid(field, terms, "no additions/deletions to non-empty NodeSelectorTerms list are allowed");
-  had.forEach((old, index) => {
+  previous.forEach((old, index) => {
     if (!hasOnlyAdditions(terms[index]!, old))
       errors.invalid(`${field}[${index}]`, terms[index], "only additions are allowed (no mutations or deletions)");
   });
@@ -45,7 +45,7 @@ function validateNarrower(now: NodeAffinity | undefined, before: NodeAffinity | 
 
 function hasOnlyAdditions(term: Term, old: Term): boolean {
   const lists = ["matchExpressions", "matchFields"] as const;
-  // A term without requirements matches no node, so any requirement would make the choice wider.
+  // An empty term matches no node, so adding a requirement would widen the selection.
   if (lists.every((list) => !old[list]?.length)) return lists.every((list) => !term[list]?.length);
   return lists.every((list) => jsonEqual((term[list] ?? []).slice(0, old[list]?.length ?? 0), old[list] ?? []));
 }

@@ -1,4 +1,4 @@
-/** Tests which changes raise a pod's metadata.generation, and that observedGeneration survives older clients (KEP-5067). */
+/** Tests which changes increment a pod's metadata.generation, and that observedGeneration survives older clients (KEP-5067). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeUpdate } from "../../../lifecycle.ts";

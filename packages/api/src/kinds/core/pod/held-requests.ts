@@ -1,4 +1,4 @@
-/** Computes what a pod occupies on its node while its resources change (KEP-1287). */
+/** Computes the resources that a pod holds on its node during an in-place resize (KEP-1287). */
 import { jsonEqual } from "../../../json-equal.ts";
 import { findCondition } from "../../../meta/conditions.ts";
 import { maxResourceLists, type ResourceList } from "../../../quantity.ts";
@@ -6,15 +6,14 @@ import { isSidecar } from "../pod-spec/resources.ts";
 import type { Container, ContainerStatus, Pod, PodSpec } from "../types.ts";
 
 type Resources = Container["resources"];
-type Told = Pick<ContainerStatus, "allocatedResources" | "resources">;
+type ReportedResources = Pick<ContainerStatus, "allocatedResources" | "resources">;
 
-/** Returns the resources that count, given those of the spec and what the status tells about them. */
-type Rule = (resources: Resources, told: Told | undefined, isInfeasible: boolean) => Resources;
+/** Returns the effective resources, given those in the spec and those reported in the status. */
+type Rule = (resources: Resources, reported: ReportedResources | undefined, isInfeasible: boolean) => Resources;
 
 /**
- * Returns the pod's spec with the requests that are reserved for the pod on its node. For each resource this is the highest
- * of three values: what the pod wants, what the kubelet has allocated, and what the containers still have. A wish that the
- * node can never fulfil doesn't count.
+ * Returns the pod's spec with the requests that are reserved for it on its node. For each resource this is the maximum of the desired,
+ * allocated and actual values. The desired value is ignored if the resize is infeasible.
  */
 export function withHeldRequests(pod: Pod): PodSpec {
   const { resources } = pod.spec;
@@ -25,38 +24,40 @@ export function withHeldRequests(pod: Pod): PodSpec {
 }
 
 /**
- * Returns the pod's spec with the requests and limits that its containers hold, as quotas count them. As in upstream, the
- * resources of the pod as a whole stay those of the spec.
+ * Returns the pod's spec with the requests and limits that its containers hold, as quotas count them. As in upstream, pod-level resources
+ * are taken from the spec.
  */
 export const withHeldContainerResources = (pod: Pod): PodSpec =>
-  withContainers(pod, (resources, told, isInfeasible) => heldLimits(heldRequests(resources, told, isInfeasible), told, isInfeasible));
+  withContainers(pod, (resources, reported, isInfeasible) =>
+    heldLimits(heldRequests(resources, reported, isInfeasible), reported, isInfeasible),
+  );
 
 const isResizeInfeasible = ({ status }: Pod): boolean => findCondition(status?.conditions, "PodResizePending")?.reason === "Infeasible";
 
-const heldRequests: Rule = (resources, told, isInfeasible) => {
-  const wanted = (resources?.requests ?? {}) as ResourceList;
-  const [given, has] = [told?.allocatedResources ?? {}, told?.resources?.requests];
-  if (!has || (jsonEqual(wanted, has) && jsonEqual(wanted, given))) return resources;
-  return { ...resources, requests: maxResourceLists(maxResourceLists(isInfeasible ? {} : wanted, given), has) };
+const heldRequests: Rule = (resources, reported, isInfeasible) => {
+  const desired = (resources?.requests ?? {}) as ResourceList;
+  const [allocated, actual] = [reported?.allocatedResources ?? {}, reported?.resources?.requests];
+  if (!actual || (jsonEqual(desired, actual) && jsonEqual(desired, allocated))) return resources;
+  return { ...resources, requests: maxResourceLists(maxResourceLists(isInfeasible ? {} : desired, allocated), actual) };
 };
 
-const heldLimits: Rule = (resources, told, isInfeasible) => {
-  if (!told?.resources) return resources;
-  return { ...resources, limits: maxResourceLists(isInfeasible ? {} : (resources?.limits ?? {}), told.resources.limits ?? {}) };
+const heldLimits: Rule = (resources, reported, isInfeasible) => {
+  if (!reported?.resources) return resources;
+  return { ...resources, limits: maxResourceLists(isInfeasible ? {} : (resources?.limits ?? {}), reported.resources.limits ?? {}) };
 };
 
 function withContainers(pod: Pod, held: Rule): PodSpec {
   const { spec, status } = pod;
   const isInfeasible = isResizeInfeasible(pod);
   const of = (container: Container, statuses: readonly ContainerStatus[] = []): Container => {
-    const told = statuses.find(({ name }) => name === container.name);
-    const resources = held(container.resources, told, isInfeasible);
+    const reported = statuses.find(({ name }) => name === container.name);
+    const resources = held(container.resources, reported, isInfeasible);
     return resources === container.resources ? container : { ...container, resources };
   };
   return {
     ...spec,
     containers: spec.containers.map((c) => of(c, status?.containerStatuses)),
-    // Other init containers end before most resizes, so the resources in their spec count.
+    // Non-sidecar init containers exit before most resizes, so their spec is used.
     ...(spec.initContainers
       ? { initContainers: spec.initContainers.map((c) => (isSidecar(c) ? of(c, status?.initContainerStatuses) : c)) }
       : {}),

@@ -90,7 +90,7 @@ refuses("Pod", [
   ],
 ]);
 
-test("values that older servers let in may stay, but new pods can't have them", () => {
+test("values that older servers accepted are tolerated on update, but not on create", () => {
   const body = pod({ affinity: onNodes({ matchExpressions: [hasLabel("disk", "very fast")] }) });
   assert.equal(createCauses("Pod", body).length, 1);
   const old = make("Pod", body);
@@ -102,7 +102,7 @@ test("values that older servers let in may stay, but new pods can't have them", 
   );
 });
 
-test("the nodes of a pod with scheduling gates may be narrowed down, but not widened", () => {
+test("a gated pod's node selection may be narrowed, but not widened", () => {
   const gated = (affinity?: Tree) => pod({ schedulingGates: [{ name: "g" }], ...(affinity ? { affinity } : {}) });
   const change = (from: Tree | undefined, to: Tree | undefined, spec: Tree = gated(from)) =>
     update("Pod", spec, (object) => {

@@ -14,16 +14,16 @@ const RESIZABLE = ["cpu", "memory"];
 const ONLY_RESIZABLE = "only cpu and memory resources are mutable";
 
 /**
- * Replaces the new pod by the old one with the newly requested resources, so that nothing else changes. Lists with other containers, or
- * with the same ones in another order, stay as they are. `validatePodResize` then refuses them.
+ * Resets the new pod to the old one except for the requested resources. Lists with different or reordered containers are left as they are,
+ * for `validatePodResize` to reject.
  */
 export function keepAllButResources(pod: Pod, old: Pod): void {
   const spec: PodSpec = { ...old.spec };
   for (const list of LISTS) {
-    const [asked, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
-    if (!haveSameNames(asked, before)) spec[list] = asked;
+    const [requested, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
+    if (!haveSameNames(requested, before)) spec[list] = requested;
     else if (before.length > 0)
-      spec[list] = zip(asked, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
+      spec[list] = zip(requested, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
   }
   pod.spec = withMembersOf(pod.spec, spec, ["resources"]);
   keepMetadata(pod, old);
@@ -51,11 +51,11 @@ const haveSameNames = (a: readonly Container[], b: readonly Container[]): boolea
 /** Checks that both pods have the same containers in the same order. Returns whether that is so. */
 function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
   for (const list of LISTS) {
-    const [asked, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
-    if (asked.length !== before.length) errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
+    const [requested, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
+    if (requested.length !== before.length) errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
     else
       before.forEach(({ name }, i) => {
-        if (asked[i]?.name !== name) errors.forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`);
+        if (requested[i]?.name !== name) errors.forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`);
       });
   }
   return LISTS.every((list) => haveSameNames(pod.spec?.[list] ?? [], old.spec?.[list] ?? []));
@@ -72,13 +72,13 @@ export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void
   checkPodLevel(spec, before, errors);
   if (!checkOrder(pod, old, errors)) return;
   for (const list of LISTS.toReversed())
-    for (const [index, [container, had]] of zip(spec[list] ?? [], before[list] ?? []).entries())
-      checkNoneRemoved(container, had, `spec.${list}[${index}].resources`, "resource", errors);
-  zip(spec.containers, before.containers).forEach(([container, had]) => {
-    if (!isOnlyResized(container, had)) errors.forbidden("spec", ONLY_RESIZABLE);
+    for (const [index, [container, previous]] of zip(spec[list] ?? [], before[list] ?? []).entries())
+      checkNoneRemoved(container, previous, `spec.${list}[${index}].resources`, "resource", errors);
+  zip(spec.containers, before.containers).forEach(([container, previous]) => {
+    if (!isOnlyResized(container, previous)) errors.forbidden("spec", ONLY_RESIZABLE);
   });
-  zip(spec.initContainers ?? [], before.initContainers ?? []).forEach(([container, had], index) => {
-    checkInitContainer(container, had, `spec.initContainers[${index}]`, errors);
+  zip(spec.initContainers ?? [], before.initContainers ?? []).forEach(([container, previous], index) => {
+    checkInitContainer(container, previous, `spec.initContainers[${index}]`, errors);
   });
 }
 
@@ -106,7 +106,7 @@ function checkInitContainer(container: Container, old: Container, field: string,
     errors.forbidden(field, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
 }
 
-/** A container, or the pod as a whole. */
+/** A container, or the pod spec for pod-level resources. */
 interface WithResources {
   resources?: Requirements;
   resizePolicy?: Container["resizePolicy"];

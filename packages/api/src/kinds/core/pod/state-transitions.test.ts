@@ -15,7 +15,7 @@ const CASES: [what: string, spec: object, container: object, exitCode: number, c
   ["a container with a policy of its own", { restartPolicy: "Never" }, { restartPolicy: "Always" }, 1, []],
 ];
 for (const [what, spec, container, exitCode, causes] of CASES) {
-  test(`${what} ${causes.length > 0 ? "can't run" : "may run"} again after it has ended`, () => {
+  test(`${what} ${causes.length > 0 ? "can't run" : "may run"} again after it has terminated`, () => {
     const pod = (state: object) =>
       make("Pod", {
         spec: { ...spec, containers: [{ name: "c", image: "i", ...container }] },

@@ -1,6 +1,6 @@
 /**
- * Checks that containers which have ended for good stay ended (upstream: ValidateContainerStateTransition). A status can arrive
- * late, for example because an API server was paused while it handled the request. It must not bring a finished pod back.
+ * Checks that terminated containers that won't be restarted stay terminated (upstream: ValidateContainerStateTransition). A stale status
+ * can arrive late, for example because an API server was paused while handling the request, and must not resurrect a finished pod.
  */
 
 import type { FieldErrors } from "../../../field-error.ts";
@@ -40,7 +40,7 @@ function compare(
 const restartsAll = ({ restartPolicyRules = [] }: Container): boolean =>
   restartPolicyRules.some(({ action }) => action === "RestartAllContainers");
 
-/** Whether the container starts again after this exit code, by its own rules and policy or by that of the pod. */
+/** Whether the container is restarted after this exit code, by its own rules and policy or by the pod's. */
 function restartsAfter(spec: PodSpec, { restartPolicy, restartPolicyRules = [] }: Container, exitCode: number): boolean {
   const matches = ({ operator, values = [] }: { operator?: string; values?: number[] } = {}) =>
     values.includes(exitCode) === (operator !== "NotIn");

@@ -1,4 +1,4 @@
-/** Answers questions about a pod's phase and conditions (upstream: pkg/api/v1/pod). */
+/** Predicates on a pod's phase and conditions (upstream: pkg/api/v1/pod). */
 import { findCondition, isConditionTrue } from "../../../meta/conditions.ts";
 import type { Pod } from "../types.ts";
 

@@ -1,4 +1,4 @@
-/** Checks the status that kubelets, schedulers and other programs write for a pod. */
+/** Validates pod status updates. */
 
 import { isNonEmpty, parseIp } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
@@ -39,7 +39,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
   validateContainerStatuses(pod, errors);
 }
 
-/** Checks which ResourceClaims were made for the pod. */
+/** Validates the statuses of the ResourceClaims generated for the pod. */
 function validateClaimStatuses({ spec, status }: Pod, errors: FieldErrors): void {
   const seen = new Set<string>();
   const claims = firstByName(spec?.resourceClaims);
@@ -111,7 +111,7 @@ function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): 
       const { uid = 0, gid = 0, supplementalGroups = [] } = user.linux;
       validateId(`${at}.uid`, uid, errors);
       validateId(`${at}.gid`, gid, errors);
-      for (const [place, group] of supplementalGroups.entries()) validateId(`${at}.supplementalGroups[${place}]`, group, errors);
+      for (const [i, group] of supplementalGroups.entries()) validateId(`${at}.supplementalGroups[${i}]`, group, errors);
     }
   }
   const [main, init, ephemeral] = statuses.map(([field, all]) => all.map((one, index) => [`${field}[${index}]`, one] as const));
@@ -134,8 +134,8 @@ function validateResourceStatuses(field: string, status: ContainerStatus, contai
     if (container && !isRequested(container, name))
       errors.invalid(`${at}.name`, name, name.startsWith("claim:") ? NO_CLAIM : "must match one of the container's resource requests");
     const seen = new Set<string>();
-    for (const [place, { resourceID = "", health = "", message }] of resources.entries()) {
-      const one = `${at}.resources[${place}]`;
+    for (const [i, { resourceID = "", health = "", message }] of resources.entries()) {
+      const one = `${at}.resources[${i}]`;
       if (!HEALTH.includes(health)) errors.notSupported(`${one}.health`, health, HEALTH);
       if (message === "") errors.required(`${one}.message`, "must be non-empty if specified");
       else if (message !== undefined && message.length > HEALTH_MESSAGE_MAX) errors.tooLong(`${one}.message`, HEALTH_MESSAGE_MAX);

@@ -152,7 +152,7 @@ const INVALID: [body: Tree, causes: string[]][] = [
 
 for (const [body, expected] of INVALID) test(`a pod: ${expected[0]}`, () => assert.deepEqual(createCauses("Pod", body), expected));
 
-test("a pod without containers is refused", () => {
+test("a pod without containers is rejected", () => {
   const { causes } = update("Pod", pod(), (object) => delete object.spec.containers);
   assert.deepEqual(causes, ["spec.containers: Required value", "spec.containers: Forbidden: pod updates may not add or remove containers"]);
 });
@@ -172,7 +172,7 @@ test("counts that clients rely on are written even if they are zero", () => {
   assert.equal(object.metadata.annotations["deprecated.daemonset.template.generation"], "2");
 });
 
-test("a resize changes cpu and memory, and refuses other changes with a reason", () => {
+test("a resize changes cpu and memory, and rejects other changes with a reason", () => {
   const of = (resources: Tree, status: Tree = {}) => make("Pod", { ...pod({}, { resources }), status }) as Pod;
   const causes = (before: Tree, now: Tree, status: Tree = {}): string[] => {
     const [old, next] = [of(before, status), of(now)];
@@ -201,7 +201,7 @@ test("a resize changes cpu and memory, and refuses other changes with a reason",
   ]);
 });
 
-test("a resize refuses other containers, and the same ones in another order", () => {
+test("a resize rejects different or reordered containers", () => {
   const of = (...names: string[]) => make("Pod", { spec: { containers: names.map((name) => ({ name, image: "i" })) } }) as Pod;
   const causes = (before: Pod, next: Pod): string[] => {
     keepAllButResources(next, before);

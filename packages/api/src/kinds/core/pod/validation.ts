@@ -30,7 +30,7 @@ export function validatePod(pod: Pod, errors: FieldErrors): void {
   if (!spec.serviceAccountName) forbidAccountTokens(spec, errors);
 }
 
-/** Templates may have such volumes, because admission gives each pod an account later. */
+/** Templates may have such volumes, because admission sets each pod's service account later. */
 function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): void {
   volumes.forEach(({ projected }, index) => {
     (projected?.sources ?? []).forEach(({ serviceAccountToken }, at) => {
@@ -40,7 +40,7 @@ function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): vo
   });
 }
 
-/** Checks the rules for new pods. Stored pods may break them, for example by an image name with blanks around it. */
+/** Validates rules that apply only on create. Stored pods may violate them, for example with whitespace around an image name. */
 export function validatePodCreate({ metadata, spec }: Pod, errors: FieldErrors): void {
   for (const list of ["containers", "initContainers"] as const) validateImages(spec, list, errors);
   if (spec?.ephemeralContainers?.length) errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
@@ -71,7 +71,7 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
     errors.forbidden("spec", `${MUTABLE_TEXT}\n${internalDifference("core/v1.PodSpec", before, masked)}`);
 }
 
-/** Some empty lists stay in what clients send. Upstream's comparison doesn't tell them from missing ones. */
+/** Clients may send empty lists, which upstream's comparison treats as equal to missing ones. */
 function withoutEmpties(spec: PodSpec): PodSpec {
   const copy = cloneJson(spec);
   dropUnset(structOf("core/v1.PodSpec"), copy as Record<string, unknown>);
@@ -93,7 +93,7 @@ export function validateAnnotationsUpdate(pod: Pod, old: Pod, errors: FieldError
   validatePodAnnotations(pod.metadata.annotations ?? {}, "metadata.annotations", pod.spec, errors);
 }
 
-/** Returns false if the deadline is wrong, so that upstream looks no further. */
+/** Returns false if the deadline is invalid, in which case upstream stops validating. */
 function validateDeadline(deadline: Int64 | undefined, before: Int64 | undefined, errors: FieldErrors): boolean {
   const field = "spec.activeDeadlineSeconds";
   if (deadline === undefined) {
@@ -150,7 +150,7 @@ export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors)
   });
 }
 
-/** Returns warnings about mistakes that upstream accepts. Updates get none, since mostly controllers and kubelets update pods. */
+/** Returns warnings for a new pod. Updates get none, since they mostly come from controllers and kubelets. */
 export function podWarnings(pod: Pod, old?: Pod): string[] {
   if (old) return [];
   const why = "this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended";

@@ -64,7 +64,7 @@ export function validateAmount(name: string, text: string, field: string, errors
 
 const isStandard = (name: string): boolean => STANDARD.has(name) || HUGE_PAGES.test(name);
 
-/** Returns whether an amount must be a whole number. This is so for numbers of objects and for extended resources. */
+/** Returns whether the quantity must be an integer, as for object counts and extended resources. */
 const isCounted = (name: string): boolean =>
   OBJECTS.includes(name) || (isExtendedResourceName(name) && qualifiedNameErrors(`requests.${name}`).length === 0);
 
@@ -82,7 +82,7 @@ function validateScopes(scopes: readonly string[], hard: ResourceList, field: st
   }
 }
 
-/** Returns a function that tells to how many of the resources a scope doesn't apply. Upstream reports an error for each. */
+/** Returns a function that counts the resources to which a scope doesn't apply. Upstream reports an error for each. */
 function unsupportedCounts(hard: ResourceList): (scope: string) => number {
   const standard = Object.keys(hard).filter(isStandard);
   const counts = new Map(SCOPES.map((scope): [string, number] => [scope, standard.filter((name) => !appliesTo(scope, name)).length]));

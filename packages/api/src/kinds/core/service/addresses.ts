@@ -13,10 +13,10 @@ const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];
 const ADDRESSES_MAX = 2;
 
 /**
- * Upstream reserves addresses before it checks the rest of the Service. So errors about them come alone.
+ * Upstream allocates cluster IPs before it validates the rest of the Service, so these errors are reported on their own.
  * @throws ApiError Invalid
  */
-export function refuseWrongAddresses({ metadata, spec }: Service, old: Service | undefined): void {
+export function checkClusterIps({ metadata, spec }: Service, old: Service | undefined): void {
   const errors = new FieldErrors();
   if (takesAddress(spec)) validateAddresses(spec, errors);
   const remaining = old ? errors.withoutStored(old) : errors;

@@ -3,7 +3,7 @@ import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
 import { loadBalancerWarnings } from "../../../validation/ip-warnings.ts";
 import { balancerAddresses, formatLabels, NONE } from "../../cells.ts";
 import { type Service, Services } from "../types.ts";
-import { refuseWrongAddresses } from "./addresses.ts";
+import { checkClusterIps } from "./addresses.ts";
 import { validateServiceStatus } from "./load-balancer.ts";
 import { isExternallyAccessible, routesInside } from "./traits.ts";
 import { dropWhatTypeLost, keepAllocated, syncAddresses } from "./update.ts";
@@ -54,7 +54,7 @@ export const services = defineResource(Services, {
     prepareForCreate(service) {
       service.status = { loadBalancer: {} };
       syncAddresses(service.spec, undefined);
-      refuseWrongAddresses(service, undefined);
+      checkClusterIps(service, undefined);
     },
     prepareForUpdate(service, old) {
       const [spec, before] = [service.spec, old.spec ?? {}];
@@ -63,7 +63,7 @@ export const services = defineResource(Services, {
       dropWhatTypeLost(spec, before);
       // Only load balancers have addresses in their status.
       if (spec.type !== "LoadBalancer") service.status = { ...service.status, loadBalancer: {} };
-      refuseWrongAddresses(service, old);
+      checkClusterIps(service, old);
     },
     checksUpdateFirst: true,
     validate: validateService,

@@ -48,14 +48,14 @@ export function validateNodeSelector(selector: NodeSelector, field: string, erro
   });
 }
 
-/** @param isRequired whether the values must be possible for labels. No node has others, so the pod would never be scheduled */
+/** @param isRequired whether the values must be valid label values. No node can match others, so the pod would never be scheduled */
 function validateNodeTerm(term: NodeTerm, field: string, errors: FieldErrors, isRequired: boolean): void {
   (term.matchExpressions ?? []).forEach((requirement, index) => {
     const at = `${field}.matchExpressions[${index}]`;
     validateExpression(requirement, at, errors);
     if (!isRequired) return;
-    for (const [place, value] of (requirement.values ?? []).entries())
-      errors.invalidIfNew(`${at}.values[${place}]`, value, labelValueErrors(value));
+    for (const [valueIndex, value] of (requirement.values ?? []).entries())
+      errors.invalidIfNew(`${at}.values[${valueIndex}]`, value, labelValueErrors(value));
   });
   (term.matchFields ?? []).forEach((requirement, index) => {
     validateFieldRequirement(requirement, `${field}.matchFields[${index}]`, errors);
@@ -132,8 +132,8 @@ export function validateSpread(constraints: readonly Spread[], field: string, er
     if (maxSkew <= 0) errors.invalid(`${at}.maxSkew`, maxSkew, POSITIVE);
     if (!topologyKey) errors.required(`${at}.topologyKey`, "can not be empty");
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
-    const again = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
-    if (again) errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
+    const isDuplicate = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
+    if (isDuplicate) errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
     if (minDomains !== undefined && minDomains <= 0) errors.invalid(`${at}.minDomains`, minDomains, POSITIVE);
     if (minDomains !== undefined && action !== "DoNotSchedule") errors.invalid(`${at}.minDomains`, minDomains, `${ONLY_HARD} ${action}`);
     for (const name of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {

@@ -15,25 +15,25 @@ const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const TOLERATIONS = "scheduler.alpha.kubernetes.io/tolerations";
 const LOCALHOST = "localhost/";
 
-/** @param place path of the annotations */
-export function validatePodAnnotations(annotations: Annotations, place: string, spec: PodSpec, errors: FieldErrors): void {
+/** @param fieldPath path of the annotations */
+export function validatePodAnnotations(annotations: Annotations, fieldPath: string, spec: PodSpec, errors: FieldErrors): void {
   const { [MIRROR_ANNOTATION]: mirrors, [TOLERATIONS]: tolerations, [DELETION_COST]: cost } = annotations;
   if (mirrors !== undefined && !spec.nodeName)
-    errors.invalid(`${place}[${MIRROR_ANNOTATION}]`, mirrors, "must set spec.nodeName if mirror pod annotation is set");
+    errors.invalid(`${fieldPath}[${MIRROR_ANNOTATION}]`, mirrors, "must set spec.nodeName if mirror pod annotation is set");
   if (tolerations) {
-    const list = annotatedList<Toleration>(tolerations, "Toleration", (why) => errors.invalid(place, TOLERATIONS, why));
-    validateTolerations(list, `${place}.${TOLERATIONS}`, errors);
+    const list = annotatedList<Toleration>(tolerations, "Toleration", (why) => errors.invalid(fieldPath, TOLERATIONS, why));
+    validateTolerations(list, `${fieldPath}.${TOLERATIONS}`, errors);
   }
   if (cost !== undefined && !isDeletionCost(cost)) {
     // Upstream's messages about templates leave out "metadata".
-    const path = [...place.split(".").filter((name) => name !== "metadata" && name !== "annotations"), "metadata", "annotations"];
-    errors.invalidIfNew(`${place}[${DELETION_COST}]`, cost, ["must be a 32bit integer"], [...path, DELETION_COST]);
+    const path = [...fieldPath.split(".").filter((name) => name !== "metadata" && name !== "annotations"), "metadata", "annotations"];
+    errors.invalidIfNew(`${fieldPath}[${DELETION_COST}]`, cost, ["must be a 32bit integer"], [...path, DELETION_COST]);
   }
-  validateSeccompAnnotations(annotations, place, errors);
-  validateAppArmorAnnotations(annotations, place, spec, errors);
+  validateSeccompAnnotations(annotations, fieldPath, errors);
+  validateAppArmorAnnotations(annotations, fieldPath, spec, errors);
 }
 
-/** A cost must not begin with a plus sign or with a needless zero. */
+/** A cost must not have a plus sign or leading zeros. */
 const isDeletionCost = (text: string): boolean => /^(0|-\d+|[1-9]\d*)$/.test(text) && Number(text) >= -(2 ** 31) && Number(text) < 2 ** 31;
 
 /**

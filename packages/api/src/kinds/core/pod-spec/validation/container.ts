@@ -20,7 +20,7 @@ const PROTOCOLS = ["SCTP", "TCP", "UDP"];
 export interface ContainerScope {
   /** The volumes of the pod by name. */
   volumes: ReadonlyMap<string, Volume>;
-  /** The names of the pod's claims to devices. */
+  /** The names of the pod's resource claims. */
   claims: ReadonlySet<string>;
   /** Names of the containers in all lists that have been checked so far. */
   names: Set<string>;
@@ -108,7 +108,7 @@ export function uniqueHostPorts(containers: readonly Container[], field: string,
   });
 }
 
-/** Templates may have such images, since programs put a blank where they will insert an image later. */
+/** Templates may have such images, since some tools use whitespace as a placeholder for an image that they inject later. */
 export function validateImage({ image = "" }: Container, field: string, errors: FieldErrors): void {
   if (image !== image.trim()) errors.invalid(`${field}.image`, image, "must not have leading or trailing whitespace");
 }

@@ -36,7 +36,7 @@ export function validateDns({ dnsPolicy, dnsConfig }: PodSpec, field: string, er
 
 const HOSTNAME_BYTES_MAX = 64;
 
-/** Checks hostnameOverride, which sets the host name that programs in the pod see. DNS doesn't know this name (KEP-4762). */
+/** Validates hostnameOverride, which sets the hostname seen inside the pod. It gets no DNS record (KEP-4762). */
 export function validateHostnameOverride(spec: PodSpec, field: string, errors: FieldErrors): void {
   const { hostnameOverride: name = "", setHostnameAsFQDN, hostNetwork } = spec;
   if (setHostnameAsFQDN) errors.forbidden(field, "may not be specified when setHostnameAsFQDN is true");

@@ -54,9 +54,9 @@ export function validateFileVolumes(spec: PodSpec, field: string, errors: FieldE
         if (!valueFrom?.fileKeyRef) continue;
         const { volumeName = "" } = valueFrom.fileKeyRef;
         const volume = (spec.volumes ?? []).findLast(({ name }) => name === volumeName);
-        const place = `${field}.${list}[${index}].env[${at}].valueFrom.fileKeyRef.volumeName`;
-        if (!volume) errors.notFound(place, volumeName);
-        else if (!volume.emptyDir) errors.invalid(place, volumeName, "referenced volume must be of type emptyDir");
+        const fieldPath = `${field}.${list}[${index}].env[${at}].valueFrom.fileKeyRef.volumeName`;
+        if (!volume) errors.notFound(fieldPath, volumeName);
+        else if (!volume.emptyDir) errors.invalid(fieldPath, volumeName, "referenced volume must be of type emptyDir");
       }
     }
   }

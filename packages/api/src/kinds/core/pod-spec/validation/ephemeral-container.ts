@@ -3,7 +3,7 @@ import type { FieldErrors } from "../../../../field-error.ts";
 import { isSent } from "../../../../schema/as-sent.ts";
 import type { EphemeralContainer } from "../../types.ts";
 
-const NOT_HERE = [
+const FORBIDDEN_FIELDS = [
   "ports",
   "resources",
   "resizePolicy",
@@ -24,7 +24,7 @@ export function validateEphemeralFields(
 ): void {
   const target = container.targetContainerName;
   if (target && !targets.has(target)) errors.notFound(`${field}.targetContainerName`, target);
-  for (const name of NOT_HERE) {
+  for (const name of FORBIDDEN_FIELDS) {
     // Even an empty list counts. Only `resources` is there in each container.
     const given = name === "resources" ? RESOURCE_LISTS.some((list) => isSent(container.resources, list)) : isSent(container, name);
     if (given) errors.forbidden(`${field}.${name}`, "cannot be set for an Ephemeral Container");

@@ -43,10 +43,10 @@ export function validateFieldRef(
   if (!known.includes(path)) errors.notSupported(`${field}.fieldPath`, path, known);
 }
 
-function validateSubscript(path: string, key: string, whole: string, field: string, errors: FieldErrors): void {
+function validateSubscript(path: string, key: string, fieldPath: string, field: string, errors: FieldErrors): void {
   if (path === "metadata.annotations") errors.invalidEach(field, key.toLowerCase(), qualifiedNameErrors(key.toLowerCase()));
   else if (path === "metadata.labels") errors.invalidEach(field, key, qualifiedNameErrors(key));
-  else errors.invalid(`${field}.fieldPath`, whole, `error converting fieldPath: field label does not support subscript: ${whole}`);
+  else errors.invalid(`${field}.fieldPath`, fieldPath, `error converting fieldPath: field label does not support subscript: ${fieldPath}`);
 }
 
 interface ResourceRef {
@@ -67,7 +67,7 @@ export function validateResourceRef(ref: ResourceRef, inFile: boolean, field: st
 function validateDivisor(resource: string, divisor: string | undefined, field: string, errors: FieldErrors): void {
   if (divisor === undefined || parseQuantity(divisor).nanos === 0n) return;
   if (!RESOURCES.includes(resource) && !HUGE_PAGES.test(resource)) return;
-  // The text counts, not the value: 1Ki is allowed, but 1024 isn't.
+  // The canonical string matters, not the value: 1Ki is allowed, but 1024 isn't.
   const isOneOf = (values: readonly string[]): boolean => values.includes(canonicalQuantity(divisor));
   if (/\.cpu$/.test(resource)) {
     if (!isOneOf(["1m", "1"])) errors.invalid(field, resource, "only divisor's values 1m and 1 are supported with the cpu resource");

@@ -14,7 +14,7 @@ import { validateOs } from "./os.ts";
 import { validatePodResources } from "./pod-resources.ts";
 import { validateResourceClaims } from "./resource-claims.ts";
 import { validateRequirements } from "./resources.ts";
-import { validateHostNetwork, validateOwnUsers, validatePodSecurity } from "./security-context.ts";
+import { validateHostNetwork, validateHostUsers, validatePodSecurity } from "./security-context.ts";
 import { validateTolerations } from "./tolerations.ts";
 import { validateVolumes } from "./volumes.ts";
 import { validateHostProcesses } from "./windows-options.ts";
@@ -38,8 +38,8 @@ export function validatePodTemplate(template: PodTemplateSpec | undefined, field
 }
 
 /**
- * Checks a pod spec and adds what is wrong to `errors`.
- * @param pod the metadata if the spec is that of a pod, which has some more rules than a template
+ * Validates a pod spec and appends to `errors`.
+ * @param pod the metadata if the spec is a pod's, which has more rules than a template's
  */
 export function validatePodSpec(spec: PodSpec, field: string, errors: FieldErrors, pod?: Pod["metadata"]): void {
   validateContainers(spec, pod, field, errors);
@@ -57,7 +57,7 @@ export function validatePodSpec(spec: PodSpec, field: string, errors: FieldError
   validateSchedulingGates(spec.schedulingGates ?? [], `${field}.schedulingGates`, errors);
   validateSpread(spec.topologySpreadConstraints ?? [], `${field}.topologySpreadConstraints`, errors);
   validateHostProcesses(spec, field, errors);
-  if (spec.hostUsers === false) validateOwnUsers(spec, field, errors);
+  if (spec.hostUsers === false) validateHostUsers(spec, field, errors);
   if (spec.hostnameOverride !== undefined) validateHostnameOverride(spec, `${field}.hostnameOverride`, errors);
   validateSettings(spec, field, errors);
   validateFileVolumes(spec, field, errors);

@@ -1,4 +1,4 @@
-/** Checks volumeMounts and volumeDevices, which put the pod's volumes into a container as folders or as block devices. */
+/** Validates volumeMounts and volumeDevices, which expose the pod's volumes to a container as directories or block devices. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import type { Container, Volume } from "../../types.ts";
 import { descendingPath } from "./paths.ts";
@@ -10,7 +10,7 @@ const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 const RECURSIONS = ["Disabled", "Enabled", "IfPossible"];
 
 export function validateMounts(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
-  // Of several devices of a volume, upstream only looks at the last one here.
+  // If a volume has several devices, upstream only checks the last one here.
   const devices = new Map((container.volumeDevices ?? []).map(({ name, devicePath }) => [name, devicePath]));
   const devicePaths = new Set(devices.values());
   const paths = new Set<string>();
@@ -60,7 +60,7 @@ function validateRecursion(
 }
 
 export function validateDevices(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
-  // Of several mounts of a volume, upstream only looks at the last one here.
+  // If a volume has several mounts, upstream only checks the last one here.
   const mounts = new Map((container.volumeMounts ?? []).map(({ name, mountPath }) => [name, mountPath]));
   const mountPaths = new Set(mounts.values());
   const names = new Set<string>();

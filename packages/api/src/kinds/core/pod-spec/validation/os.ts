@@ -17,20 +17,20 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
   const { name } = spec.os;
   if (!name) return errors.required(`${field}.os.name`);
   if (!SYSTEMS.includes(name)) return errors.notSupported(`${field}.os`, name, SYSTEMS);
-  const refuse = (context: object | undefined, names: readonly string[], at: string): void => {
+  const reject = (context: object | undefined, names: readonly string[], at: string): void => {
     const settings = (context ?? {}) as Record<string, unknown>;
-    // hostPID and hostIPC can't be told from unset if they are false. All others count in any case.
+    // For hostPID and hostIPC, false is indistinguishable from unset. All other fields count whenever they are set.
     const isSet = (each: string) =>
       each.startsWith("host") && each !== "hostUsers" ? settings[each] === true : settings[each] !== undefined;
     for (const each of names)
       if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) errors.forbidden(`${at}.${each}`, WHY[name]!);
   };
   const isLinux = name === "linux";
-  if (!isLinux) refuse(spec, NOT_IN_WINDOWS.spec, field);
-  refuse(spec.securityContext, isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.pod, `${field}.securityContext`);
+  if (!isLinux) reject(spec, NOT_IN_WINDOWS.spec, field);
+  reject(spec.securityContext, isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.pod, `${field}.securityContext`);
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const)
     for (const [index, { securityContext }] of (spec[list] ?? []).entries())
-      refuse(securityContext, isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.container, `${field}.${list}[${index}].securityContext`);
+      reject(securityContext, isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.container, `${field}.${list}[${index}].securityContext`);
 }
 
 const WHY: Record<string, string> = {

@@ -8,7 +8,7 @@ export function noBacksteps(path: string, field: string, errors: FieldErrors): v
   if (path.split("/").includes("..")) errors.invalid(field, path, "must not contain '..'");
 }
 
-/** The path must be relative and must not leave its folder by "..". */
+/** The path must be relative and must not escape its directory with "..". */
 export function descendingPath(path: string, field: string, errors: FieldErrors): void {
   if (path.startsWith("/")) errors.invalid(field, path, "must be a relative path");
   noBacksteps(path, field, errors);

@@ -1,4 +1,4 @@
-/** Checks the resources of a pod as a whole (KEP-2837). The resources of its containers must fit into them. */
+/** Validates pod-level resources (KEP-2837). The containers' resources must fit within them. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { compareQuantity, parseQuantity } from "../../../../quantity.ts";
 import { isSent } from "../../../../schema/as-sent.ts";
@@ -21,21 +21,21 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
   validateRequirements({ requests, limits }, field, errors, podResource);
   if (claims) validateUsedClaims(claims, new Set(spec.resourceClaims?.flatMap(({ name }) => name || [])), `${field}.claims`, errors);
   for (const [name, sum] of Object.entries(containerResources(spec, "requests"))) {
-    const own = requests[name];
-    if (own === undefined || !isMore(sum, own)) continue;
-    errors.invalid(`${field}.requests[${name}]`, own, `must be greater than or equal to aggregate container requests of ${sum}`);
+    const podLevel = requests[name];
+    if (podLevel === undefined || !isMore(sum, podLevel)) continue;
+    errors.invalid(`${field}.requests[${name}]`, podLevel, `must be greater than or equal to aggregate container requests of ${sum}`);
   }
   for (const [name, sum] of Object.entries(containerResources(spec, "limits"))) {
-    const own = limits[name];
-    if (own === undefined || !name.startsWith("hugepages-") || !isMore(sum, own)) continue;
-    errors.invalid(`${field}.limits[${name}]`, own, `must be greater than or equal to aggregate container limits of ${sum}`);
+    const podLevel = limits[name];
+    if (podLevel === undefined || !name.startsWith("hugepages-") || !isMore(sum, podLevel)) continue;
+    errors.invalid(`${field}.limits[${name}]`, podLevel, `must be greater than or equal to aggregate container limits of ${sum}`);
   }
   (spec.containers ?? []).forEach(({ resources }, index) => {
     for (const [name, limit] of Object.entries(resources?.limits ?? {})) {
-      const own = limits[name];
-      if (own === undefined || !isMore(limit, own)) continue;
+      const podLevel = limits[name];
+      if (podLevel === undefined || !isMore(limit, podLevel)) continue;
       // Upstream's path has the containers below the pod's resources.
-      errors.invalid(`${field}.containers[${index}][${name}].limits`, limit, `must be less than or equal to pod limits of ${own}`);
+      errors.invalid(`${field}.containers[${index}][${name}].limits`, limit, `must be less than or equal to pod limits of ${podLevel}`);
     }
   });
 }

@@ -18,7 +18,7 @@ export function validateHandlers(container: Container, grace_seconds: Int64 | un
     const hook = container.lifecycle?.[name] as Handler | undefined;
     if (!hook) continue;
     validateHandler(hook, `${field}.lifecycle.${name}`, errors);
-    // Only the first action of a hook is checked, and the others are refused.
+    // Only a hook's first action is validated; the others are rejected.
     if (hook.sleep && Object.keys(hook).length === 1)
       validateSleep(hook.sleep.seconds, grace_seconds, `${field}.lifecycle.${name}.sleep`, errors);
   }
@@ -34,7 +34,7 @@ export function validateHandlers(container: Container, grace_seconds: Int64 | un
   }
 }
 
-/** A hook that sleeps for longer than the pod's grace period would be killed before its end. */
+/** A hook that sleeps longer than the pod's grace period would be killed before it finishes. */
 function validateSleep(seconds: number, grace_seconds: Int64 | undefined, field: string, errors: FieldErrors): void {
   if (grace_seconds === undefined || (seconds >= 0 && seconds <= grace_seconds)) return;
   errors.invalid(field, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${grace_seconds})`);

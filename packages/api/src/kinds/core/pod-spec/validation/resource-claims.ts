@@ -4,7 +4,7 @@ import { internalForm } from "../../../../internal/form.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../../names.ts";
 import type { Container, PodSpec } from "../../types.ts";
 
-/** Checks the pod's claims to devices. Returns their names. */
+/** Validates the pod's resource claims and returns their names. */
 export function validateResourceClaims(
   claims: NonNullable<PodSpec["resourceClaims"]>,
   isMirror: boolean,
@@ -14,7 +14,7 @@ export function validateResourceClaims(
   const names = new Set<string>();
   claims.forEach((claim, index) => {
     const at = `${field}[${index}]`;
-    const { name, resourceClaimName: own, resourceClaimTemplateName: template } = claim;
+    const { name, resourceClaimName: claimName, resourceClaimTemplateName: template } = claim;
     if (isMirror) {
       names.add(name);
       errors.forbidden("[]", "static pods do not support resource claims");
@@ -24,20 +24,20 @@ export function validateResourceClaims(
     else if (names.has(name)) errors.duplicate(`${at}.name`, name);
     else errors.invalidEach(`${at}.name`, name, dns1123LabelErrors(name));
     if (name) names.add(name);
-    if (own !== undefined && template !== undefined) {
+    if (claimName !== undefined && template !== undefined) {
       errors.invalid(
         at,
         internalForm("core/v1.PodResourceClaim", claim),
         "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified",
       );
-    } else if (own === undefined && template === undefined) {
+    } else if (claimName === undefined && template === undefined) {
       errors.invalid(
         at,
         internalForm("core/v1.PodResourceClaim", claim),
         "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`",
       );
     }
-    if (own !== undefined) errors.invalidEach(`${at}.resourceClaimName`, own, dns1123SubdomainErrors(own));
+    if (claimName !== undefined) errors.invalidEach(`${at}.resourceClaimName`, claimName, dns1123SubdomainErrors(claimName));
     if (template !== undefined) errors.invalidEach(`${at}.resourceClaimTemplateName`, template, dns1123SubdomainErrors(template));
   });
   return names;

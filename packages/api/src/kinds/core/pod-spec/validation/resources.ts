@@ -48,8 +48,8 @@ export function validateRequirements(
 const HUGE_PAGES = "hugepages-";
 const isHugePages = (name: string): boolean => name.startsWith(HUGE_PAGES);
 
-/** Whether an amount consists of whole pages, whose size is in the name: "hugepages-2Mi". */
-function isWholePages(name: string, amount: string): boolean {
+/** Whether an amount is a multiple of the page size in the name, such as "hugepages-2Mi". */
+function isPageMultiple(name: string, amount: string): boolean {
   try {
     const size = name.slice(HUGE_PAGES.length);
     const page_bytes = quantityValue(size);
@@ -79,13 +79,13 @@ function validateList(list: ResourceList, field: string, checkName: NameCheck, e
   for (const [name, text] of Object.entries(list)) {
     checkName(name, `${field}[${name}]`, errors);
     validateQuantity(name, text, `${field}[${name}]`, errors);
-    if (isHugePages(name) && !isWholePages(name, text)) {
+    if (isHugePages(name) && !isPageMultiple(name, text)) {
       errors.invalid(`${field}[${name}]`, text, `${text} is not positive integer multiple of ${name}`);
     }
   }
 }
 
-/** Checks a name that any object may have for a resource. Returns whether it is right. */
+/** Validates a resource name, for any kind of object. Returns whether it is valid. */
 export function validateResourceName(name: string, field: string, errors: FieldErrors): boolean {
   const problems = qualifiedNameErrors(name);
   if (problems.length === 0 && !name.includes("/") && !STANDARD_RESOURCES.includes(name) && !isHugePages(name))
@@ -110,6 +110,6 @@ const isExtended = (name: string): boolean => !name.startsWith("requests.") && q
 export function validateQuantity(name: string, text: string, field: string, errors: FieldErrors): void {
   const quantity = parseQuantity(text);
   if (quantity.nanos < 0n) errors.invalid(field, text, NON_NEGATIVE);
-  const whole = quantity.nanos % 1_000_000_000n === 0n;
-  if (!whole && name.includes("/") && !name.includes("kubernetes.io/")) errors.invalid(field, text, "must be an integer");
+  const isInteger = quantity.nanos % 1_000_000_000n === 0n;
+  if (!isInteger && name.includes("/") && !name.includes("kubernetes.io/")) errors.invalid(field, text, "must be an integer");
 }

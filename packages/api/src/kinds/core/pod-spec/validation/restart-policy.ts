@@ -1,4 +1,4 @@
-/** Checks the rules for restarting containers after they have ended (KEP-5307) and when their resources change (KEP-1287). */
+/** Validates container restart rules (KEP-5307) and resize policies (KEP-1287). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import type { Container } from "../../types.ts";
 

@@ -1,4 +1,4 @@
-/** Checks the annotations in which pods named their seccomp profiles before Kubernetes 1.19, when they got a field for them (KEP-135). */
+/** Validates the annotations that set seccomp profiles before Kubernetes 1.19 added a field (KEP-135). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { descendingPath } from "./paths.ts";
 
@@ -7,12 +7,12 @@ export const SECCOMP_CONTAINER_PREFIX = "container.seccomp.security.alpha.kubern
 const LOCALHOST = "localhost/";
 const PROFILES = ["runtime/default", "docker/default", "unconfined"];
 
-/** @param place path of the annotations */
-export function validateSeccompAnnotations(annotations: Readonly<Record<string, string>>, place: string, errors: FieldErrors): void {
+/** @param fieldPath path of the annotations */
+export function validateSeccompAnnotations(annotations: Readonly<Record<string, string>>, fieldPath: string, errors: FieldErrors): void {
   const containers = Object.keys(annotations).filter((key) => key.startsWith(SECCOMP_CONTAINER_PREFIX));
   for (const key of [...(annotations[SECCOMP_OF_POD] === undefined ? [] : [SECCOMP_OF_POD]), ...containers]) {
     const profile = annotations[key]!;
-    if (profile.startsWith(LOCALHOST)) descendingPath(profile.slice(LOCALHOST.length), `${place}.${key}`, errors);
-    else if (!PROFILES.includes(profile)) errors.invalid(`${place}.${key}`, profile, "must be a valid seccomp profile");
+    if (profile.startsWith(LOCALHOST)) descendingPath(profile.slice(LOCALHOST.length), `${fieldPath}.${key}`, errors);
+    else if (!PROFILES.includes(profile)) errors.invalid(`${fieldPath}.${key}`, profile, "must be a valid seccomp profile");
   }
 }

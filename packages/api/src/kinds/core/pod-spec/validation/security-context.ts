@@ -48,7 +48,7 @@ export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldE
   errors.oneOfIfUnused(`${at}.seLinuxChangePolicy`, context.seLinuxChangePolicy, ["Recursive"], ["MountOption", "Recursive"]);
 }
 
-/** Checks the ports of containers that use the machine's own network. */
+/** Validates the ports of containers that use the host network. */
 export function validateHostNetwork(containers: readonly Container[], field: string, errors: FieldErrors): void {
   containers.forEach(({ ports = [] }, index) => {
     ports.forEach(({ hostPort, containerPort }, at) => {
@@ -58,8 +58,8 @@ export function validateHostNetwork(containers: readonly Container[], field: str
   });
 }
 
-/** A pod with its own users has no rights on the machine's namespaces and devices. The names of the fields are upstream's. */
-export function validateOwnUsers(spec: PodSpec, field: string, errors: FieldErrors): void {
+/** A pod in its own user namespace can't use host namespaces or volume devices. The field names are upstream's. */
+export function validateHostUsers(spec: PodSpec, field: string, errors: FieldErrors): void {
   const why = "when `hostUsers` is false";
   if (spec.hostNetwork) errors.forbidden(`${field}.hostNetwork`, why);
   if (spec.hostPID) errors.forbidden(`${field}.HostPID`, why);
@@ -78,14 +78,14 @@ function validateSysctls(
   const names = new Set<string>();
   sysctls.forEach(({ name }, index) => {
     const at = `${field}[${index}].name`;
-    // "net/ipv4/x" and "net.ipv4.x" name the same sysctl. The first separator tells which spelling is used.
+    // "net/ipv4/x" and "net.ipv4.x" are the same sysctl. The first separator determines the notation.
     const normal = /^[^.]*\//.test(name ?? "") ? name.replace(/[./]/g, (mark) => (mark === "." ? "/" : ".")) : (name ?? "");
     if (!name) errors.required(at);
     else if (byteLength(name) > SYSCTL_BYTES_MAX || !SYSCTL_RE.test(name)) {
       errors.invalid(at, name, `must have at most ${SYSCTL_BYTES_MAX} characters and match regex ${SYSCTL}`);
     } else if (names.has(name)) errors.duplicate(at, name);
     names.add(name);
-    // The pod would change these settings for the whole machine.
+    // In a host namespace, these sysctls would affect the entire node.
     if (hostNetwork && normal.startsWith("net.")) errors.invalidIfNew(at, name, ["may not be specified when 'hostNetwork' is true"]);
     if (hostIPC && IPC_SYSCTL.test(normal)) errors.invalidIfNew(at, name, ["may not be specified when 'hostIPC' is true"]);
   });

@@ -23,7 +23,7 @@ export function validateTolerations(tolerations: readonly Toleration[], field: s
     } else if (operator === "Exists") {
       if (value) errors.invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'");
     } else {
-      // Upstream knows two more operators, whose feature is off.
+      // Upstream has two more operators, behind a disabled feature gate.
       const known = ["Equal", "Exists", "Lt", "Gt"];
       errors.notSupported(`${at}.operator`, operator, known.includes(operator) ? known : known.slice(0, 2));
     }

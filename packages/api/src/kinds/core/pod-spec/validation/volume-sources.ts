@@ -30,12 +30,12 @@ const required =
 
 /** Checks the disks of GCE and AWS. Their rules differ only in the name of one field. */
 const disk =
-  (name: string, place: (field: string) => string): SourceCheck =>
+  (name: string, toPath: (field: string) => string): SourceCheck =>
   (source, field, errors) => {
-    require(source, [name], place(field), errors);
+    require(source, [name], toPath(field), errors);
     const { partition = 0 } = source;
     if (partition >= 0 && partition <= PARTITION_MAX) return;
-    errors.invalid(`${place(field)}.partition`, partition, "must be between 1 and 255, inclusive");
+    errors.invalid(`${toPath(field)}.partition`, partition, "must be between 1 and 255, inclusive");
   };
 
 function nfs(source: Source, field: string, errors: FieldErrors): void {
@@ -61,7 +61,7 @@ function initiator(name: string, field: string, errors: FieldErrors, inVolume: b
   else if (!INITIATOR.test(name)) errors.invalid(field, name, form);
 }
 
-/** The name of a volume and its portal become one name, of which upstream allows so many characters. */
+/** Upstream's length limit for the volume name and the portal combined. */
 const PORTAL_NAME_MAX = 64;
 
 /** @param volume the name of the volume, which the error shows at `field` as `shown` */

@@ -71,10 +71,7 @@ const ephemeral: SourceCheck = ({ volumeClaimTemplate: template }: NonNullable<V
   validateClaimSpec(template.spec ?? {}, `${at}.spec`, errors);
 };
 
-/**
- * Checks an image volume. A template may leave out the reference, which is filled in when a pod is made, so only
- * pods need it.
- */
+/** Validates an image volume. Only pods need the reference; a template may omit it, to be filled in when the pod is created. */
 const image: SourceCheck = ({ pullPolicy }: { pullPolicy?: string }, field, errors) => {
   const policies = ["Always", "IfNotPresent", "Never"];
   if (pullPolicy && !policies.includes(pullPolicy)) errors.notSupported(`${field}.pullPolicy`, pullPolicy, policies);

@@ -9,7 +9,7 @@ const problems = (options: Parameters<typeof validateWindowsOptions>[0]): string
   return errors.list.map(({ field, message }) => `${field}: ${message}`);
 };
 
-test("users of Windows belong to the machine or to a domain", () => {
+test("Windows user names are local or domain-qualified", () => {
   for (const user of ["ContainerUser", "EXAMPLE\\jane", "example.com\\jane", "NT AUTHORITY\\SYSTEM"])
     assert.deepEqual(problems({ runAsUserName: user }), [], user);
   const refused: Record<string, string> = {
@@ -24,7 +24,7 @@ test("users of Windows belong to the machine or to a domain", () => {
     assert.deepEqual(problems({ runAsUserName: user }), [`w.runAsUserName: Invalid value: ${JSON.stringify(user)}: ${why}`]);
 });
 
-test("a credential spec has the name of an object, or a text of up to 64 KiB", () => {
+test("a credential spec is an object name, or a string of up to 64 KiB", () => {
   assert.match(problems({ gmsaCredentialSpecName: "/a" })[0]!, /^w\.gmsaCredentialSpecName: Invalid value: "\/a": a lowercase RFC 1123/);
   assert.match(problems({ gmsaCredentialSpec: "x".repeat(65 * 1024) })[0]!, /size must be under 64 KiB$/);
   assert.deepEqual(problems({ gmsaCredentialSpecName: "a", gmsaCredentialSpec: "{}" }), []);

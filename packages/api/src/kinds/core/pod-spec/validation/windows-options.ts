@@ -21,18 +21,18 @@ export function validateWindowsOptions(options: WindowsOptions, field: string, e
   if (user !== undefined) errors.invalidEach(`${field}.runAsUserName`, user, userNameErrors(user));
 }
 
-/** Processes of the machine itself (hostProcess) can't share a pod with others, and use the machine's network. */
+/** HostProcess containers can't share a pod with other containers, and must use the host network. */
 export function validateHostProcesses(spec: PodSpec, field: string, errors: FieldErrors): void {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
   let [count, hostProcesses] = [0, 0];
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
-      const own = securityContext?.windowsOptions?.hostProcess;
+      const ofContainer = securityContext?.windowsOptions?.hostProcess;
       const at = `${field}.${list}[${index}].securityContext.windowsOptions.hostProcess`;
-      if (ofPod !== undefined && own !== undefined && own !== ofPod)
-        errors.invalid(at, own, `pod hostProcess value must be identical if both are specified, was ${ofPod}`);
+      if (ofPod !== undefined && ofContainer !== undefined && ofContainer !== ofPod)
+        errors.invalid(at, ofContainer, `pod hostProcess value must be identical if both are specified, was ${ofPod}`);
       count++;
-      if (own ?? ofPod) hostProcesses++;
+      if (ofContainer ?? ofPod) hostProcesses++;
     }
   }
   if (hostProcesses === 0) return;
@@ -42,7 +42,7 @@ export function validateHostProcesses(spec: PodSpec, field: string, errors: Fiel
     errors.invalid(`${field}.hostNetwork`, false, "hostNetwork must be true if pod contains any hostProcess containers");
 }
 
-/** @param name a user of the machine, such as "ContainerUser", or of a domain, such as "EXAMPLE\\jane" */
+/** @param name a local user, such as "ContainerUser", or a domain user, such as "EXAMPLE\\jane" */
 function userNameErrors(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
   if (/(?=\p{ASCII})\p{Cc}/u.test(name)) return ["runAsUserName cannot contain control characters"];

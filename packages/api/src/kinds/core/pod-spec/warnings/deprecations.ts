@@ -1,4 +1,4 @@
-/** Names what pods can still have, but what does nothing any more or has a successor. */
+/** Warnings for deprecated and non-functional pod fields. */
 
 import { labelValueErrors } from "../../../../names.ts";
 import { namedOldLabelWarnings, oldLabelWarnings } from "../../../../validation/old-node-labels.ts";
@@ -30,7 +30,7 @@ const VOLUMES = new Map([
   ["rbd", "deprecated in v1.28, non-functional in v1.31+"],
 ]);
 
-/** @param root path of the pod or template with a point behind it, or "" */
+/** @param root path of the pod or template with a trailing dot, or "" */
 export function deprecations(spec: PodSpec, annotations: Readonly<Record<string, string>>, root: string): string[] {
   const found = (field: string, why: string | undefined) => (why === undefined ? [] : [`${root}${field}: ${why}`]);
   const { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution: preferred = [] } =
@@ -82,14 +82,14 @@ const termWarnings = (term: NodeSelectorTerm, field: string): string[] =>
     ),
   ]);
 
-/** Names old node labels in a term of a node affinity. */
+/** Warns about deprecated node labels in a node affinity term. */
 export const deprecatedTermLabels = ({ matchExpressions = [] }: NodeSelectorTerm, field: string): string[] =>
   matchExpressions.flatMap(({ key }, i) => namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, key));
 
-/** Names the sources of a volume that have no driver any more. */
+/** Warns about deprecated and removed volume plugins. */
 export const deprecatedSources = (volume: object, field: string): string[] =>
   Object.keys(volume).flatMap((source) => {
     const why = VOLUMES.get(source);
-    // Upstream's text has another spelling than the field.
+    // Upstream's message spells the field differently.
     return why === undefined ? [] : [`${field}.${source === "storageos" ? "storageOS" : source}: ${why}`];
   });

@@ -1,7 +1,4 @@
-/**
- * Finds settings of pods that are accepted but do nothing, or not what was meant. Clients get a text about each, as from
- * upstream (pkg/api/pod/warnings.go).
- */
+/** Warnings for pod settings that are accepted but have no effect, or probably not the intended one (upstream: pkg/api/pod/warnings.go). */
 import type { KubeObject } from "../../../../types.ts";
 import { fractionalByteWarnings } from "../../../../validation/fractional-bytes.ts";
 import { ipWarnings } from "../../../../validation/ip-warnings.ts";
@@ -9,7 +6,7 @@ import type { Container, PodSpec, PodTemplateSpec } from "../../types.ts";
 import { appArmorWarnings } from "../app-armor.ts";
 import { deprecations, nullSelector, seccompWarnings } from "./deprecations.ts";
 import { overlappingFiles } from "./overlapping-files.ts";
-import { confusingPorts, type Placed } from "./ports.ts";
+import { type ContainerWithPath, portWarnings } from "./ports.ts";
 
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
@@ -19,7 +16,9 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
   const root = field === "" ? "" : `${field}.`;
   const at = `${root}spec`;
   const annotations = metadata?.annotations ?? {};
-  const containers = LISTS.flatMap((list) => (spec[list] ?? []).map((container, index): Placed => [`${at}.${list}[${index}]`, container]));
+  const containers = LISTS.flatMap((list) =>
+    (spec[list] ?? []).map((container, index): ContainerWithPath => [`${at}.${list}[${index}]`, container]),
+  );
   const grace_seconds = spec.terminationGracePeriodSeconds ?? 0;
   const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? "");
   return [
@@ -33,18 +32,18 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
     ...names.flatMap((name, index) => (name === "" ? [`${at}.imagePullSecrets[${index}].name: invalid empty name ""`] : [])),
     ...fractionalByteWarnings(spec.overhead, BYTES, `${at}.overhead`),
     ...seccompWarnings(spec, annotations, root),
-    ...containers.flatMap(([place, container]) => [
+    ...containers.flatMap(([fieldPath, container]) => [
       ...seccompWarnings(container, annotations, root, container.name),
       // A pod got its warnings before the annotations were copied to the fields.
       ...(field === "" ? [] : appArmorWarnings(container, spec, annotations, root)),
-      ...fractionalBytes(container, place),
-      ...hiddenVariables(container, place),
+      ...fractionalBytes(container, fieldPath),
+      ...shadowedEnvWarnings(container, fieldPath),
     ]),
-    ...confusingPorts(containers),
+    ...portWarnings(containers),
     ...(grace_seconds < 0
       ? [`${at}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`]
       : []),
-    ...selectsNothing(spec, at),
+    ...nullSelectorWarnings(spec, at),
     ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, index) => ipWarnings(ip, `${at}.dnsConfig.nameservers[${index}]`)),
     ...(spec.hostAliases ?? []).flatMap(({ ip = "" }, index) => ipWarnings(ip, `${at}.hostAliases[${index}].ip`)),
   ];
@@ -61,7 +60,7 @@ export function workloadWarnings(
   return isSame || !template ? [] : podTemplateWarnings(template, field);
 }
 
-/** Maps each name to the place where it appears first. */
+/** Maps each name to its first index. */
 const firstIndexes = (names: readonly string[]): Map<string, number> =>
   new Map(names.map((name, index) => [name, index] as const).reverse());
 
@@ -71,7 +70,7 @@ function repeated(names: readonly string[], text: (index: number) => string): st
 }
 
 /** A term without a selector means no pod at all. Many users expect all pods. */
-function selectsNothing({ affinity }: PodSpec, at: string): string[] {
+function nullSelectorWarnings({ affinity }: PodSpec, at: string): string[] {
   const terms = (["podAffinity", "podAntiAffinity"] as const).flatMap((kind) => [
     ...(affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map(
       (term, index) => [`affinity.${kind}.requiredDuringSchedulingIgnoredDuringExecution[${index}]`, term] as const,
@@ -85,18 +84,20 @@ function selectsNothing({ affinity }: PodSpec, at: string): string[] {
 }
 
 const BYTES = ["memory", "ephemeral-storage"];
-const fractionalBytes = ({ resources }: Container, place: string): string[] =>
+const fractionalBytes = ({ resources }: Container, fieldPath: string): string[] =>
   BYTES.flatMap((name) =>
-    (["limits", "requests"] as const).flatMap((kind) => fractionalByteWarnings(resources?.[kind], [name], `${place}.resources.${kind}`)),
+    (["limits", "requests"] as const).flatMap((kind) =>
+      fractionalByteWarnings(resources?.[kind], [name], `${fieldPath}.resources.${kind}`),
+    ),
   );
 
 /** The last of two variables with the same name counts, which is only useful if it refers to the first: PATH=/x:$(PATH). */
-function hiddenVariables({ env = [] }: Container, place: string): string[] {
+function shadowedEnvWarnings({ env = [] }: Container, fieldPath: string): string[] {
   const first = firstIndexes(env.map(({ name }) => name));
   return env.flatMap(({ name, value = "", valueFrom }, index) => {
     if (first.get(name) === index) return [];
     const reference = `$(${name})`;
     if (!valueFrom && value !== reference && value.includes(reference)) return [];
-    return [`${place}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`];
+    return [`${fieldPath}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`];
   });
 }

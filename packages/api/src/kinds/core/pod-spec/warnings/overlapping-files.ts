@@ -1,4 +1,4 @@
-/** Finds files of a volume that hide each other, because their paths are equal or one is in the folder that the other would be. */
+/** Warns about overlapping paths in a volume: equal paths, or one that is a parent directory of another. */
 import type { Volume } from "../../types.ts";
 
 interface File {
@@ -49,7 +49,7 @@ function certificateFiles(certificate: Source["podCertificate"]): File[] {
   ];
 }
 
-/** A volume may have a hundred thousand files. These limits keep the work and the warnings from growing with the square of that. */
+/** A volume may have 100,000 files. These limits keep the work and the number of warnings from being quadratic. */
 const COMPARED_MAX = 250;
 const WARNINGS_MAX = 100;
 

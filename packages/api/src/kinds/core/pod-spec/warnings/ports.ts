@@ -1,8 +1,8 @@
-/** Finds ports of a pod's containers that can't all work as they are written, since the containers share one network. */
+/** Warns about conflicting container ports, since a pod's containers share one network namespace. */
 import type { Container } from "../../types.ts";
 
 /** A container with its path, such as `spec.containers[0]`. */
-export type Placed = readonly [field: string, container: Container];
+export type ContainerWithPath = readonly [field: string, container: Container];
 
 type Port = NonNullable<Container["ports"]>[number] & { hostPort: number; hostIP: string; field: string };
 
@@ -23,12 +23,15 @@ function clash(port: Port, other: Port): string[] {
   return isAmbiguous ? [`${port.field}: dangerously ambiguous port definition with ${other.field}`] : [];
 }
 
-/** Each pair of ports with the same number may get a warning. So that thousands don't make millions, a port is only compared with the first few. */
+/**
+ * Each pair of ports with the same number may cause a warning. To keep that from being quadratic, a port is only compared with the first
+ * few.
+ */
 const COMPARED_MAX = 10;
 
-export function confusingPorts(containers: readonly Placed[]): string[] {
-  const ports = containers.flatMap(([place, { ports = [] }]) =>
-    ports.map((port, index) => ({ hostPort: 0, hostIP: "", ...port, field: `${place}.ports[${index}]` })),
+export function portWarnings(containers: readonly ContainerWithPath[]): string[] {
+  const ports = containers.flatMap(([fieldPath, { ports = [] }]) =>
+    ports.map((port, index) => ({ hostPort: 0, hostIP: "", ...port, field: `${fieldPath}.ports[${index}]` })),
   );
   const byNumber = new Map<string, Port[]>();
   const sameNumber = ports.flatMap((port) => {

@@ -112,7 +112,7 @@ test("the templates of workloads are checked when they are new or their spec cha
   }
 });
 
-test("thousands of equal ports and files don't make millions of warnings", () => {
+test("warnings for duplicate ports and paths are bounded", () => {
   const many = <T>(item: T): T[] => Array.from({ length: 5000 }, () => item);
   const containers = [{ name: "a", ports: many({ containerPort: 80 }) }];
   const volumes = [{ name: "a", configMap: { name: "a", items: many({ key: "a", path: "a" }) } }];
