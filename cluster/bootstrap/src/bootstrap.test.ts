@@ -11,7 +11,7 @@ import { tokenRows, tokenSecret } from "./tokens.ts";
 
 const terminal = () => {
   const lines: string[] = [];
-  return { lines, say: (line: string) => void lines.push(line), warn: (line: string) => void lines.push(line), ask: async () => "" };
+  return { lines, print: (line: string) => void lines.push(line), warn: (line: string) => void lines.push(line), prompt: async () => "" };
 };
 
 test("all failed checks are listed, and ignored ones are warnings", async () => {

@@ -150,7 +150,7 @@ async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, l
     spec,
     machines: "",
     image: (component: string) => componentImage(component, spec),
-    installFolders: installDirsOf(hostInstall(layout)),
+    installDirs: installDirsOf(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,
   };
   await applyAddons(client, clock, facts, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });

@@ -41,7 +41,7 @@ function addCommands(program: Command, context: Context): void {
 }
 
 /** Runs one command line and resolves to the exit code. */
-export function runProgram(given: Omit<Context, "spell" | "meant" | "withCluster">, argv: readonly string[]): Promise<number> {
+export function runProgram(given: Omit<Context, "rewriteHints" | "selected" | "withCluster">, argv: readonly string[]): Promise<number> {
   const selected = { cluster: DEFAULT_NAME };
   const spell = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
   const context: Context = {

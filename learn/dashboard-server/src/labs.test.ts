@@ -42,9 +42,9 @@ function connect(language: string, program: string): Socket {
 test("relays lines between a browser and the command until the socket closes", async () => {
   const echo = `console.log(process.argv.slice(2).join(" ")); process.stdin.on("data", (text) => process.stdout.write(text));`;
   const socket = connect("es", echo);
-  socket.emit("message", Buffer.from('{"wish":\n"hint"}'));
+  socket.emit("message", Buffer.from('{"command":\n"hint"}'));
   await eventually("both lines are there", () => socket.sent.length === 2, LIMIT_MS);
-  assert.deepEqual(socket.sent, ["--name test lab follow --language es", '{"wish": "hint"}']);
+  assert.deepEqual(socket.sent, ["--name test lab follow --language es", '{"command": "hint"}']);
   assert.equal(socket.closed, false);
   socket.emit("close");
   await eventually("the command has ended", () => socket.closed, LIMIT_MS);

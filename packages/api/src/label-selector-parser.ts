@@ -22,14 +22,14 @@ interface Token {
   text: string;
 }
 
-class SyntaxProblem extends Error {}
+class SelectorSyntaxError extends Error {}
 
-/** Returns the requirements sorted by key, or the text of an error. */
+/** Returns the requirements sorted by key, or an error message. */
 export function parseRequirements(text: string): Requirement[] | string {
   try {
     return new Parser(tokens(text)).parse().sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   } catch (error) {
-    if (error instanceof SyntaxProblem) return error.message;
+    if (error instanceof SelectorSyntaxError) return error.message;
     throw error;
   }
 }
@@ -38,7 +38,7 @@ function tokens(text: string): Token[] {
   const found: Token[] = [];
   let at = 0;
   while (at < text.length) {
-    if (found.length > TOKENS_MAX) throw new SyntaxProblem(`the selector has more than ${TOKENS_MAX} tokens`);
+    if (found.length > TOKENS_MAX) throw new SelectorSyntaxError(`the selector has more than ${TOKENS_MAX} tokens`);
     const char = text.charAt(at);
     if (/\s/.test(char)) {
       at++;
@@ -71,19 +71,21 @@ class Parser {
     for (;;) {
       const token = this.peek();
       if (token.type === "end") return requirements;
-      if (requirements.length >= REQUIREMENTS_MAX) throw new SyntaxProblem(`the selector has more than ${REQUIREMENTS_MAX} requirements`);
-      if (!startsRequirement(token)) throw new SyntaxProblem(`found '${token.text}', expected: !, identifier, or 'end of string'`);
+      if (requirements.length >= REQUIREMENTS_MAX)
+        throw new SelectorSyntaxError(`the selector has more than ${REQUIREMENTS_MAX} requirements`);
+      if (!startsRequirement(token)) throw new SelectorSyntaxError(`found '${token.text}', expected: !, identifier, or 'end of string'`);
       try {
         requirements.push(this.requirement());
       } catch (error) {
-        if (error instanceof SyntaxProblem) throw new SyntaxProblem(`unable to parse requirement: ${error.message}`, { cause: error });
+        if (error instanceof SelectorSyntaxError)
+          throw new SelectorSyntaxError(`unable to parse requirement: ${error.message}`, { cause: error });
         throw error;
       }
       const next = this.take();
       if (next.type === "end") return requirements;
-      if (next.text !== ",") throw new SyntaxProblem(`found '${next.text}', expected: ',' or 'end of string'`);
+      if (next.text !== ",") throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or 'end of string'`);
       const after = this.peek();
-      if (!startsRequirement(after)) throw new SyntaxProblem(`found '${after.text}', expected: identifier after ','`);
+      if (!startsRequirement(after)) throw new SelectorSyntaxError(`found '${after.text}', expected: identifier after ','`);
     }
   }
 
@@ -91,7 +93,7 @@ class Parser {
     let token = this.take();
     const negated = isSymbol(token, "!");
     if (negated) token = this.take();
-    if (token.type !== "identifier") throw new SyntaxProblem(`found '${token.text}', expected: identifier`);
+    if (token.type !== "identifier") throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
     const key = token.text;
     check("key", key, qualifiedNameErrors(key));
     const next = this.peek();
@@ -103,13 +105,13 @@ class Parser {
   private comparison(key: string): Requirement {
     const token = this.take();
     const operator = OPERATOR_TOKENS[token.text];
-    if (operator === undefined) throw new SyntaxProblem(`found '${token.text}', expected: ${BINARY_OPERATORS.join(", ")}`);
+    if (operator === undefined) throw new SelectorSyntaxError(`found '${token.text}', expected: ${BINARY_OPERATORS.join(", ")}`);
     const values = operator === "in" || operator === "notin" ? this.values() : [this.exactValue()];
     values.forEach((value, index) => {
       check(`values[${index}][${key}]`, value, labelValueErrors(value));
     });
     if ((operator === "gt" || operator === "lt") && !values.every((value) => /^[+-]?[0-9]+$/.test(value))) {
-      throw new SyntaxProblem(
+      throw new SelectorSyntaxError(
         `values[0]: Invalid value: ${JSON.stringify(values[0])}: for 'Gt', 'Lt' operators, the value must be an integer`,
       );
     }
@@ -118,11 +120,11 @@ class Parser {
 
   private values(): string[] {
     const open = this.take();
-    if (!isSymbol(open, "(")) throw new SyntaxProblem(`found '${open.text}' expected: '('`);
+    if (!isSymbol(open, "(")) throw new SelectorSyntaxError(`found '${open.text}' expected: '('`);
     const values: string[] = [];
     if (isSymbol(this.peek(), ")")) {
       this.take();
-      throw new SyntaxProblem("values: Invalid value: []: for 'in', 'notin' operators, values set can't be empty");
+      throw new SelectorSyntaxError("values: Invalid value: []: for 'in', 'notin' operators, values set can't be empty");
     }
     for (;;) {
       const token = this.take();
@@ -130,10 +132,10 @@ class Parser {
       else if (isSymbol(token, ",") || isSymbol(token, ")")) {
         values.push(""); // "(a,)" and "(,a)" also name the empty value
         this.at--;
-      } else throw new SyntaxProblem(`found '${token.text}', expected: ',', ')' or identifier`);
+      } else throw new SelectorSyntaxError(`found '${token.text}', expected: ',', ')' or identifier`);
       const next = this.take();
       if (isSymbol(next, ")")) return values;
-      if (!isSymbol(next, ",")) throw new SyntaxProblem(`found '${next.text}', expected: ',' or ')'`);
+      if (!isSymbol(next, ",")) throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or ')'`);
     }
   }
 
@@ -141,7 +143,7 @@ class Parser {
     const token = this.peek();
     if (token.type === "end" || isSymbol(token, ",")) return "";
     this.take();
-    if (token.type !== "identifier") throw new SyntaxProblem(`found '${token.text}', expected: identifier`);
+    if (token.type !== "identifier") throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
     return token.text;
   }
 
@@ -161,5 +163,5 @@ const isSymbol = (token: Token, text: string): boolean => token.type === "symbol
 const startsRequirement = (token: Token): boolean => token.type === "identifier" || isSymbol(token, "!");
 
 function check(field: string, value: string, errors: readonly string[]): void {
-  if (errors.length > 0) throw new SyntaxProblem(`${field}: Invalid value: ${JSON.stringify(value)}: ${errors.join("; ")}`);
+  if (errors.length > 0) throw new SelectorSyntaxError(`${field}: Invalid value: ${JSON.stringify(value)}: ${errors.join("; ")}`);
 }

@@ -1,4 +1,7 @@
-/** Prepares and checks objects before they are stored: metadata that the system sets, the kind's strategy, and validation. */
+/**
+ * Prepares and validates objects before they are stored: system metadata, the kind's strategy, and validation (upstream:
+ * apiserver/pkg/registry/rest).
+ */
 
 import { incremented, rfc3339 } from "@flotilla/base";
 import type { ResourceDefinition, Strategy, UpdateStrategy, WritableMetadata, WriteContext } from "./definition.ts";
@@ -29,11 +32,11 @@ export interface DeleteOptionsBody {
 }
 
 export type DeleteDecision =
-  /** The object has to be removed from the store now. The response and the watch event DELETED show `object`. */
+  /** Delete the object from etcd now. The response and the DELETED watch event carry `object`. */
   | { action: "remove"; object: KubeObject }
-  /** `object` has to be stored as marked for deletion, because finalizers or its grace period keep it for now. */
+  /** Store `object`, marked for deletion, because it has finalizers or a grace period. */
   | { action: "mark"; object: KubeObject }
-  /** The object is being deleted already, so there is nothing to store. */
+  /** The object is already terminating, so there is nothing to store. */
   | { action: "none"; object: KubeObject };
 
 export function applyDefaults(def: ResourceDefinition, obj: KubeObject): void {
@@ -62,7 +65,7 @@ export function checkIdentity(def: ResourceDefinition, obj: KubeObject, url: { n
   }
 }
 
-/** Removes what a client may not say about a new object. This happens before fields get their managers. */
+/** Clears the system fields that a client may not set on a new object. Runs before managed fields are computed. */
 export function removeSystemFields(meta: ObjectMeta): void {
   delete meta.creationTimestamp;
   delete meta.uid;
@@ -72,7 +75,7 @@ export function removeSystemFields(meta: ObjectMeta): void {
 }
 
 /**
- * A new object can't have a version yet. Versions are numbers, and other texts are ignored, as in upstream.
+ * A new object must not have a resourceVersion. Non-numeric values are ignored, as in upstream.
  * @throws ApiError without a reason
  */
 export function requireNoVersion({ resourceVersion = "" }: ObjectMeta): void {
@@ -80,8 +83,8 @@ export function requireNoVersion({ resourceVersion = "" }: ObjectMeta): void {
 }
 
 /**
- * Makes a new object ready to be stored. Sets the system's metadata, runs the kind's strategy, and then validates the object.
- * @returns texts for Warning headers
+ * Prepares a new object for storage: sets the system metadata, runs the kind's strategy, and validates the object.
+ * @returns messages for Warning headers
  * @throws ApiError Invalid, with a cause for each field
  */
 export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: WriteContext): string[] {
@@ -113,10 +116,10 @@ export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: Writ
 }
 
 /**
- * Makes an updated object ready to be stored, also after an update of one of its subresources. The caller has already
- * compared the resourceVersions, so metadata.resourceVersion stays as the client sent it.
+ * Prepares an updated object for storage, also after a subresource update. The caller has already compared the resourceVersions, so
+ * metadata.resourceVersion stays as the client sent it.
  * @param old the stored object
- * @returns texts for Warning headers
+ * @returns messages for Warning headers
  * @throws ApiError Invalid, with a cause for each field
  */
 export function beforeUpdate(
@@ -126,7 +129,7 @@ export function beforeUpdate(
   old: KubeObject,
   ctx: WriteContext,
 ): string[] {
-  carryMeta(obj, old);
+  copySystemMeta(obj, old);
   const { strategy, style, fixedMetadata = [] } = strategyOf(def, subresource);
   if (style === "status") keepAllButStatus(obj, old, fixedMetadata);
   // Other subresources (approval, resize) decide for themselves which fields may change.
@@ -195,21 +198,21 @@ const SYSTEM_FIELDS = ["creationTimestamp", "generation"] as const;
 const IDENTITY_FIELDS = ["uid", "deletionTimestamp", "deletionGracePeriodSeconds"] as const;
 
 /** Copies the metadata that clients can't change from the stored object. The body may lack it or have an old copy of it. */
-function carryMeta(obj: KubeObject, old: KubeObject): void {
+function copySystemMeta(obj: KubeObject, old: KubeObject): void {
   const meta = obj.metadata as Record<string, unknown>;
   for (const field of SYSTEM_FIELDS) {
     if (old.metadata[field] !== undefined) meta[field] = old.metadata[field];
     else if (field in meta) delete meta[field];
   }
   for (const field of IDENTITY_FIELDS) if (old.metadata[field] !== undefined) meta[field] ??= old.metadata[field];
-  // No update can take back a deletion, whatever it says.
+  // An update can never undo a deletion.
   if (old.metadata.deletionTimestamp) meta["deletionTimestamp"] = old.metadata.deletionTimestamp;
 }
 
 function bumpGeneration(def: ResourceDefinition, obj: KubeObject, old: KubeObject): void {
   if (!def.strategy.tracksGeneration) return;
   const { specChanged } = def.strategy;
-  const isOther = () => differs(obj, old) && (def.custom !== undefined || differsInMeaning(def, obj, old));
+  const isOther = () => differs(obj, old) && (def.custom !== undefined || differsSemantically(def, obj, old));
   const changed = specChanged ? specChanged(obj, old) : isOther();
   const { generation = 0 } = old.metadata;
   const next = changed ? incremented(generation) : generation;
@@ -224,8 +227,8 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
   return false;
 }
 
-/** Upstream's comparison tells neither an empty list from none, nor two ways to write the same quantity. */
-function differsInMeaning(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
+/** Upstream's semantic equality treats empty and nil lists as equal, and compares quantities by value. */
+function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
   const specOf = (of: KubeObject) => Object.fromEntries(Object.entries(withoutUnset(def, of)).filter(([key]) => !OUTSIDE_SPEC.has(key)));
   return !sameMeaning(def.schema, specOf(obj), specOf(old));
 }
@@ -243,8 +246,8 @@ export function beforeDelete(def: ResourceDefinition, live: KubeObject, options:
   if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live)) return { action: "none", object: live };
   if (deletionTimestamp !== undefined && running_seconds > 0) {
     // During the grace period, only a request for a shorter one changes anything.
-    const { gracePeriodSeconds: asked_seconds = running_seconds } = options;
-    const shorter_seconds = asked_seconds < 0 ? 1 : asked_seconds;
+    const { gracePeriodSeconds: requested_seconds = running_seconds } = options;
+    const shorter_seconds = requested_seconds < 0 ? 1 : requested_seconds;
     if (shorter_seconds >= running_seconds) return { action: "none", object: live };
     return { action: held || shorter_seconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorter_seconds, ctx) };
   }
@@ -254,7 +257,7 @@ export function beforeDelete(def: ResourceDefinition, live: KubeObject, options:
     return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
   }
   const grace_seconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
-  // Clients read from the last version of a pod when it was deleted. Other kinds aren't marked before they are removed.
+  // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they are removed.
   if (!held && grace_seconds === 0) return { action: "remove", object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live };
   return { action: "mark", object: marked(def, live, finalizers, grace_seconds, ctx) };
 }
@@ -264,36 +267,37 @@ function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[],
   const { metadata } = object;
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;
-  const again = metadata.deletionTimestamp !== undefined;
+  const wasTerminating = metadata.deletionTimestamp !== undefined;
   const { end_ms, period_seconds } = graceOf(metadata, grace_seconds, ctx.now_ms);
   metadata.deletionTimestamp = rfc3339(Math.min(end_ms, LAST_TIME_MS));
   metadata.deletionGracePeriodSeconds = period_seconds;
   // Kinds that mark their deletion in their own way keep their generation.
-  if (!again && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0)
+  if (!wasTerminating && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0)
     metadata.generation = incremented(metadata.generation);
   def.strategy.markDeleted?.(object);
   return object;
 }
 
-/** Returns when a deleted object has to be gone. If it was deleted before, the period counts from then. */
-function graceOf({ deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta, asked_seconds: Int64, now_ms: number) {
-  if (deletionTimestamp === undefined) return { end_ms: now_ms + Number(asked_seconds) * 1000, period_seconds: asked_seconds };
-  const end_ms = Date.parse(deletionTimestamp) - (Number(before) - Number(asked_seconds)) * 1000;
-  if (asked_seconds >= before || end_ms >= now_ms) return { end_ms, period_seconds: asked_seconds };
-  // A shorter period may be over already. Only a period of 0 removes the object without its kubelet, so that gets a last second.
-  return { end_ms: now_ms, period_seconds: asked_seconds === 0 ? 0 : 1 };
+/** Returns the deletion deadline and grace period. If the object was already terminating, the period counts from the first deletion. */
+function graceOf({ deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta, requested_seconds: Int64, now_ms: number) {
+  if (deletionTimestamp === undefined) return { end_ms: now_ms + Number(requested_seconds) * 1000, period_seconds: requested_seconds };
+  const end_ms = Date.parse(deletionTimestamp) - (Number(before) - Number(requested_seconds)) * 1000;
+  if (requested_seconds >= before || end_ms >= now_ms) return { end_ms, period_seconds: requested_seconds };
+  // A shortened period may have elapsed already. Only a period of 0 removes the object without waiting for its kubelet, so others get one
+  // second.
+  return { end_ms: now_ms, period_seconds: requested_seconds === 0 ? 0 : 1 };
 }
 
 function checkPreconditions(def: ResourceDefinition, live: KubeObject, { preconditions }: DeleteOptionsBody): void {
   const { uid, resourceVersion } = live.metadata;
-  if (isNamespace(def)) return checkOfNamespace(def, live, preconditions);
+  if (isNamespace(def)) return checkNamespacePreconditions(def, live, preconditions);
   if (preconditions?.uid !== undefined && preconditions.uid !== uid) {
     const problem = `the UID in the precondition (${preconditions.uid}) does not match the UID in record (${uid})`;
     throw kindConflict(def, live, `${problem}. The object might have been deleted and then recreated`);
   }
   if (preconditions?.resourceVersion !== undefined && preconditions.resourceVersion !== resourceVersion) {
-    const asked = preconditions.resourceVersion;
-    const problem = `the ResourceVersion in the precondition (${asked}) does not match the ResourceVersion in record (${resourceVersion})`;
+    const requested = preconditions.resourceVersion;
+    const problem = `the ResourceVersion in the precondition (${requested}) does not match the ResourceVersion in record (${resourceVersion})`;
     throw kindConflict(def, live, `${problem}. The object might have been modified`);
   }
 }
@@ -301,14 +305,18 @@ function checkPreconditions(def: ResourceDefinition, live: KubeObject, { precond
 /** Upstream has its own code for the deletion of namespaces. */
 const isNamespace = ({ group, resource }: ResourceDefinition): boolean => group === "" && resource === "namespaces";
 
-function checkOfNamespace(def: ResourceDefinition, live: KubeObject, preconditions: DeleteOptionsBody["preconditions"] = {}): void {
+function checkNamespacePreconditions(
+  def: ResourceDefinition,
+  live: KubeObject,
+  preconditions: DeleteOptionsBody["preconditions"] = {},
+): void {
   for (const [name, key] of [
     ["UID", "uid"],
     ["ResourceVersion", "resourceVersion"],
   ] as const) {
-    const [asked, present] = [preconditions[key], live.metadata[key]];
-    if (asked !== undefined && asked !== present)
-      throw conflict(def, live, `Precondition failed: ${name} in precondition: ${asked}, ${name} in object meta: ${present}`);
+    const [requested, present] = [preconditions[key], live.metadata[key]];
+    if (requested !== undefined && requested !== present)
+      throw conflict(def, live, `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${present}`);
   }
 }
 
@@ -322,11 +330,11 @@ const kindConflict = (def: ResourceDefinition, live: KubeObject, problem: string
  */
 function finalizersFor(def: ResourceDefinition, live: KubeObject, options: DeleteOptionsBody): string[] {
   const present = live.metadata.finalizers ?? [];
-  const asked = def.strategy.ignoresPropagation ? "Background" : (propagationOf(options) ?? defaultPropagation(def, present));
-  if (asked === undefined) return [...present];
+  const requested = def.strategy.ignoresPropagation ? "Background" : (propagationOf(options) ?? defaultPropagation(def, present));
+  if (requested === undefined) return [...present];
   const others = present.filter((finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER);
-  if (asked !== "Orphan" && asked !== "Foreground") return others;
-  const wanted = asked === "Orphan" ? ORPHAN_FINALIZER : FOREGROUND_FINALIZER;
+  if (requested !== "Orphan" && requested !== "Foreground") return others;
+  const wanted = requested === "Orphan" ? ORPHAN_FINALIZER : FOREGROUND_FINALIZER;
   return present.includes(wanted) ? [...present] : [...others, wanted];
 }
 
@@ -340,7 +348,7 @@ function defaultPropagation(def: ResourceDefinition, present: readonly string[])
   return def.strategy.orphansByDefault ? "Orphan" : undefined;
 }
 
-/** Returns whether an updated object can be removed from the store, because it was deleted and nothing keeps it any more. */
+/** Returns whether an update completes the object's deletion, because it is terminating and has no finalizers or grace period left. */
 export function finishesDeletion(def: ResourceDefinition, obj: KubeObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds, finalizers } = obj.metadata;
   if (deletionTimestamp === undefined || (finalizers?.length ?? 0) > 0 || def.strategy.holdsDeletion?.(obj)) return false;

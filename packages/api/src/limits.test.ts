@@ -35,7 +35,7 @@ test("YAML bodies are read like configuration files", () => {
   for (const text of texts) assert.deepEqual(yaml(text), parse(text, KUBERNETES_YAML), text);
 });
 
-test("aliases are copies, and can't repeat much", () => {
+test("aliases are copied, and their expansion is bounded", () => {
   const { a, b } = yaml("a: &a {x: []}\nb: *a") as Record<string, { x: unknown }>;
   assert.notEqual(a!.x, b!.x);
   const laughs = `a0: &a0 []\n${times(30, (i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join("")}`;
@@ -46,7 +46,7 @@ test("aliases are copies, and can't repeat much", () => {
   assert.throws(() => yaml(`a: ${"{<<: ".repeat(150)}{${times(1_000, (i) => `k${i}`)}}${"}".repeat(150)}`), TOO_LARGE);
 });
 
-test("the YAML parser stops when a text has too many nodes", () => {
+test("the YAML parser aborts when a document has too many nodes", () => {
   assert.throws(() => yamlEvents(`[${"1,".repeat(YAML_NODES_MAX)}]`), TOO_LARGE);
 });
 
@@ -67,7 +67,7 @@ test("messages don't repeat a long key without limit", () => {
   assert.ok(decode({ ["k".repeat(100_000)]: 1 }).warnings[0]!.length < 3_000);
 });
 
-test("errors beyond those that are shown still refuse an update", () => {
+test("errors beyond the reporting limit still reject an update", () => {
   const errors = new FieldErrors();
   for (let index = 0; index < 2 * MESSAGES_MAX; index++) errors.invalidIfNew("a", "old", ["wrong"]);
   assert.ok(errors.withoutStored({ a: "old" }).empty);
@@ -78,7 +78,7 @@ test("errors beyond those that are shown still refuse an update", () => {
   assert.match(causes!.at(-1)!.message!, /further errors are omitted/);
 });
 
-test("a JSON patch moves without copying, and can't shift a long list again and again", () => {
+test("a JSON patch moves without copying, and the number of shifted list items is bounded", () => {
   const list = times(100_000, () => 0);
   assert.equal((applyJsonPatch({ a: list }, [{ op: "move", from: "/a", path: "/b" }]) as { b: unknown }).b, list);
   const inserts = times(1_000, () => ({ op: "add", path: "/0", value: 1 }));

@@ -7,7 +7,7 @@ import { type ApiError, apiError } from "./status.ts";
 /** Keys and values in one body, after YAML aliases are expanded. A CustomResourceDefinition of 1.5 MB has 50,000 to 200,000. */
 export const VALUES_MAX = 250_000;
 
-/** Later steps walk objects by recursion, so deeper nesting is refused. Upstream stops at 10,000; real objects need far less. */
+/** Later steps walk objects recursively, so deeper nesting is rejected. Upstream stops at 10,000; real objects need far less. */
 export const DEPTH_MAX = 1_000;
 
 /** List items of a built-in object that are objects themselves, such as containers. Each gets defaults and is validated, even if empty. */
@@ -19,10 +19,10 @@ export const REQUIREMENTS_MAX = 1_000;
 /** Instructions of all different patterns in a CustomResourceDefinition. Validation compiles each, and `a{1000}` has 1,000. */
 export const PATTERN_INSTRUCTIONS_MAX = 150_000;
 
-/** Unknown and duplicate fields that a response names, as in upstream. */
+/** Unknown and duplicate fields reported in one response, as in upstream. */
 export const PROBLEMS_MAX = 100;
 
-/** Validation errors, conflicts or warnings that a response names. */
+/** Validation errors, conflicts or warnings reported in one response. */
 export const MESSAGES_MAX = 1_000;
 
 /** Once the messages of a response are this long together, no more are added. Each may repeat a long key or value of the request. */

@@ -1,6 +1,6 @@
 /**
- * Rules for names, labels and keys (apimachinery/pkg/util/validation). Each function returns upstream's messages about what
- * is wrong, or an empty list if the name is valid.
+ * Validation of names, labels and keys (apimachinery/pkg/util/validation). Each function returns upstream's error messages, or an empty
+ * list if the value is valid.
  */
 
 import { split } from "@flotilla/base";
@@ -29,7 +29,7 @@ function regexError(text: string, regex: string, ...examples: string[]): string 
   return `${text} (e.g. ${list}regex used for validation is '${regex}')`;
 }
 
-/** Upstream has two texts for this. That with "bytes" is for labels and qualified names. */
+/** Upstream has two messages for this. The one with "bytes" is for labels and qualified names. */
 const tooLong = (max: number): string => `must be no more than ${max} characters`;
 const maxLength = (max: number): string => `must be no more than ${max} bytes`;
 
@@ -167,7 +167,7 @@ export function headerNameErrors(value: string): string[] {
   return [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", "[-A-Za-z0-9]+", "X-Header-Name")];
 }
 
-/** Returns the text to check for a name. A prefix (generateName) may end in "-", because a suffix will follow. */
+/** Returns the string to validate for a name. A prefix (generateName) may end in "-", because a suffix will follow. */
 export function asPrefix(name: string, prefix: boolean): string {
   return prefix && name.endsWith("-") ? `${name.slice(0, -1)}a` : name;
 }

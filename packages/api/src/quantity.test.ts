@@ -87,7 +87,7 @@ test("values round up", () => {
   assert.equal(quantityValue(undefined), 0);
 });
 
-test("resources have no smaller parts than thousandths", () => {
+test("resource quantities are rounded to milli-units", () => {
   for (const [text, rounded] of [
     ["100u", "1m"],
     ["1.000001", "1001m"],

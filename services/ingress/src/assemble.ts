@@ -1,5 +1,14 @@
 import { createSecureContext } from "node:tls";
-import { EndpointSlices, type Ingress, IngressClasses, Ingresses, isOwnIngress, type KubeObject, Secrets, Services } from "@flotilla/api";
+import {
+  EndpointSlices,
+  type Ingress,
+  IngressClasses,
+  Ingresses,
+  isBuiltinIngress,
+  type KubeObject,
+  Secrets,
+  Services,
+} from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { type EventSource, Manager, ownKey, Reconciler } from "@flotilla/controller";
@@ -81,7 +90,7 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
     { subject: { commonName: "Kubernetes Ingress Controller Fake Certificate" }, altNames: ["ingress.local"], usages: ["server"] },
     env,
   );
-  const isOurs = (ingress: Ingress) => isOwnIngress(ingress, (name) => classes.lister.get(name));
+  const isOurs = (ingress: Ingress) => isBuiltinIngress(ingress, (name) => classes.lister.get(name));
   const ours = () => ingresses.lister.list().filter(isOurs);
 
   const checkCertificate = (certificate: Certificate) => void createSecureContext(certificate);

@@ -109,13 +109,13 @@ test("a fault stays active although its process prints a terminal warning", asyn
   const calls: string[] = [];
   const program = {
     ...{ output: () => "begun", errors: () => "Cannot read termcap database;\nusing dumb terminal settings.\n" },
-    ...{ onOutput() {}, ended: new Promise<undefined>(() => {}) },
+    ...{ onOutput() {}, exited: new Promise<undefined>(() => {}) },
     write: () => program.onOutput(),
-    end: () => void calls.push("end"),
+    closeStdin: () => void calls.push("end"),
   };
   const hosts = { start: async () => program } as unknown as Hosts;
   const effect = async () => ({ struck: 0, text: "" });
-  const faultCommand = { host: "madrid", command: ["nft", "-i"], input: "table", hasBegun: (output: string) => output === "begun", effect };
+  const faultCommand = { host: "madrid", command: ["nft", "-i"], input: "table", isActive: (output: string) => output === "begun", effect };
   await new RemoteFault({ clock: new FakeClock(), hosts }, faultCommand).apply();
   assert.deepEqual(calls, []);
 });

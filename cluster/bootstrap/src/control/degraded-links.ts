@@ -27,7 +27,7 @@ export async function degradedLinkCommands(
     senders.map(async ([host, flows]) => {
       const cards = await egressInterfaces(hosts, host, flows, addresses);
       const task: AgentTask = { id, kind: { $case: "link", value: { cards, fault } } };
-      return { host, command: inHostMountNamespace(agent), input: `${JSON.stringify(task)}\n`, hasBegun: isActive, effect };
+      return { host, command: inHostMountNamespace(agent), input: `${JSON.stringify(task)}\n`, isActive, effect };
     }),
   );
 }

@@ -41,7 +41,7 @@ export function startLocal([command, ...args]: readonly string[]): HostProcess {
     child.once("error", (error) => resolve(error.message));
     child.once("close", (code) => resolve(code === 0 ? undefined : `${command} exited with ${code}: ${buffer.errors().trim()}`));
   });
-  return Object.assign(buffer, { ended: exited, write: (text: string) => void child.stdin.write(text), end: () => void child.stdin.end() });
+  return Object.assign(buffer, { exited, write: (text: string) => void child.stdin.write(text), closeStdin: () => void child.stdin.end() });
 }
 
 /** The first byte of each message is the channel. */
@@ -75,9 +75,9 @@ export function startInPod({ server, tls }: ClientConfig, pod: string, command: 
     socket.on("close", () => resolve("the connection to the host was closed"));
   }).finally(() => socket.close());
   return Object.assign(buffer, {
-    ended: exited,
+    exited,
     write: (text: string) => send(STDIN, Buffer.from(text)),
-    end: () => send(CLOSE, Buffer.of(STDIN)),
+    closeStdin: () => send(CLOSE, Buffer.of(STDIN)),
   });
 }
 

@@ -42,7 +42,7 @@ class KubeletHeartbeats {
 export function componentCollector({ clock, live, nodes }: Sources): Collector<MultiHostCluster> {
   const kubelets = new KubeletHeartbeats(clock);
   return {
-    name: "parts",
+    name: "components",
     watched_ms: 1000,
     idle_ms: 10_000,
     async poll(cluster) {

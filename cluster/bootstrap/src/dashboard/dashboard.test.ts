@@ -45,13 +45,13 @@ function fakeActor(done: string[]) {
       atMs: 1,
     }),
   } as unknown as HostActor;
-  return { desk: actor, ports: deps };
+  return { actor, deps };
 }
 
 test("the multi-host dashboard shows hosts, injects network faults and reads logs", async (t) => {
   const state = mkdtempSync(join(tmpdir(), "flotilla-host-page-"));
   const done: string[] = [];
-  const { desk: actor, ports: deps } = fakeActor(done);
+  const { actor, deps } = fakeActor(done);
   const dashboard = await openHostDashboard(deps, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, actor);
   t.after(async () => {
     await actor.leases.healAll();

@@ -43,7 +43,7 @@ test("finds peers through DNS, even while their pods come and go", async () => {
   };
   const domain = namespaceDomain("nameserver 10.96.0.10\nsearch lab.svc.example svc.example example\n");
   const found = await findPeers(dns, `machines.${domain}`, "kubelet", RANGE, "flotilla-cp-0");
-  assert.deepEqual(found, [{ lasting: "10.200.1.1", pod: "10.1.9.2", role: "worker" }]);
+  assert.deepEqual(found, [{ stable: "10.200.1.1", pod: "10.1.9.2", role: "worker" }]);
   assert.deepEqual(queries, ["_kubelet._tcp.machines.lab.svc.example"]);
 });
 
@@ -70,10 +70,10 @@ ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.
   );
   inside(two, "ip address add 10.1.0.2/24 dev eth0; ip link set eth0 up");
   inside(inner, "ip address add 10.201.0.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.201.0.1");
-  const first = { lasting: "10.200.0.11", pod: "10.1.0.1" };
-  const second = { lasting: "10.200.0.12", pod: "10.1.0.2" };
+  const first = { stable: "10.200.0.11", pod: "10.1.0.1" };
+  const second = { stable: "10.200.0.12", pod: "10.1.0.2" };
   const configure = (space: ChildProcess, self: typeof first, other: typeof first) => {
-    inside(space, `ip address replace ${self.lasting}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${self.lasting}`);
+    inside(space, `ip address replace ${self.stable}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${self.stable}`);
     inside(space, "nft -f -", natScript({ range: RANGE, self, others: [other] }));
   };
   configure(one, first, second);
@@ -87,15 +87,15 @@ ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.
   });
   spaces.push(listening);
   await once(listening.stdout!, "data");
-  assert.equal(request(one, second.lasting), `${first.lasting} ${second.lasting}`);
-  assert.equal(request(inner, second.lasting), `${first.lasting} ${second.lasting}`, "from a pod of the cluster in the pods");
-  assert.equal(request(two, second.lasting), `${second.lasting} ${second.lasting}`, "from the machine itself");
+  assert.equal(request(one, second.stable), `${first.stable} ${second.stable}`);
+  assert.equal(request(inner, second.stable), `${first.stable} ${second.stable}`, "from a pod of the cluster in the pods");
+  assert.equal(request(two, second.stable), `${second.stable} ${second.stable}`, "from the machine itself");
 
   inside(two, "ip address del 10.1.0.2/24 dev eth0; ip address add 10.1.0.7/24 dev eth0");
   const moved = { ...second, pod: "10.1.0.7" };
   configure(two, moved, first);
   configure(one, first, moved);
-  assert.equal(request(one, second.lasting), `${first.lasting} ${second.lasting}`, "after a move");
+  assert.equal(request(one, second.stable), `${first.stable} ${second.stable}`, "after a move");
 });
 
 test("a cluster exists only if another control plane node runs a kubelet", async () => {

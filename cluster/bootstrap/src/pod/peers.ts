@@ -29,7 +29,7 @@ export async function findPeers(dns: Dns, service: string, port: string, range: 
     if (!ordinal || pod === self) return [];
     // A pod may have been deleted since the SRV query.
     const [address] = (await dns.resolve4(host).catch(ignoreErrorCodes("ENOTFOUND", "ENODATA"))) ?? [];
-    return address === undefined ? [] : [{ lasting: addressOf(range, ordinal), pod: address, role: ordinal.role }];
+    return address === undefined ? [] : [{ stable: addressOf(range, ordinal), pod: address, role: ordinal.role }];
   });
   return (await Promise.all(found)).flat();
 }

@@ -13,8 +13,8 @@ const TYPES: Record<string, string> = {
 };
 /** Precompressed variants that the build writes next to each file, smallest first. */
 const ENCODINGS = [
-  { name: "br", ending: ".br" },
-  { name: "gzip", ending: ".gz" },
+  { name: "br", extension: ".br" },
+  { name: "gzip", extension: ".gz" },
 ];
 const NOT_BUILT = "The dashboard is missing from this build; build it with: npm run build\n";
 
@@ -32,10 +32,7 @@ export async function sendAsset(dir: string, name: string, request: IncomingMess
     "cache-control": name === "index.html" ? "no-cache" : "private, max-age=31536000, immutable",
     vary: "accept-encoding",
   };
-  for (const { name: encoding, ending: extension } of [
-    ...ENCODINGS.filter((one) => accepted.includes(one.name)),
-    { name: "", ending: "" },
-  ]) {
+  for (const { name: encoding, extension } of [...ENCODINGS.filter((one) => accepted.includes(one.name)), { name: "", extension: "" }]) {
     const body = await readFile(join(dir, name + extension)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"));
     if (!body) continue;
     response

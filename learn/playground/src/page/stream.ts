@@ -10,7 +10,7 @@ const FRAME_MS = 40;
  * a slow page gets fewer frames, but all that has happened.
  * @param pause resolves after this much real time
  */
-export function streamTo(socket: PageSocket, observation: Pick<Observer, "follow">, pause: (ms: number) => Promise<void>): void {
+export function streamTo(socket: PageSocket, observation: Pick<Observer, "subscribe">, pause: (ms: number) => Promise<void>): void {
   /** What the page doesn't know yet. */
   let news: Frame | undefined;
   let isBusy = false;

@@ -2,7 +2,7 @@
 import { decodeTree, groupVersion } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
 import { checkIdentity } from "../lifecycle.ts";
-import { inConverterWords } from "../patch/go-format.ts";
+import { asConverterError } from "../patch/go-format.ts";
 import { isObject } from "../schema/conform.ts";
 import { type ApiError, apiError, errorWithoutReason } from "../status.ts";
 import type { KubeObject } from "../types.ts";
@@ -55,4 +55,4 @@ export function notConvertible(def: ResourceDefinition, configuration: KubeObjec
 }
 
 export const unconvertible = ({ group, version, kind }: ResourceDefinition, problem: string): string =>
-  `unable to convert unstructured object to ${group}/${version}, Kind=${kind}: ${inConverterWords(problem)}`;
+  `unable to convert unstructured object to ${group}/${version}, Kind=${kind}: ${asConverterError(problem)}`;

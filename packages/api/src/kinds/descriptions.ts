@@ -1,7 +1,6 @@
 /**
- * Texts of `kubectl explain`, which say what kinds and fields are for. There is one text for each group. It describes a type
- * by a line "Type: …" and each of its fields by a line "  field: …" below. "Type = Other: …" means that the fields are
- * described as in the type Other.
+ * The descriptions shown by `kubectl explain`, one string per group. A line "Type: …" describes a type, and the lines "  field: …" below it
+ * describe its fields. "Type = Other: …" inherits the field descriptions of Other.
  */
 import admissionregistration from "./admissionregistration/descriptions.ts";
 import apiextensions from "./apiextensions/descriptions.ts";

@@ -1,4 +1,4 @@
-/** Compares discovery and Table columns with the answers of a kube-apiserver 1.36, which are in testdata/resources.json. */
+/** Compares discovery and Table columns with the responses of kube-apiserver 1.36, recorded in testdata/resources.json. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-/** Tests the validation of the kinds by which users extend the API server. The messages are the same as upstream's. */
+/** Tests the validation of the API extension kinds. The messages are the same as upstream's. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createCauses, type Tree, update } from "./testing/causes.ts";

@@ -41,6 +41,6 @@ function convertAutoscaler(obj: KubeObject, apiVersion: string): KubeObject {
 
 /** The result of a merge still has the values as the client wrote them, such as nulls. */
 function decoded(def: ResourceDefinition, obj: KubeObject): KubeObject {
-  const refuse = (problem: string) => errorWithoutReason(unconvertible(def, problem));
-  return decodeTree(def, cloneJson(obj), undefined, { converted: true, refuse }).object;
+  const reject = (problem: string) => errorWithoutReason(unconvertible(def, problem));
+  return decodeTree(def, cloneJson(obj), undefined, { converted: true, refuse: reject }).object;
 }

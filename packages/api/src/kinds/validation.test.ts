@@ -259,7 +259,7 @@ const STORED: [string, Tree, (object: any) => void, string[]][] = [
   ],
 ];
 for (const [kind, body, change, expected] of STORED) {
-  test(`${kind}: addresses that an older server has let in may stay, new ones are refused`, () => {
+  test(`${kind}: addresses accepted by an older server are tolerated, new ones are rejected`, () => {
     const old = make(kind, body);
     const object = structuredClone(old);
     change(object);

@@ -14,64 +14,64 @@ export function dropAnnotations(metadata: Pick<ObjectMeta, "annotations"> | unde
 }
 
 /**
- * Reads an annotation that holds a number of 64 bits. Upstream does that while it decodes an object of the kind.
- * @param context is put before the reason in the error
+ * Parses an annotation that holds an int64. Upstream does this while decoding the object.
+ * @param context a prefix for the error's reason
  * @throws ApiError BadRequest
  */
 export function annotatedNumber(text: string, kind: string, context = ""): bigint {
-  const refuse = (why: string) => {
+  const reject = (why: string) => {
     const problem = `${context}strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`;
     return apiError("BadRequest", `${kind} in version "v1" cannot be handled as a ${kind}: ${problem}`);
   };
-  if (!/^[+-]?\d+$/.test(text)) throw refuse("invalid syntax");
-  // The first test spares the work of reading a huge number exactly.
-  if (Math.abs(Number(text)) > 2 ** 63 || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw refuse("value out of range");
+  if (!/^[+-]?\d+$/.test(text)) throw reject("invalid syntax");
+  // The first test avoids parsing a huge number as a bigint.
+  if (Math.abs(Number(text)) > 2 ** 63 || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw reject("value out of range");
   return BigInt(text);
 }
 
 /**
- * Reads an annotation that holds an object as JSON. Returns undefined after it has told `refuse` what is wrong.
- * @param type a type of the schema, such as core/v1.AvoidPods
+ * Parses an annotation that holds a JSON object. If it is malformed, calls `reject` with the reason and returns undefined.
+ * @param type a schema type, such as core/v1.AvoidPods
  */
-export const annotatedObject = <T>(text: string, type: string, refuse: (why: string) => void): T | undefined =>
-  unlessMalformed(() => structFrom(structOf(type), parseJson(text)) as T, refuse);
+export const annotatedObject = <T>(text: string, type: string, reject: (why: string) => void): T | undefined =>
+  unlessMalformed(() => structFrom(structOf(type), parseJson(text)) as T, reject);
 
 /** Reads an annotation that holds a list of a type of the core group. Upstream's errors about it use the names of its internal type. */
-export function annotatedList<T>(text: string, name: string, refuse: (why: string) => void): T[] {
+export function annotatedList<T>(text: string, name: string, reject: (why: string) => void): T[] {
   const read = () => {
     const list = parseJson(text) ?? [];
     if (!Array.isArray(list)) throw new DecodeError(`json: cannot unmarshal ${goKind(list)} into Go value of type []v1.${name}`);
     return list.map((item) => structFrom(structOf(`core/v1.${name}`), item) as T);
   };
   const internal = (why: string) => why.replace("v1.", "core.").replace(/(?<=struct field \w+\.)\w/, (first) => first.toUpperCase());
-  return unlessMalformed(read, (why) => refuse(internal(why))) ?? [];
+  return unlessMalformed(read, (why) => reject(internal(why))) ?? [];
 }
 
-function unlessMalformed<T>(read: () => T, refuse: (why: string) => void): T | undefined {
+function unlessMalformed<T>(read: () => T, reject: (why: string) => void): T | undefined {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    refuse(error.message);
+    reject(error.message);
     return undefined;
   }
 }
 
 /** @throws DecodeError */
 function structFrom(type: StructType, value: unknown): unknown {
-  const tree = withProperNames(type, value ?? {});
+  const tree = withCanonicalNames(type, value ?? {});
   conform(type, tree);
   return tree;
 }
 
-/** In annotations, the names of fields may be written with capital or small letters. Unknown fields are left out. */
-function withProperNames(type: StructType, value: unknown): unknown {
-  if (Array.isArray(value)) return value.map((item) => withProperNames(type, item));
+/** In annotations, field names are case-insensitive. Unknown fields are dropped. */
+function withCanonicalNames(type: StructType, value: unknown): unknown {
+  if (Array.isArray(value)) return value.map((item) => withCanonicalNames(type, item));
   if (!isObject(value)) return value;
   const fields = [...type.fields.values()];
   const members = Object.entries(value).flatMap(([name, member]) => {
     const field = fields.find(({ json }) => json.toLowerCase() === name.toLowerCase());
-    return field ? [[field.json, field.ref === undefined ? member : withProperNames(structOf(field.ref), member)]] : [];
+    return field ? [[field.json, field.ref === undefined ? member : withCanonicalNames(structOf(field.ref), member)]] : [];
   });
   return Object.fromEntries(members);
 }

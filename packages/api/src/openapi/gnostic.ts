@@ -8,7 +8,7 @@ import type { SwaggerDocument } from "../swagger.ts";
 
 type Json = Record<string, any>;
 
-/** Upstream's media type without the "@", because Go's parser for media types refuses that character. */
+/** Upstream's media type without the "@", because Go's media type parser rejects that character. */
 export const OPENAPI_PROTOBUF = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
 export function encodeSwagger(document: SwaggerDocument): Uint8Array {

@@ -1,4 +1,4 @@
-/** Makes the paths of one kind in OpenAPI v3. */
+/** Builds the OpenAPI v3 paths of one kind. */
 import type { ResourceDefinition } from "../definition.ts";
 import { type Operation, operationsOf } from "./operations.ts";
 import { type Parameter, pathParameter, QUERY_PARAMETERS } from "./parameters.ts";
@@ -51,9 +51,9 @@ function pathParameters({ inPath, gvk }: Operation): Json[] {
   return [...named, parameter("pretty", "query", QUERY_PARAMETERS["pretty"]!)];
 }
 
-const parameter = (name: string, place: "query" | "path", { type, description }: Parameter): Json => ({
+const parameter = (name: string, location: "query" | "path", { type, description }: Parameter): Json => ({
   name,
-  in: place,
+  in: location,
   description,
   schema: { type, uniqueItems: true },
 });

@@ -1,4 +1,4 @@
-/** Makes OpenAPI schemas from the schemas of built-in kinds, for kubectl explain, client-side validation and strategic merge patches. */
+/** Builds OpenAPI schemas for the built-in kinds, for kubectl explain, client-side validation and strategic merge patches. */
 import { enumValues, type Field, type Scalar, structOf } from "../schema/schema.ts";
 
 type Schema = Record<string, unknown>;
@@ -7,7 +7,7 @@ type Schema = Record<string, unknown>;
 export type Describe = (type: string, field?: string) => string | undefined;
 
 /** Go packages of the types that don't come from k8s.io/api. Clients know types by these names. */
-const HOMES: Record<string, string> = {
+const GO_PACKAGES: Record<string, string> = {
   meta: "io.k8s.apimachinery.pkg.apis.meta",
   apiextensions: "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions",
   apiregistration: "io.k8s.kube-aggregator.pkg.apis.apiregistration",
@@ -21,10 +21,10 @@ const NAMED: Partial<Record<Scalar, { name: string; schema: Schema }>> = {
     name: "io.k8s.apimachinery.pkg.util.intstr.IntOrString",
     schema: { format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] },
   },
-  time: { name: `${HOMES["meta"]}.v1.Time`, schema: { type: "string", format: "date-time" } },
-  microtime: { name: `${HOMES["meta"]}.v1.MicroTime`, schema: { type: "string", format: "date-time" } },
-  duration: { name: `${HOMES["meta"]}.v1.Duration`, schema: { type: "string" } },
-  fields: { name: `${HOMES["meta"]}.v1.FieldsV1`, schema: { type: "object" } },
+  time: { name: `${GO_PACKAGES["meta"]}.v1.Time`, schema: { type: "string", format: "date-time" } },
+  microtime: { name: `${GO_PACKAGES["meta"]}.v1.MicroTime`, schema: { type: "string", format: "date-time" } },
+  duration: { name: `${GO_PACKAGES["meta"]}.v1.Duration`, schema: { type: "string" } },
+  fields: { name: `${GO_PACKAGES["meta"]}.v1.FieldsV1`, schema: { type: "object" } },
   raw: { name: "io.k8s.apimachinery.pkg.runtime.RawExtension", schema: { type: "object" } },
 };
 
@@ -33,7 +33,7 @@ export function openApiName(full: string): string {
   const slash = full.indexOf("/");
   const dot = full.lastIndexOf(".");
   const [group, version, kind] = [full.slice(0, slash), full.slice(slash + 1, dot), full.slice(dot + 1)];
-  return `${HOMES[group] ?? `io.k8s.api.${group}`}.${version}.${kind}`;
+  return `${GO_PACKAGES[group] ?? `io.k8s.api.${group}`}.${version}.${kind}`;
 }
 
 /**
@@ -53,8 +53,8 @@ export function addSchema(full: string, prefix: string, schemas: Map<string, Sch
   for (const field of type.fields.values()) {
     // kubectl shows the description of a field and then that of its type. If both are the same, only one is needed.
     const text = describe(full, field.json);
-    const said = field.ref !== undefined && text === describe(field.ref);
-    properties[field.json] = fieldSchema(field, prefix, said ? undefined : text);
+    const isRedundant = field.ref !== undefined && text === describe(field.ref);
+    properties[field.json] = fieldSchema(field, prefix, isRedundant ? undefined : text);
     if (!field.optional && field.json !== "metadata" && field.json !== "status") required.push(field.json);
     if (field.ref !== undefined) addSchema(field.ref, prefix, schemas, describe);
     const named = field.scalar && NAMED[field.scalar];

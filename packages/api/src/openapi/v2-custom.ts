@@ -1,7 +1,6 @@
 /**
- * Prepares the schemas of custom resources for OpenAPI v2 (apiextensions-apiserver/pkg/controller/openapi/v2). Clients that
- * validate by v2 refuse properties that are not listed, and null for a value with a type, so these parts of a schema are left
- * out if they would be wrong.
+ * Converts custom resource schemas for OpenAPI v2 (apiextensions-apiserver/pkg/controller/openapi/v2). Clients that validate against v2
+ * reject unlisted properties, and null for a typed value, so those constraints are dropped where they would be wrong.
  */
 type Json = Record<string, unknown>;
 
@@ -11,8 +10,8 @@ const VERSION_KIND = "x-kubernetes-group-version-kind";
 const JUNCTORS = ["allOf", "anyOf", "oneOf", "not"];
 
 /**
- * Returns a new schema for the whole object. If the object may have any fields, the schema lists no properties, because
- * kubectl would refuse all others.
+ * Returns a new root schema. If the object preserves unknown fields, the schema lists no properties, because kubectl would reject all
+ * others.
  */
 export function rootForV2(schema: Json): Json {
   if (schema[PRESERVE] === true) return { type: "object", [VERSION_KIND]: schema[VERSION_KIND] };
@@ -40,7 +39,7 @@ function forV2(schema: Json): Json {
   return withChildren(result);
 }
 
-/** Returns the required properties except for those that may be null, because clients of v2 would refuse null. */
+/** Returns the required properties except nullable ones, because v2 clients would reject null. */
 function requiredForV2(schema: Json): string[] {
   const mayBeNull = (value: unknown) => isSchema(value) && value["nullable"] === true;
   if (mayBeNull(schema["additionalProperties"])) return [];

@@ -1,6 +1,6 @@
 /**
- * Makes the OpenAPI v2 (Swagger) document, which describes all kinds at once for clients that don't know v3. It is made from
- * the same operations and schemas.
+ * Builds the OpenAPI v2 (Swagger) document, which describes all kinds at once for clients without v3 support. It uses the same operations
+ * and schemas.
  */
 import { KUBERNETES_VERSION } from "@flotilla/base";
 import type { Definitions, ResourceDefinition } from "../definition.ts";
@@ -9,13 +9,13 @@ import { type Operation, operationsOf } from "./operations.ts";
 import { type Parameter, pathParameter, QUERY_PARAMETERS } from "./parameters.ts";
 import { JSON_TYPES, patchTypesOf, type Refer, tagOf } from "./paths.ts";
 import { rootForV2 } from "./v2-custom.ts";
-import { Components, loadTexts, PREFIX } from "./v3.ts";
+import { Components, loadDescriptions, PREFIX } from "./v3.ts";
 
 type Json = Record<string, unknown>;
 const PREFIX_V2 = "#/definitions/";
 
 export async function openApiV2(definitions: Definitions): Promise<SwaggerDocument> {
-  const components = new Components(await loadTexts());
+  const components = new Components(await loadDescriptions());
   const paths: Record<string, Json> = {};
   for (const def of definitions.all()) Object.assign(paths, pathsOf(def, components.of(def)));
   const forV2 = (name: string, schema: Json) => schemaToV2(components.custom.has(name) ? rootForV2(schema) : schema);
@@ -55,8 +55,8 @@ function parametersOf({ body, method, query }: Operation, refer: Refer): Json[] 
   return [{ name: "body", in: "body", schema: refer(body), ...(method === "delete" ? {} : { required: true }) }, ...inQuery];
 }
 
-function parameter(name: string, place: "query" | "path", { type, description }: Parameter): Json {
-  return { uniqueItems: true, type, description, name, in: place, ...(place === "path" ? { required: true } : {}) };
+function parameter(name: string, location: "query" | "path", { type, description }: Parameter): Json {
+  return { uniqueItems: true, type, description, name, in: location, ...(location === "path" ? { required: true } : {}) };
 }
 
 function responses({ reply, created, method }: Operation, refer: Refer): Json {
@@ -69,7 +69,7 @@ function responses({ reply, created, method }: Operation, refer: Refer): Json {
   };
 }
 
-/** Keywords that v2 doesn't have. Its clients would refuse a schema with one of them. */
+/** Keywords that v2 doesn't have. Its clients would reject a schema with one of them. */
 const UNKNOWN_TO_V2 = new Set(["oneOf", "anyOf", "not", "nullable"]);
 
 /** Turns a v3 schema into a v2 schema. In v2 a reference stands next to other keywords, and not inside an allOf. */

@@ -1,4 +1,4 @@
-/** Makes OpenAPI v3 documents, one for each group and version (KEP-2896). */
+/** Builds OpenAPI v3 documents, one per group version (KEP-2896). */
 import { GIT_VERSION, KUBERNETES_VERSION } from "@flotilla/base";
 import type { CustomSchema, Definitions, ResourceDefinition } from "../definition.ts";
 import { findStruct } from "../schema/schema.ts";
@@ -21,13 +21,13 @@ export function openApiV3Index(definitions: Definitions): object {
 }
 
 /**
- * Returns a hash for the URL of a document. Clients cache the document under this URL for ever, so the hash depends on the
- * content only. It is the same in every replica and after a restart.
+ * Returns the hash for a document's URL. Clients cache the document under this URL indefinitely, so the hash depends only on the content,
+ * and is the same across replicas and restarts.
  */
 function hash(definitions: readonly ResourceDefinition[]): string {
   const content = definitions.map(({ resource, verbs, subresources, custom }) => [resource, verbs, subresources, custom?.openApi]);
   const text = JSON.stringify([GIT_VERSION, content]);
-  // FNV-1a gives 32 bits. It runs twice with different start values, so that the hash has 64 bits.
+  // FNV-1a gives 32 bits, so it runs twice with different seeds for a 64-bit hash.
   return [2166136261, 16777619].map((start) => fnv(text, start).toString(16).toUpperCase().padStart(8, "0")).join("");
 }
 
@@ -40,7 +40,7 @@ function fnv(text: string, start: number): number {
 export async function openApiV3(definitions: Definitions, group: string, version: string): Promise<object | undefined> {
   const found = definitions.all().filter((def) => def.group === group && def.version === version);
   if (found.length === 0) return undefined;
-  const components = new Components(await loadTexts());
+  const components = new Components(await loadDescriptions());
   const paths = Object.assign({}, ...found.map((def) => pathsOf(def, components.of(def))));
   return {
     openapi: "3.0.0",
@@ -50,8 +50,8 @@ export async function openApiV3(definitions: Definitions, group: string, version
   };
 }
 
-/** Loads the texts of kubectl explain when they are first needed, because they are big and few processes ever show them. */
-export async function loadTexts(): Promise<Describe> {
+/** Lazily loads the descriptions for kubectl explain, because they are large and few processes need them. */
+export async function loadDescriptions(): Promise<Describe> {
   return (await import("./descriptions/index.ts")).describeType;
 }
 

@@ -1,4 +1,4 @@
-/** Tests that a patch can't take away or change what kind a custom resource is. */
+/** Tests that a patch can't remove or change a custom resource's kind. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { customDefinitions } from "../custom/definition.ts";
@@ -9,8 +9,8 @@ import { applyPatch } from "./index.ts";
 
 const [definition] = customDefinitions(crdOf({ type: "object" }), deps);
 
-/** Returns the code and message of the refused patch. */
-function refused(type: PatchType, patch: unknown): string {
+/** Returns the code and message of the rejected patch. */
+function rejected(type: PatchType, patch: unknown): string {
   const { group, version, kind } = definition!;
   const live = { apiVersion: `${group}/${version}`, kind, metadata: { uid: "u", name: "x" } };
   try {
@@ -23,11 +23,11 @@ function refused(type: PatchType, patch: unknown): string {
 }
 
 test("a patch can't remove or change the kind and version of a custom resource", () => {
-  assert.match(refused("json", [{ op: "remove", path: "/apiVersion" }]), /^500 .*Object 'apiVersion' is missing/);
+  assert.match(rejected("json", [{ op: "remove", path: "/apiVersion" }]), /^500 .*Object 'apiVersion' is missing/);
   assert.match(
-    refused("merge", { kind: null }),
+    rejected("merge", { kind: null }),
     /^422 .*Object 'Kind' is missing in '\{"apiVersion":"example.com\/v1","metadata":\{"name":"x","uid":"u"\}\}'$/,
   );
-  assert.match(refused("merge", { apiVersion: "a/v1" }), /^422 \w+\.a "x" is invalid: apiVersion: Invalid value: "a\/v1": must be /);
-  assert.equal(refused("merge", { metadata: { labels: { a: "b" } } }), "");
+  assert.match(rejected("merge", { apiVersion: "a/v1" }), /^422 \w+\.a "x" is invalid: apiVersion: Invalid value: "a\/v1": must be /);
+  assert.equal(rejected("merge", { metadata: { labels: { a: "b" } } }), "");
 });

@@ -30,16 +30,19 @@ export function goType(value: unknown): string {
 
 const MISMATCH = /^json: cannot unmarshal (\w+)( \S+)? into Go struct field \S+ of type (.+)$/;
 /** Types of JSON values in Go's decoder, each with the name that upstream's converter has for it. */
-const MET: Record<string, string> = { array: "slice", object: "map", number: "int64", bool: "bool", string: "string" };
+const CONVERTER_TYPES: Record<string, string> = { array: "slice", object: "map", number: "int64", bool: "bool", string: "string" };
 
 /** Types to which Go could convert a number, so that its converter has another message for them. JSON allows no such conversion. */
 const CONVERTIBLE: Record<string, RegExp> = { int64: /^string$/, float64: /^u?int/ };
 
-/** Rewords an error about a wrong type, because upstream converts values after a strategic merge or an apply instead of decoding JSON. */
-export function inConverterWords(problem: string): string {
+/**
+ * Rewrites a type error as upstream's unstructured converter reports it. After a strategic merge or an apply, upstream converts values
+ * instead of decoding JSON.
+ */
+export function asConverterError(problem: string): string {
   if (problem.startsWith("illegal base64")) return `error decoding from json: ${problem}`;
-  const [, met = "", number = "", wanted = ""] = MISMATCH.exec(problem) ?? [];
-  const source = number.includes(".") ? "float64" : MET[met];
+  const [, actual = "", number = "", wanted = ""] = MISMATCH.exec(problem) ?? [];
+  const source = number.includes(".") ? "float64" : CONVERTER_TYPES[actual];
   if (source === undefined) return problem;
   if (wanted.startsWith("[]")) return `cannot restore slice from ${source}`;
   // A ResourceList is a map with a name of its own.

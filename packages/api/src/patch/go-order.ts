@@ -1,4 +1,4 @@
-/** Puts the members of an object into the order in which Go writes them, for upstream's messages that show a whole object. */
+/** Orders an object's fields as Go serializes them, for upstream's messages that print an entire object. */
 import { setMember } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, type StructType, structOf } from "../schema/schema.ts";
@@ -24,7 +24,7 @@ function member(field: Field, value: unknown): unknown {
 }
 
 function element(field: Field, value: unknown): unknown {
-  // Go keeps a field set as a text, so its members stay in the order in which they are stored.
+  // Go keeps a field set as raw JSON, so its keys stay in stored order.
   if (field.scalar === "fields") return value;
   return field.ref !== undefined && isObject(value) ? inGoOrder(structOf(field.ref), value) : value;
 }
@@ -52,7 +52,7 @@ export function sortedByMerge(result: unknown, patch: unknown): unknown {
 type Reached = { [name: string]: Reached };
 const nothing = (): Reached => Object.create(null);
 
-/** Sorts the members of all objects on the way to a place that a JSON patch has changed. */
+/** Sorts the keys of all objects along the paths that a JSON patch changed. */
 export function sortedByOperations(result: unknown, operations: readonly unknown[]): unknown {
   const reached = nothing();
   for (const operation of operations) {

@@ -12,7 +12,7 @@ import { structOf } from "../schema/schema.ts";
 import { addNulls } from "../schema/unset.ts";
 import { type ApiError, apiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
-import { goFormat, inConverterWords } from "./go-format.ts";
+import { asConverterError, goFormat } from "./go-format.ts";
 import { deeplySorted, inGoOrder, sortedByMerge, sortedByOperations } from "./go-order.ts";
 import { applyJsonPatch, JsonPatchError } from "./json-patch.ts";
 import { applyMergePatch } from "./merge-patch.ts";
@@ -20,8 +20,8 @@ import { orderRaw } from "./raw-order.ts";
 import { applyStrategicPatch } from "./strategic.ts";
 
 /**
- * Returns the object after JSON patch operations (RFC 6902) that a webhook or a policy has asked for.
- * @throws JsonPatchError if they don't fit the object; ApiError InternalError if the result is not an object of this kind
+ * Returns the object after applying the JSON patch operations (RFC 6902) from a webhook or policy.
+ * @throws JsonPatchError if they don't apply; ApiError InternalError if the result is not an object of this kind
  */
 export function applyOperations(
   def: ResourceDefinition,
@@ -30,8 +30,8 @@ export function applyOperations(
   fieldValidation?: FieldValidation,
 ): KubeObject {
   const result = applyJsonPatch(cloneJson(live), operations);
-  const refuse = (problem: string) => apiError("InternalError", `Internal error occurred: ${problem}`);
-  return decodeTree(def, result, fieldValidation, { refuse }).object;
+  const reject = (problem: string) => apiError("InternalError", `Internal error occurred: ${problem}`);
+  return decodeTree(def, result, fieldValidation, { refuse: reject }).object;
 }
 
 export function applyPatch(def: ResourceDefinition, live: KubeObject, patch: PatchRequest): Decoded {
@@ -43,14 +43,14 @@ export function applyPatch(def: ResourceDefinition, live: KubeObject, patch: Pat
     const unknown = Object.keys(result).filter((name) => name !== "kind" && name !== "apiVersion");
     if (patch.fieldValidation === "Warn")
       for (const name of unknown.sort().slice(0, PROBLEMS_MAX)) patch.warn?.(`unknown field ${JSON.stringify(name)}`);
-    throw nameless(live);
+    throw missingNameError(live);
   }
   if (def.custom && isObject(result)) checkCustomType(def, result, () => shownInError(def, live, patch.type, text));
   return decodeTree(def, result, patch.fieldValidation, {
     sorted: patch.type === "merge",
     problems: (patch.fieldValidation ?? "Ignore") === "Ignore" ? [] : problemsOf(text, patch.type, parsed),
     converted: patch.type === "strategic",
-    refuse: (problem) => invalidPatch(shownInError(def, live, patch.type, text), wording(patch.type, problem)),
+    refuse: (problem) => invalidPatch(shownInError(def, live, patch.type, text), formatProblem(patch.type, problem)),
   });
 }
 
@@ -94,7 +94,7 @@ function asMerged(result: unknown, type: PatchType, parsed: unknown): unknown {
 
 const OPERATION_FIELDS: ReadonlySet<string> = new Set(["op", "path", "from", "value"]);
 
-/** Words the messages about duplicate fields of a patch, and about unknown fields of its operations. */
+/** Returns the messages for a patch's duplicate fields, and for unknown fields in its operations. */
 function problemsOf(text: string, type: PatchType, parsed: unknown): string[] {
   if (type !== "json") return duplicateMembers(text).map((path) => `duplicate field "${path}"`);
   const operations = Array.isArray(parsed) ? parsed : [];
@@ -110,7 +110,7 @@ function patched(def: ResourceDefinition, live: KubeObject, type: PatchType, par
     if (!def.custom) addNulls(structOf(def.schema), live as Record<string, unknown>);
     return jsonPatched(live, parsed);
   }
-  if (!isObject(parsed)) throw unreadable(type, `json: cannot unmarshal ${goKind(parsed)} into Go value of type map[string]interface {}`);
+  if (!isObject(parsed)) throw decodeError(type, `json: cannot unmarshal ${goKind(parsed)} into Go value of type map[string]interface {}`);
   if (type === "merge") return applyMergePatch(live, parsed);
   // The URL decides which kind it is, so a patch of /scale may name the kind of the scaled object.
   const { apiVersion, kind } = live;
@@ -118,10 +118,10 @@ function patched(def: ResourceDefinition, live: KubeObject, type: PatchType, par
 }
 
 /** Upstream doesn't find the name in an object without a version. */
-const nameless = ({ metadata }: KubeObject): ApiError =>
+const missingNameError = ({ metadata }: KubeObject): ApiError =>
   apiError("BadRequest", `the name of the object (${metadata.name} based on URL) was undeterminable: name must be provided`);
 
-/** Applies a JSON patch. Clients don't learn why a patch doesn't fit, because upstream's error has no details either. */
+/** Applies a JSON patch. Clients aren't told why a patch doesn't apply, because upstream's error has no details either. */
 function jsonPatched(live: KubeObject, patch: unknown): unknown {
   try {
     return applyJsonPatch(live, patch);
@@ -135,15 +135,15 @@ function parse(text: string, type: PatchType): unknown {
   try {
     return parseJson(text);
   } catch (error) {
-    if (error instanceof DecodeError) throw unreadable(type, error.message);
+    if (error instanceof DecodeError) throw decodeError(type, error.message);
     throw error;
   }
 }
 
-const unreadable = (type: PatchType, problem: string): ApiError =>
+const decodeError = (type: PatchType, problem: string): ApiError =>
   apiError("BadRequest", type === "merge" ? `error decoding patch: ${problem}` : problem);
 
-const wording = (type: PatchType, problem: string): string => (type === "strategic" ? inConverterWords(problem) : problem);
+const formatProblem = (type: PatchType, problem: string): string => (type === "strategic" ? asConverterError(problem) : problem);
 
 /** Returns the error about a malformed object after a patch. Its code is 422, so that `kubectl edit` opens the editor again. */
 function invalidPatch(shown: string, problem: string): ApiError {

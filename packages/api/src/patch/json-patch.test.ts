@@ -23,20 +23,20 @@ for (const [what, patch, expected] of JSON_PATCHES) {
   test(`JSON patch: ${what}`, () => assert.deepEqual(applyJsonPatch({ list: [1, 2], a: { "b/c": 1 } }, patch), expected));
 }
 
-const DO_NOT_FIT: [patch: object[], problem: string][] = [
+const DO_NOT_APPLY: [patch: object[], problem: string][] = [
   [[{ op: "remove", path: "/none" }], "error in remove for path: '/none': Unable to remove nonexistent key: none: missing value"],
   [[{ op: "test", path: "/list/0", value: 7 }], "testing value /list/0 failed: test failed"],
   [[{ op: "replace", path: "/no/where", value: 1 }], "replace operation does not apply: doc is missing path: /no/where: missing value"],
   [[{ op: "replace", path: "/list/-", value: 1 }], "replace operation does not apply: doc is missing key: /list/-: missing value"],
   [[{ op: "add", path: "/list/9" }], "error in add for path: '/list/9': Unable to access invalid index: 9: invalid index referenced"],
 ];
-for (const [patch, problem] of DO_NOT_FIT) {
-  test(`a JSON patch that does not fit: ${JSON.stringify(patch)}`, () => {
+for (const [patch, problem] of DO_NOT_APPLY) {
+  test(`a JSON patch that does not apply: ${JSON.stringify(patch)}`, () => {
     assert.throws(() => applyJsonPatch({ list: [1] }, patch), { name: "JsonPatchError", message: problem });
   });
 }
 
-test("copies of copies are refused before they fill the memory", () => {
+test("exponential copies are rejected before they exhaust memory", () => {
   const doubling = Array.from({ length: 60 }, (_, i) => ({ op: "copy", from: "/a", path: `/a/x${i}` }));
   assert.throws(() => applyJsonPatch({ a: { text: "x".repeat(100) } }, doubling), {
     name: "JsonPatchError",

@@ -29,7 +29,7 @@ interface Operation {
   value?: unknown;
 }
 
-/** A well-formed patch doesn't fit the document. The message is that of upstream's library. */
+/** A well-formed patch doesn't apply to the document. The message is that of upstream's library. */
 export class JsonPatchError extends Error {
   override name = "JsonPatchError";
   /** Whether a `test` operation found another value. */
@@ -42,8 +42,8 @@ export class JsonPatchError extends Error {
 }
 
 /**
- * Applies the patch to `document` itself, and returns it.
- * @throws ApiError if the patch is malformed, JsonPatchError if it doesn't fit the document
+ * Applies the patch to `document` in place, and returns it.
+ * @throws ApiError if the patch is malformed, JsonPatchError if it doesn't apply
  */
 export function applyJsonPatch(document: unknown, patch: unknown): unknown {
   if (patch === null) return document;
@@ -77,33 +77,33 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
         `error in add for path: '${path}'`,
       );
     case "replace": {
-      const place = find(doc, path) ?? raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
-      if (Array.isArray(place.holder) && indexOf(place) === undefined)
+      const target = find(doc, path) ?? raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
+      if (Array.isArray(target.holder) && indexOf(target) === undefined)
         throw missing(`replace operation does not apply: doc is missing key: ${path}`);
-      return set(place, value);
+      return set(target, value);
     }
     case "remove": {
-      const place = find(doc, path) ?? raise(missing(`remove operation does not apply: doc is missing path: "${path}"`));
-      return remove(place, cost, `error in remove for path: '${path}'`);
+      const target = find(doc, path) ?? raise(missing(`remove operation does not apply: doc is missing path: "${path}"`));
+      return remove(target, cost, `error in remove for path: '${path}'`);
     }
     case "test": {
-      const found = path === "" ? doc : (get(testPlace(doc, path), `error in test for path: '${path}'`) ?? null);
+      const found = path === "" ? doc : (get(testTarget(doc, path), `error in test for path: '${path}'`) ?? null);
       if (!jsonEqual(found, value)) throw new JsonPatchError(`testing value ${path} failed: test failed`, true);
       return;
     }
     case "copy":
     case "move": {
-      const place = find(doc, from) ?? raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
-      let taken: unknown = get(place, `error in ${op} for path: '${from}'`) ?? null;
+      const target = find(doc, from) ?? raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
+      let taken: unknown = get(target, `error in ${op} for path: '${from}'`) ?? null;
       if (op === "copy") taken = copyOf(taken, cost);
-      else remove(place, cost, `error in move for path: '${place.key}'`);
-      const nowhere = `${op} operation does not apply: doc is missing destination path: ${path}`;
+      else remove(target, cost, `error in move for path: '${target.key}'`);
+      const missingPathMessage = `${op} operation does not apply: doc is missing destination path: ${path}`;
       return add(
         doc,
         cost,
         path,
         taken,
-        nowhere,
+        missingPathMessage,
         op === "move" ? `error in move for path: '${path}'` : "error while adding value during copy",
       );
     }
@@ -112,7 +112,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
   }
 }
 
-const testPlace = (doc: unknown, path: string): Place =>
+const testTarget = (doc: unknown, path: string): PointerTarget =>
   find(doc, path) ?? raise(missing(`test operation does not apply: is missing path: ${path}`));
 
 function copyOf(value: unknown, cost: Cost): unknown {
@@ -136,14 +136,14 @@ function countShift(cost: Cost, items: number): void {
   if (cost.shiftedItems > SHIFTED_ITEMS_MAX) throw tooLarge(`a JSON patch may shift at most ${SHIFTED_ITEMS_MAX} list items`);
 }
 
-/** The place that a pointer (RFC 6901) leads to: a member of an object or a position in a list. It may be empty. */
-interface Place {
+/** The location that a JSON pointer (RFC 6901) refers to: an object key or an array index. It may hold no value. */
+interface PointerTarget {
   holder: unknown[] | Record<string, unknown>;
   key: string;
 }
 
-/** Returns undefined if nothing can have this place. The document as a whole is not a place. */
-function find(doc: unknown, pointer: string): Place | undefined {
+/** Returns undefined if the parent doesn't exist or isn't a container. The document root is not a location. */
+function find(doc: unknown, pointer: string): PointerTarget | undefined {
   const parts = pointer
     .split("/", DEPTH_MAX + 2)
     .slice(1)
@@ -158,53 +158,53 @@ function find(doc: unknown, pointer: string): Place | undefined {
   return key !== undefined && isHolder(at) ? { holder: at, key } : undefined;
 }
 
-/** Returns the name that a part of a pointer stands for. */
+/** Unescapes one reference token of a JSON pointer. */
 export const unescapePart = (part: string): string => (part.includes("~") ? part.replaceAll("~1", "/").replaceAll("~0", "~") : part);
 
-const isHolder = (value: unknown): value is Place["holder"] => Array.isArray(value) || isObject(value);
+const isHolder = (value: unknown): value is PointerTarget["holder"] => Array.isArray(value) || isObject(value);
 
 /** Returns the index in a list, or undefined if there is no such item. As in upstream's library, "-1" is the last item. */
-function indexOf({ holder, key }: Place, length = (holder as unknown[]).length): number | undefined {
+function indexOf({ holder, key }: PointerTarget, length = (holder as unknown[]).length): number | undefined {
   if (!/^-?\d+$/.test(key)) return undefined;
   const index = Number(key) < 0 ? Number(key) + length : Number(key);
   return index >= 0 && index < length ? index : undefined;
 }
 
-function valueAt(place: Place): unknown {
-  const { holder, key } = place;
+function valueAt(target: PointerTarget): unknown {
+  const { holder, key } = target;
   if (!Array.isArray(holder)) return Object.hasOwn(holder, key) ? holder[key] : undefined;
-  const index = indexOf(place);
+  const index = indexOf(target);
   return index === undefined ? undefined : holder[index];
 }
 
 /**
- * Returns the value at a place, or undefined if an object has no such member.
- * @throws JsonPatchError if a list has no such item
+ * Returns the value at a location, or undefined if an object has no such key.
+ * @throws JsonPatchError if an array has no such index
  */
-function get(place: Place, context: string): unknown {
-  if (Array.isArray(place.holder) && indexOf(place) === undefined) throw noSuchIndex(context, place.key);
-  return valueAt(place);
+function get(target: PointerTarget, context: string): unknown {
+  if (Array.isArray(target.holder) && indexOf(target) === undefined) throw noSuchIndex(context, target.key);
+  return valueAt(target);
 }
 
-function set(place: Place, value: unknown): void {
-  if (Array.isArray(place.holder)) place.holder[indexOf(place)!] = value;
-  else setMember(place.holder, place.key, value);
+function set(target: PointerTarget, value: unknown): void {
+  if (Array.isArray(target.holder)) target.holder[indexOf(target)!] = value;
+  else setMember(target.holder, target.key, value);
 }
 
-function add(doc: unknown, cost: Cost, path: string, value: unknown, nowhere: string, context: string): void {
-  const place = find(doc, path) ?? raise(missing(nowhere));
-  const { holder, key } = place;
-  if (!Array.isArray(holder)) return set(place, value);
-  const index = key === "-" ? holder.length : indexOf(place, holder.length + 1);
+function add(doc: unknown, cost: Cost, path: string, value: unknown, missingPathMessage: string, context: string): void {
+  const target = find(doc, path) ?? raise(missing(missingPathMessage));
+  const { holder, key } = target;
+  if (!Array.isArray(holder)) return set(target, value);
+  const index = key === "-" ? holder.length : indexOf(target, holder.length + 1);
   if (index === undefined) throw noSuchIndex(context, key);
   countShift(cost, holder.length - index);
   holder.splice(index, 0, value);
 }
 
-function remove(place: Place, cost: Cost, context: string): void {
-  const { holder, key } = place;
+function remove(target: PointerTarget, cost: Cost, context: string): void {
+  const { holder, key } = target;
   if (Array.isArray(holder)) {
-    const index = indexOf(place) ?? raise(noSuchIndex(context, key));
+    const index = indexOf(target) ?? raise(noSuchIndex(context, key));
     countShift(cost, holder.length - index);
     holder.splice(index, 1);
   } else if (Object.hasOwn(holder, key)) delete holder[key];

@@ -98,11 +98,11 @@ const CASES: [string, unknown, (obj: any) => unknown, unknown][] = [
   ["$deleteFromPrimitiveList", { metadata: { "$deleteFromPrimitiveList/finalizers": ["a/b"] } }, (o) => o.metadata.finalizers, ["c/d"]],
 ];
 
-for (const [what, patch, look, expected] of CASES) {
-  test(`strategic merge: ${what}`, () => assert.deepEqual(look(strategic(patch)), expected));
+for (const [what, patch, select, expected] of CASES) {
+  test(`strategic merge: ${what}`, () => assert.deepEqual(select(strategic(patch)), expected));
 }
 
-test("strategic merge leaves the live object alone, and an empty patch changes nothing", () => {
+test("strategic merge doesn't mutate the live object, and an empty patch is a no-op", () => {
   const before = live();
   const { object } = applyPatch(deployments, before, { type: "strategic", body: bytes({}) });
   assert.deepEqual(before, live());
@@ -112,7 +112,7 @@ test("strategic merge leaves the live object alone, and an empty patch changes n
   );
 });
 
-test("RFC 7386: applying a merge patch a second time changes nothing, and no nulls remain", () => {
+test("RFC 7386: a merge patch is idempotent, and no nulls remain", () => {
   const json = fc.letrec((tie) => ({
     value: fc.oneof({ maxDepth: 3 }, fc.string(), fc.integer(), fc.constant(null), fc.array(fc.integer()), tie("object")),
     object: fc.dictionary(fc.constantFrom("a", "b", "c"), tie("value")),
@@ -142,14 +142,14 @@ test("a patch computed from two objects turns one into the other, as a merge pat
   );
 });
 
-test("the error about a JSON patch that doesn't fit has no details", () => {
+test("the error for a JSON patch that doesn't apply has no details", () => {
   assert.throws(
     () => applyPatch(deployments, live(), { type: "json", body: bytes([{ op: "remove", path: "/none" }]) }),
     (error) => isApiError(error, "Invalid") && error.message === "the server rejected our request due to an error in our request",
   );
 });
 
-const REFUSED: [string, "strategic" | "merge" | "json", string, string | RegExp][] = [
+const REJECTED: [string, "strategic" | "merge" | "json", string, string | RegExp][] = [
   ["no JSON", "strategic", "{", "unexpected end of JSON input"],
   ["no JSON", "merge", "{", "error decoding patch: unexpected end of JSON input"],
   ["no object", "strategic", "[]", "json: cannot unmarshal array into Go value of type map[string]interface {}"],
@@ -197,8 +197,8 @@ const REFUSED: [string, "strategic" | "merge" | "json", string, string | RegExp]
   ],
 ];
 
-for (const [what, type, body, message] of REFUSED) {
-  test(`${type} patch refused: ${what}`, () => {
+for (const [what, type, body, message] of REJECTED) {
+  test(`${type} patch rejected: ${what}`, () => {
     const patch = { type, body: new TextEncoder().encode(body), fieldValidation: "Strict" as const };
     assert.throws(() => applyPatch(deployments, live(), patch), { message });
   });
@@ -223,7 +223,7 @@ for (const [what, containers, order, expected] of ORDERS) {
     );
   });
 }
-test("an order that leaves out an item of the patch is refused", () => {
+test("an element order that omits an item of the patch is rejected", () => {
   const spec = { containers: [{ name: "q", image: "x" }], "$setElementOrder/containers": [{ name: "main" }] };
   assert.throws(() => strategic({ spec: { template: { spec } } }), /doesn't match \$setElementOrder list/);
 });
@@ -252,7 +252,7 @@ test("an error about a malformed result shows the object as Go writes it", () =>
   assert.ok(shown("merge", { spec: inSpec }).includes(String.raw`{\"image\":\"i\",\"name\":\"c\",\"ports\":{}}`));
 });
 
-test("a strategic merge cuts numbers to 32 bits, as upstream does, but other patches refuse larger ones", () => {
+test("a strategic merge truncates numbers to 32 bits, as upstream does, but other patches reject larger ones", () => {
   const body = bytes({ spec: { replicas: 2 ** 31 } });
   assert.equal((applyPatch(deployments, live(), { type: "strategic", body }).object as any).spec.replicas, -(2 ** 31));
   assert.throws(() => applyPatch(deployments, live(), { type: "merge", body }), /cannot unmarshal number 2147483648/);

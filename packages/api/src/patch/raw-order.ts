@@ -1,4 +1,4 @@
-/** Some fields have data without a type, which is stored as JSON. Patches change the order of its members. */
+/** Some fields hold untyped data (RawExtension), stored as JSON. Patches change its key order. */
 import type { ResourceDefinition } from "../definition.ts";
 import { isObject } from "../schema/conform.ts";
 import { type StructType, structOf } from "../schema/schema.ts";
@@ -17,7 +17,7 @@ export function orderRaw({ custom, schema }: ResourceDefinition, object: unknown
 function hasRaw(type: StructType): boolean {
   const known = withRaw.get(type);
   if (known !== undefined) return known;
-  // Types can contain themselves.
+  // Types can be recursive.
   withRaw.set(type, false);
   const found = [...type.fields.values()].some(({ scalar, ref }) => scalar === "raw" || (ref !== undefined && hasRaw(structOf(ref))));
   withRaw.set(type, found);

@@ -9,7 +9,7 @@ test("$retainKeys allows nulls for the members that it drops, as kubectl sends t
   assert.deepEqual(applyStrategicPatch(structOf("apps/v1.DeploymentStrategy"), live, patch), { type: "Recreate" });
 });
 
-test("very long lists are merged without comparing each item with each", { timeout: 20_000 }, () => {
+test("very long lists are merged in less than quadratic time", { timeout: 20_000 }, () => {
   const names = Array.from({ length: 100_000 }, (_, index) => `n${index}`);
   const live = { finalizers: ["a"], ownerReferences: [{ uid: "a" }] };
   const patch = { finalizers: names, ownerReferences: names.map((uid) => ({ uid })) };

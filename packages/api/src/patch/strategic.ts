@@ -128,12 +128,12 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
   const deleted = new Set(items.filter((item) => item[DIRECTIVE] === "delete").map((item) => idOf(item, mergeKey)));
   const named = items.filter((item) => item[DIRECTIVE] !== "delete");
   const result = (live as Obj[]).filter((item) => !deleted.has(idOf(item, mergeKey)));
-  const places = placesIn(result, mergeKey);
+  const indexes = firstIndexes(result, mergeKey);
   const merged = new Set<number>();
   for (const item of named) {
     const id = idOf(item, mergeKey);
-    const at = places.get(id) ?? result.length;
-    places.set(id, at);
+    const at = indexes.get(id) ?? result.length;
+    indexes.set(id, at);
     if (merged.has(at)) cost.remergedChars += JSON.stringify(result[at]).length;
     if (cost.remergedChars > REMERGED_CHARS_MAX) throw tooLarge("the patch names the same list items too often");
     merged.add(at);
@@ -147,23 +147,23 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
 const withoutKey = (item: Obj, mergeKey: string) =>
   errorWithoutReason(`map: ${goFormat(item)} does not contain declared merge key: ${mergeKey}`);
 
-/** Returns a text by which items are told apart. A patch may set the key to null, which the merged item doesn't have. */
+/** Returns a list item's identity. A patch may set the merge key to null, which the merged item doesn't have. */
 function idOf(item: unknown, mergeKey: string | undefined): string {
   const id = mergeKey !== undefined && isObject(item) ? (item[mergeKey] ?? null) : item;
   return typeof id === "string" ? `"${id}` : jsonText(id);
 }
 
-/** Returns for each ID where the list has it first. Searching the list for each item would take too long with a hostile patch. */
-function placesIn(list: readonly unknown[], mergeKey: string | undefined): Map<string, number> {
-  const places = new Map<string, number>();
-  for (let at = list.length - 1; at >= 0; at--) places.set(idOf(list[at], mergeKey), at);
-  return places;
+/** Maps each ID to its first index. A linear search per item would be quadratic with a malicious patch. */
+function firstIndexes(list: readonly unknown[], mergeKey: string | undefined): Map<string, number> {
+  const indexes = new Map<string, number>();
+  for (let at = list.length - 1; at >= 0; at--) indexes.set(idOf(list[at], mergeKey), at);
+  return indexes;
 }
 
 /** Returns a function that finds the index of an item in the list, or -1. */
 function finderOf(list: readonly unknown[], mergeKey: string | undefined): (item: unknown) => number {
-  const places = placesIn(list, mergeKey);
-  return (item) => places.get(idOf(item, mergeKey)) ?? -1;
+  const indexes = firstIndexes(list, mergeKey);
+  return (item) => indexes.get(idOf(item, mergeKey)) ?? -1;
 }
 
 function orderOf(order: unknown): unknown[] {
@@ -172,8 +172,8 @@ function orderOf(order: unknown): unknown[] {
 }
 
 /**
- * Returns the order of items that the patch asks for. This is $setElementOrder, which must list the patch's items in the same
- * order, or else the order of the patch itself.
+ * Returns the item order that the patch requests: $setElementOrder, which must list the patch's items in the same order, or else the order
+ * of the patch itself.
  */
 function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: string | undefined): readonly unknown[] {
   if (order === undefined) return items;
@@ -199,14 +199,14 @@ function inOrder(merged: readonly unknown[], order: readonly unknown[], live: re
     .map(({ item }) => item);
   const others = ranked.filter(({ rank }) => rank < 0).map(({ item }) => item);
   if (others.length === 0) return ordered;
-  const placeBefore = finderOf(live, mergeKey);
-  const otherPlaces = others.map(placeBefore);
-  const orderedPlaces = ordered.map(placeBefore);
+  const liveIndexOf = finderOf(live, mergeKey);
+  const otherIndexes = others.map(liveIndexOf);
+  const orderedIndexes = ordered.map(liveIndexOf);
   const result: unknown[] = [];
   let [nextOrdered, nextOther] = [0, 0];
   while (nextOrdered < ordered.length && nextOther < others.length) {
-    const left = otherPlaces[nextOther]!;
-    const right = orderedPlaces[nextOrdered]!;
+    const left = otherIndexes[nextOther]!;
+    const right = orderedIndexes[nextOrdered]!;
     result.push(left >= 0 && right >= 0 && left < right ? others[nextOther++] : ordered[nextOrdered++]);
   }
   return [...result, ...ordered.slice(nextOrdered), ...others.slice(nextOther)];

@@ -26,6 +26,6 @@ test("the bytes of a small object, field by field", () => {
   assert.equal(hex(bytes), "6b387300" + "0a0f0a0276311209436f6e6669674d6170" + "120812060a0161120162" + "1a002200");
 });
 
-test("a watch frame says how long it is and wraps the object twice", () => {
+test("a watch frame has a length prefix and wraps the object twice", () => {
   assert.equal(hex(watchFrame("ADDED", Uint8Array.of(1, 2))), "0000000d" + "0a054144444544" + "1204" + "0a020102");
 });

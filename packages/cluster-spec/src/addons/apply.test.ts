@@ -11,7 +11,7 @@ import { applyAddons } from "./apply.ts";
 const apply = (api: FakeApiClient, clock: FakeClock) => {
   const spec = { name: "c", loadBalancer: "172.30.0.1", machines: plainMachines(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
   const image = (name: string) => `i/${name}`;
-  const config = { spec, machines: "/m", image, dnsReplicas: 1, installFolders: ["/i"], upstreamDns: "172.30.0.1:53" };
+  const config = { spec, machines: "/m", image, dnsReplicas: 1, installDirs: ["/i"], upstreamDns: "172.30.0.1:53" };
   return applyAddons(api, clock, config, { kubeconfig: "k", config: "c" });
 };
 

@@ -1,4 +1,4 @@
-import { type Deployment, OWN_GATEWAY_CONTROLLER, OWN_INGRESS_CONTROLLER, resourceType, type Service } from "@flotilla/api";
+import { BUILTIN_GATEWAY_CONTROLLER, BUILTIN_INGRESS_CONTROLLER, type Deployment, resourceType, type Service } from "@flotilla/api";
 import { urlHost } from "@flotilla/base";
 import { isIPv6Only } from "../network.ts";
 import { apiServiceAddress } from "../spec.ts";
@@ -18,7 +18,7 @@ export const ingressClass = {
   apiVersion: "networking.k8s.io/v1",
   kind: "IngressClass",
   metadata: { name: "flotilla", annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } },
-  spec: { controller: OWN_INGRESS_CONTROLLER },
+  spec: { controller: BUILTIN_INGRESS_CONTROLLER },
 };
 
 export const GatewayClasses = resourceType("gateway.networking.k8s.io", "v1", "gatewayclasses", "GatewayClass", false);
@@ -27,7 +27,7 @@ export const gatewayClass = {
   apiVersion: "gateway.networking.k8s.io/v1",
   kind: "GatewayClass",
   metadata: { name: "flotilla" },
-  spec: { controllerName: OWN_GATEWAY_CONTROLLER },
+  spec: { controllerName: BUILTIN_GATEWAY_CONTROLLER },
 };
 
 export const ingressServiceAccount = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: NAME, namespace: NAMESPACE } };

@@ -10,11 +10,11 @@ test("hostnames resolve to Services, their ports and their pods", () => {
   const web = { namespace: "default", name: "web" };
   assert.deepEqual(localService("web.default.svc.localhost"), web);
   assert.deepEqual(localService("web.svc.localhost"), web);
-  assert.deepEqual(localService("8080.web.default.svc.localhost"), { ...web, part: "8080" });
+  assert.deepEqual(localService("8080.web.default.svc.localhost"), { ...web, portOrPod: "8080" });
   for (const host of ["web.localhost", "svc.localhost", "a.b.web.default.svc.localhost", "web.default.svc", "-.default.svc.localhost"]) {
     assert.equal(localService(host), undefined, host);
   }
-  assert.deepEqual(clusterService("db-0.db.shop.svc.cluster.local"), { namespace: "shop", name: "db", part: "db-0" });
+  assert.deepEqual(clusterService("db-0.db.shop.svc.cluster.local"), { namespace: "shop", name: "db", portOrPod: "db-0" });
   assert.deepEqual(clusterService("web.default.svc"), web);
   assert.deepEqual([shortService("web"), shortService("web.default"), shortService("web.localhost")], [web, web, undefined]);
 });

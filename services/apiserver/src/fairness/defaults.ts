@@ -1,4 +1,4 @@
-import { anything } from "@flotilla/api";
+import { matchAllRule } from "@flotilla/api";
 import type { FlowSchema, PolicyRules, PriorityLevelConfiguration, Subject } from "./objects.ts";
 
 /** The suggested objects that every cluster has in addition to the mandatory ones (apis/flowcontrol/bootstrap/default.go). */
@@ -67,10 +67,10 @@ export const SUGGESTED_SCHEMAS = [
       { verbs: ALL, apiGroups: ["coordination.k8s.io"], resources: ["leases"], namespaces: ["kube-node-lease"] },
     ],
   }),
-  schema("system-nodes", "system", 500, "ByUser", anything(group("system:nodes"))),
-  schema("kube-controller-manager", "workload-high", 800, "ByNamespace", anything(user("system:kube-controller-manager"))),
-  schema("kube-scheduler", "workload-high", 800, "ByNamespace", anything(user("system:kube-scheduler"))),
-  schema("kube-system-service-accounts", "workload-high", 900, "ByNamespace", anything(account("*"))),
-  schema("service-accounts", "workload-low", 9_000, "ByUser", anything(group("system:serviceaccounts"))),
-  schema("global-default", "global-default", 9_900, "ByUser", anything(...EVERYONE)),
+  schema("system-nodes", "system", 500, "ByUser", matchAllRule(group("system:nodes"))),
+  schema("kube-controller-manager", "workload-high", 800, "ByNamespace", matchAllRule(user("system:kube-controller-manager"))),
+  schema("kube-scheduler", "workload-high", 800, "ByNamespace", matchAllRule(user("system:kube-scheduler"))),
+  schema("kube-system-service-accounts", "workload-high", 900, "ByNamespace", matchAllRule(account("*"))),
+  schema("service-accounts", "workload-low", 9_000, "ByUser", matchAllRule(group("system:serviceaccounts"))),
+  schema("global-default", "global-default", 9_900, "ByUser", matchAllRule(...EVERYONE)),
 ];

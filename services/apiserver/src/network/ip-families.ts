@@ -1,5 +1,5 @@
 /** The IP families of Services, in clusters with one family or with both (KEP-563; upstream: initIPFamilyFields). */
-import { cloneJson, type FieldErrors, isHeadless, jsonEqual, type ResourceDefinition, type Service, takesAddress } from "@flotilla/api";
+import { cloneJson, type FieldErrors, isHeadless, jsonEqual, needsClusterIp, type ResourceDefinition, type Service } from "@flotilla/api";
 import { familyOf, type IpFamily, type IpRange } from "@flotilla/base";
 
 type Spec = NonNullable<Service["spec"]>;
@@ -54,8 +54,8 @@ export const sameFamilies = (spec: Spec, before: Spec): boolean =>
  * families, the second address is removed.
  */
 export function settleFamilies(spec: Spec, old: Spec | undefined, configured: ClusterFamilies, errors: FieldErrors): void {
-  if (!takesAddress(spec)) return;
-  const before = old && takesAddress(old) ? old : undefined;
+  if (!needsClusterIp(spec)) return;
+  const before = old && needsClusterIp(old) ? old : undefined;
   // Services that prefer both families don't change by themselves when the cluster gets a second one.
   if (before && spec.ipFamilyPolicy === "PreferDualStack" && jsonEqual(familyFields(spec), familyFields(before))) return;
   const free = hasNoSelector(spec);

@@ -7,8 +7,8 @@ import {
   invalidError,
   type KubeObject,
   needsHealthCheck,
+  needsNodePorts,
   type Service,
-  takesNodePorts,
 } from "@flotilla/api";
 import type { IpFamily } from "@flotilla/base";
 import type { Companion } from "../storage/etcd-store.ts";
@@ -160,11 +160,11 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
   for (const [index, port] of ports.entries()) {
     // A new Service has the same node port for all protocols of a port, such as TCP and UDP of a DNS server.
     const same = old ? undefined : firstNodePorts.get(port.port);
-    if (!port.nodePort && same && takesNodePorts(service.spec)) port.nodePort = same;
+    if (!port.nodePort && same && needsNodePorts(service.spec)) port.nodePort = same;
     const key = `${port.protocol} ${port.nodePort}`;
     if (old && port.nodePort && seen.has(key)) throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
-    if (port.nodePort ? held.has(port.nodePort) : !takesNodePorts(service.spec)) continue;
+    if (port.nodePort ? held.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
     const refuse = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);

@@ -1,10 +1,10 @@
 import {
+  BUILTIN_GATEWAY_CONTROLLER,
   Deployments,
   IngressClasses,
   Ingresses,
-  isOwnIngress,
+  isBuiltinIngress,
   type KubeObject,
-  OWN_GATEWAY_CONTROLLER,
   type ResourceType,
 } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
@@ -39,10 +39,10 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
 
   /** Returns an object that needs the proxy. */
   const user = (): KubeObject | undefined => {
-    const ingress = ingresses.lister.list().find((one) => isOwnIngress(one, (name) => classes.lister.get(name)));
+    const ingress = ingresses.lister.list().find((one) => isBuiltinIngress(one, (name) => classes.lister.get(name)));
     if (ingress) return ingress;
     const all = <T extends KubeObject>(kind: string) => (custom.get(kind)?.informer.lister.list() ?? []) as T[];
-    const owned = all<GatewayClass>("GatewayClass").filter(({ spec }) => spec?.controllerName === OWN_GATEWAY_CONTROLLER);
+    const owned = all<GatewayClass>("GatewayClass").filter(({ spec }) => spec?.controllerName === BUILTIN_GATEWAY_CONTROLLER);
     return all<Gateway>("Gateway").find(({ spec }) => owned.some(({ metadata }) => metadata.name === spec?.gatewayClassName));
   };
 

@@ -1,4 +1,4 @@
-import { type Condition, OWN_GATEWAY_CONTROLLER, type Stored } from "@flotilla/api";
+import { BUILTIN_GATEWAY_CONTROLLER, type Condition, type Stored } from "@flotilla/api";
 import { isNonEmpty } from "@flotilla/base";
 import { HostTable } from "../routing/hosts.ts";
 import type { Route } from "../routing/route.ts";
@@ -175,7 +175,7 @@ function attachRoute(route: AnyRoute, kind: string, states: ReadonlyMap<Gateway,
       verdict("Accepted", "Accepted", Array.isArray(found) ? undefined : found),
       verdict("ResolvedRefs", "ResolvedRefs", problem),
     ];
-    return [{ parentRef: parent, controllerName: OWN_GATEWAY_CONTROLLER, conditions }];
+    return [{ parentRef: parent, controllerName: BUILTIN_GATEWAY_CONTROLLER, conditions }];
   });
 }
 

@@ -1,10 +1,10 @@
 import {
+  BUILTIN_GATEWAY_CONTROLLER,
   CustomResourceDefinitions,
   isNotFound,
   jsonEqual,
   type KubeObject,
   Namespaces,
-  OWN_GATEWAY_CONTROLLER,
   type ResourceType,
   type Service,
   Services,
@@ -103,7 +103,7 @@ export class GatewayController {
 
   private isOurs({ spec }: Gateway): boolean {
     const found = this.ports.informers.informer(GatewayClasses).lister.get(spec.gatewayClassName);
-    return found?.spec.controllerName === OWN_GATEWAY_CONTROLLER;
+    return found?.spec.controllerName === BUILTIN_GATEWAY_CONTROLLER;
   }
 
   private serviceOf(gateway: Gateway): Service | undefined {
@@ -130,7 +130,7 @@ export class GatewayController {
 
   private async acceptClass(name: string): Promise<void> {
     const found = this.ports.informers.informer(GatewayClasses).lister.get(name);
-    if (found?.spec.controllerName !== OWN_GATEWAY_CONTROLLER) return;
+    if (found?.spec.controllerName !== BUILTIN_GATEWAY_CONTROLLER) return;
     const accepted = found.spec.parametersRef
       ? { type: "Accepted", status: "False", reason: "InvalidParameters", message: "parametersRef is not supported" }
       : { type: "Accepted", status: "True", reason: "Accepted", message: "" };

@@ -1,4 +1,4 @@
-import { type Condition, type Int64, OWN_GATEWAY_CONTROLLER, replaceCondition } from "@flotilla/api";
+import { BUILTIN_GATEWAY_CONTROLLER, type Condition, type Int64, replaceCondition } from "@flotilla/api";
 import type { Address } from "../published.ts";
 import type { GatewayVerdict, ParentVerdict, Verdict } from "./compile.ts";
 import type { AnyRoute, Gateway, ParentStatus } from "./types.ts";
@@ -52,8 +52,8 @@ export function routeStatus(route: AnyRoute, verdicts: readonly ParentVerdict[],
   const key = ({ parentRef: { group, kind, namespace, name, sectionName, port } }: Pick<ParentStatus, "parentRef">) =>
     [group, kind, namespace, name, sectionName, port].join(" ");
   const own = verdicts.map((verdict) => {
-    const old = before.find((one) => one.controllerName === OWN_GATEWAY_CONTROLLER && key(one) === key(verdict));
+    const old = before.find((one) => one.controllerName === BUILTIN_GATEWAY_CONTROLLER && key(one) === key(verdict));
     return { ...verdict, conditions: applyVerdicts(old?.conditions, verdict.conditions, route.metadata.generation, now_ms) };
   });
-  return { parents: [...before.filter(({ controllerName }) => controllerName !== OWN_GATEWAY_CONTROLLER), ...own] };
+  return { parents: [...before.filter(({ controllerName }) => controllerName !== BUILTIN_GATEWAY_CONTROLLER), ...own] };
 }

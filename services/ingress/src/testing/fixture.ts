@@ -3,12 +3,12 @@ import type http2 from "node:http2";
 import https from "node:https";
 import type { AddressInfo, Server } from "node:net";
 import {
+  BUILTIN_INGRESS_CONTROLLER,
   EndpointSlices,
   type Ingress,
   IngressClasses,
   Ingresses,
   type KubeObject,
-  OWN_INGRESS_CONTROLLER,
   Secrets,
   Services,
 } from "@flotilla/api";
@@ -65,7 +65,7 @@ export class IngressFixture {
   );
 
   async start(): Promise<void> {
-    this.api.seed(IngressClasses, { metadata: { name: "flotilla" }, spec: { controller: OWN_INGRESS_CONTROLLER } });
+    this.api.seed(IngressClasses, { metadata: { name: "flotilla" }, spec: { controller: BUILTIN_INGRESS_CONTROLLER } });
     const address = { type: "LoadBalancer", ports: [{ port: 80 }] };
     const status = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
     this.api.seed(Services, { metadata: { name: "ingress", namespace: "kube-system" }, spec: address, status } as KubeObject);

@@ -37,12 +37,12 @@ export const flotillaProgram = (site: Site): Program => ({
     if (args[0] === "etcdctl") return etcdctl(process, dialStore(site), [`--endpoints=${endpointsOf(site)}`, ...args.slice(1)]);
     let code = 0;
     const context = {
-      around: { command: "flotilla", isTerminal: false },
+      hostEnv: { command: "flotilla", isTerminal: false },
       clock: site.clock,
       print: (text: string) => output.write(text),
-      tell: (text: string) => errors.write(text),
-      meant: { cluster: "flotilla" },
-      spell: (text: string) => text,
+      printErr: (text: string) => errors.write(text),
+      selected: { cluster: "flotilla" },
+      rewriteHints: (text: string) => text,
       withCluster: <T>({ output }: CommonOptions, work: (session: CommandSession) => Promise<T>) =>
         work(sessionOf(site, output === "json" ? "json" : "text")),
     };

@@ -1,6 +1,6 @@
-import { refuses } from "../testing/causes.ts";
+import { rejects } from "../testing/causes.ts";
 
-refuses("Namespace", [
+rejects("Namespace", [
   [
     { spec: { finalizers: ["mine"] } },
     ['spec.finalizers: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified'],

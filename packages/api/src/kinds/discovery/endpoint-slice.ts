@@ -41,7 +41,7 @@ export const endpointSlices = defineResource(EndpointSlices, {
     validate: validateTypeAndPorts,
     validateCreate: validateEndpoints,
     validateUpdate(slice, old, errors) {
-      // Endpoints that stay as they are may break the rules, since older versions had fewer.
+      // Unchanged endpoints aren't revalidated, since older versions had fewer rules.
       if (!jsonEqual(withoutTopology(slice), withoutTopology(old))) validateEndpoints(slice, errors);
       immutable("addressType", slice.addressType, old.addressType, errors);
     },
@@ -59,7 +59,7 @@ export const endpointSlices = defineResource(EndpointSlices, {
 /** Returns the endpoints as they are stored: what a client writes into `deprecatedTopology` is dropped. */
 const withoutTopology = ({ endpoints = [] }: EndpointSlice): Endpoint[] => endpoints.map(({ deprecatedTopology: _, ...rest }) => rest);
 
-/** Slices from controllers aren't checked, because they write addresses in the usual form. */
+/** Slices managed by the built-in controllers are skipped, because they write IPs in canonical form. */
 function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): string[] {
   if (CONTROLLERS.has(metadata.labels?.["endpointslice.kubernetes.io/managed-by"])) return [];
   return endpoints.flatMap(({ addresses = [] }, index) =>
@@ -105,7 +105,7 @@ function validateEndpoint(endpoint: Endpoint, type: string, field: string, error
   if (hints) validateHints(hints, `${field}.hints`, errors);
 }
 
-/** Checks the zones and nodes whose proxies shall prefer the endpoint. */
+/** Validates the topology hints: the zones and nodes whose proxies should prefer the endpoint. */
 function validateHints({ forZones = [], forNodes = [] }: NonNullable<Endpoint["hints"]>, field: string, errors: FieldErrors): void {
   const lists = { forZones: [forZones, labelValueErrors], forNodes: [forNodes, dns1123SubdomainErrors] } as const;
   for (const [list, [hints, problems]] of Object.entries(lists)) {

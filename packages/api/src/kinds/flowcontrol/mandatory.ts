@@ -1,10 +1,10 @@
-/** The objects of flowcontrol.apiserver.k8s.io that every cluster has and that nobody may change (apis/flowcontrol/bootstrap). */
+/** The mandatory, immutable flowcontrol.apiserver.k8s.io objects of every cluster (upstream: apis/flowcontrol/bootstrap). */
 
 const group = (name: string) => ({ kind: "Group" as const, group: { name } });
 const ALL = ["*"];
 
 /** Returns a rule that matches every request of the given subjects. */
-export const anything = <S>(...subjects: S[]) => ({
+export const matchAllRule = <S>(...subjects: S[]) => ({
   subjects,
   resourceRules: [{ verbs: ALL, apiGroups: ALL, resources: ALL, clusterScope: true, namespaces: ALL }],
   nonResourceRules: [{ verbs: ALL, nonResourceURLs: ALL }],
@@ -30,7 +30,7 @@ export const MANDATORY_SCHEMAS = [
     spec: {
       priorityLevelConfiguration: { name: "exempt" },
       matchingPrecedence: 1,
-      rules: [anything(group("system:masters"))],
+      rules: [matchAllRule(group("system:masters"))],
     },
   },
   {
@@ -39,7 +39,7 @@ export const MANDATORY_SCHEMAS = [
       priorityLevelConfiguration: { name: "catch-all" },
       matchingPrecedence: 10_000,
       distinguisherMethod: { type: "ByUser" as const },
-      rules: [anything(group("system:unauthenticated"), group("system:authenticated"))],
+      rules: [matchAllRule(group("system:unauthenticated"), group("system:authenticated"))],
     },
   },
 ];

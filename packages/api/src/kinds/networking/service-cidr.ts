@@ -5,12 +5,12 @@ import { canonicalCidrErrors } from "../../validation/canonical-ip.ts";
 import { FIELD_IMMUTABLE } from "../../validation/common.ts";
 import { ServiceCIDRs } from "./types.ts";
 
-/** The ranges from which Services get their addresses. Each object has one range, or one for each IP family. */
+/** The CIDRs from which Services get their cluster IPs. Each object has one CIDR, or one per IP family. */
 export const serviceCIDRs = defineResource(ServiceCIDRs, {
   subresources: [statusOnlySubresource("ServiceCIDR")],
   table: [nameColumn(), column("CIDRs", ({ spec }) => (spec?.cidrs ?? []).join(",")), ageColumn()],
   strategy: {
-    validateCreate: ({ spec }, errors) => validateRanges(spec?.cidrs ?? [], errors),
+    validateCreate: ({ spec }, errors) => validateCidrs(spec?.cidrs ?? [], errors),
     validateUpdate({ spec }, old, errors) {
       const [cidrs, before] = [spec?.cidrs ?? [], old.spec?.cidrs ?? []];
       const extended = before.length === 1 && cidrs.length === 2;
@@ -18,19 +18,19 @@ export const serviceCIDRs = defineResource(ServiceCIDRs, {
       before.forEach((cidr, index) => {
         if (cidrs[index] !== cidr) errors.invalid(`spec.cidrs[${index}]`, cidrs[index], FIELD_IMMUTABLE);
       });
-      if (extended) validateRanges(cidrs, errors);
+      if (extended) validateCidrs(cidrs, errors);
     },
   },
 });
 
-/** Returns how many bits the addresses of a range have, or undefined if it is no range. */
+/** Returns the address size of a CIDR in bits, or undefined if it isn't a valid CIDR. */
 function familyOf(cidr: string): number | undefined {
   const [address = "", length = ""] = cidr.split("/");
   const bits = parseIp(address)?.bits;
   return bits !== undefined && /^\d+$/.test(length) && Number(length) <= bits ? bits : undefined;
 }
 
-function validateRanges(cidrs: string[], errors: FieldErrors): void {
+function validateCidrs(cidrs: string[], errors: FieldErrors): void {
   if (cidrs.length === 0) return errors.required("spec.cidrs", "at least one CIDR required");
   if (cidrs.length > 2) return errors.invalid("spec.cidrs", { cidrs }, "may only hold up to 2 values");
   cidrs.forEach((cidr, index) => {

@@ -1,6 +1,6 @@
-import { refuses } from "../testing/causes.ts";
+import { rejects } from "../testing/causes.ts";
 
-refuses("RuntimeClass", [
+rejects("RuntimeClass", [
   [
     { handler: "h", scheduling: { tolerations: [{ key: "k", operator: "Odd" }] } },
     ['scheduling.tolerations[0].operator: Unsupported value: "Odd": supported values: "Equal", "Exists"'],

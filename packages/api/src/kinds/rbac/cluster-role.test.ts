@@ -1,6 +1,6 @@
-import { refuses } from "../testing/causes.ts";
+import { rejects } from "../testing/causes.ts";
 
-refuses("ClusterRole", [
+rejects("ClusterRole", [
   [
     { aggregationRule: {} },
     ["aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil"],

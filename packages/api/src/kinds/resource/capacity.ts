@@ -1,9 +1,9 @@
-/** Checks which amounts of a device's capacity a claim may take, if several claims share the device (KEP-5075). */
+/** Validates the request policy for the capacity of a device shared by several claims (KEP-5075). */
 import type * as k8s from "@kubernetes/client-node";
 import type { FieldErrors } from "../../field-error.ts";
 import { addQuantity, compareQuantity, formatQuantity, parseQuantity, type Quantity } from "../../quantity.ts";
 import type { Wire } from "../../types.ts";
-import { eachOnce } from "./lists.ts";
+import { validateList } from "./lists.ts";
 
 type Policy = Wire<k8s.V1CapacityRequestPolicy>;
 type Range = NonNullable<Policy["validRange"]>;
@@ -14,28 +14,28 @@ const NANOS = 1_000_000_000n;
 const quantity = (text: unknown): Quantity => parseQuantity(String(text));
 const isMore = (a: unknown, b: unknown): boolean => compareQuantity(quantity(a), quantity(b)) > 0;
 
-/** Upstream compares options and steps as whole numbers, which it rounds away from zero. */
-function whole(text: string): bigint {
+/** Upstream compares values and steps as integers, rounded away from zero. */
+function roundedInteger(text: string): bigint {
   const { nanos } = quantity(text);
   return nanos / NANOS + BigInt(Math.sign(Number(nanos % NANOS)));
 }
 
-/** @param total all that the device has */
+/** @param total the device's total capacity */
 export function validateRequestPolicy(policy: Policy, total: string, field: string, errors: FieldErrors): void {
-  const { validValues = [], validRange, default: preset } = policy;
+  const { validValues = [], validRange, default: defaultValue } = policy;
   if (validValues.length > 0 && validRange) {
     const rule = 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
     errors.forbidden(field, rule);
   } else if (validValues.length > 0) {
-    if (preset === undefined) errors.required(`${field}.default`, "required when validValues is defined");
-    else validateValues(validValues, preset, total, `${field}.validValues`, errors);
+    if (defaultValue === undefined) errors.required(`${field}.default`, "required when validValues is defined");
+    else validateValues(validValues, defaultValue, total, `${field}.validValues`, errors);
   } else if (validRange) {
-    if (preset === undefined) errors.required(`${field}.default`, "required when validRange is defined");
-    else validateRange(validRange, preset, total, `${field}.validRange`, errors);
+    if (defaultValue === undefined) errors.required(`${field}.default`, "required when validRange is defined");
+    else validateRange(validRange, defaultValue, total, `${field}.validRange`, errors);
   }
 }
 
-function validateValues(values: readonly string[], preset: string, total: string, field: string, errors: FieldErrors): void {
+function validateValues(values: readonly string[], defaultValue: string, total: string, field: string, errors: FieldErrors): void {
   values.forEach((value, index) => {
     if (index > 0 && isMore(values[index - 1], value))
       errors.invalid(`${field}[${index}]`, value, "values must be sorted in ascending order");
@@ -43,26 +43,26 @@ function validateValues(values: readonly string[], preset: string, total: string
   const check = (value: string, at: string) => {
     if (isMore(value, total)) errors.invalid(at, value, `option is larger than capacity value: ${total}`);
   };
-  eachOnce(values, field, VALUES_MAX, errors, check, (value) => String(whole(value)));
-  if (!values.some((value) => compareQuantity(quantity(value), quantity(preset)) === 0))
-    errors.invalid(field, preset, "default value is not valid according to the requestPolicy");
+  validateList(values, field, VALUES_MAX, errors, check, (value) => String(roundedInteger(value)));
+  if (!values.some((value) => compareQuantity(quantity(value), quantity(defaultValue)) === 0))
+    errors.invalid(field, defaultValue, "default value is not valid according to the requestPolicy");
 }
 
-function validateRange({ min, max, step }: Range, preset: string, total: string, field: string, errors: FieldErrors): void {
+function validateRange({ min, max, step }: Range, defaultValue: string, total: string, field: string, errors: FieldErrors): void {
   if (min === undefined) return errors.required(`${field}.min`, "required when validRange is defined");
   if (isMore(min, total)) errors.invalid(`${field}.min`, min, `min is larger than capacity value: ${total}`);
-  if (isMore(min, preset)) errors.invalid(`${field}.min`, preset, `default is less than min: ${min}`);
+  if (isMore(min, defaultValue)) errors.invalid(`${field}.min`, defaultValue, `default is less than min: ${min}`);
   if (max !== undefined) {
     if (isMore(min, max)) errors.invalid(`${field}.max`, min, `min is larger than max: ${max}`);
     if (isMore(max, total)) errors.invalid(`${field}.max`, max, `max is larger than capacity value: ${total}`);
-    if (isMore(preset, max)) errors.invalid(`${field}.max`, preset, `default is more than max: ${max}`);
+    if (isMore(defaultValue, max)) errors.invalid(`${field}.max`, defaultValue, `default is more than max: ${max}`);
   }
   if (step === undefined) return;
   const first = addQuantity(quantity(min), quantity(step));
   if (compareQuantity(first, quantity(total)) > 0)
     errors.invalid(`${field}.step`, step, `one step ${formatQuantity(first)} is larger than capacity value: ${total}`);
-  for (const value of max === undefined ? [preset] : [preset, max]) {
-    const [size, above] = [whole(step), whole(value) - whole(min)];
+  for (const value of max === undefined ? [defaultValue] : [defaultValue, max]) {
+    const [size, above] = [roundedInteger(step), roundedInteger(value) - roundedInteger(min)];
     const rule = `value is not a multiple of a given step (${step}) from (${min})`;
     if (size === 0n || above % size !== 0n) errors.invalid(`${field}.step`, value, rule);
   }

@@ -1,5 +1,2 @@
-/**
- * The program that allocates devices to a claim sets this finalizer, so that the claim exists until the devices have been
- * released.
- */
+/** The allocator sets this finalizer, so that the claim exists until its devices are deallocated. */
 export const CLAIM_PROTECTION = "resource.kubernetes.io/delete-protection";

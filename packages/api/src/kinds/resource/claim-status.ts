@@ -1,4 +1,4 @@
-/** Checks the status of a ResourceClaim: which devices it got, for whom, and what their drivers report about them. */
+/** Validates the status of a ResourceClaim: its allocation, its consumers, and the device statuses reported by drivers. */
 
 import type { FieldErrors } from "../../field-error.ts";
 import { jsonEqual } from "../../json-equal.ts";
@@ -10,11 +10,11 @@ import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { validateBindingConditions } from "./device.ts";
 import { ITEMS_MAX, requestNames, validateConfiguration, validateDriverData, validateReference, validateReferences } from "./devices.ts";
-import { dnsLabel, eachOnce, poolName } from "./lists.ts";
+import { dnsLabel, poolName, validateList } from "./lists.ts";
 import type { ResourceClaim } from "./types.ts";
 
 type Status = NonNullable<ResourceClaim["status"]>;
-type Report = NonNullable<Status["devices"]>[number];
+type DeviceStatus = NonNullable<Status["devices"]>[number];
 type DeviceKey = { driver: string; pool: string; device: string; shareID?: string };
 
 const CONSUMERS_MAX = 256;
@@ -39,16 +39,16 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
   const consumer = (one: (typeof reservedFor)[number], at: string) => {
     for (const name of ["resource", "name", "uid"] as const) if (!one[name]) errors.required(`${at}.${name}`);
   };
-  eachOnce(reservedFor, "status.reservedFor", CONSUMERS_MAX, errors, consumer, ({ uid }) => uid);
+  validateList(reservedFor, "status.reservedFor", CONSUMERS_MAX, errors, consumer, ({ uid }) => uid);
   const present = allocated(claim);
-  eachOnce(devices, "status.devices", Infinity, errors, (one, at) => validateReport(one, present, at, errors), keyOf, shownKey);
+  validateList(devices, "status.devices", Infinity, errors, (one, at) => validateDeviceStatus(one, present, at, errors), keyOf, shownKey);
   validateConsumers(claim, old, errors);
   const before = old.status?.allocation;
   if (before && allocation) immutableStruct("resource/v1.AllocationResult", "status.allocation", allocation, before, errors);
   else if (allocation) validateAllocation(allocation, requestNames(spec?.devices ?? {}), "status.allocation", errors);
 }
 
-function validateReport(one: Report, present: ReadonlySet<string>, at: string, errors: FieldErrors): void {
+function validateDeviceStatus(one: DeviceStatus, present: ReadonlySet<string>, at: string, errors: FieldErrors): void {
   driverName(one.driver, `${at}.driver`, errors);
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
@@ -62,14 +62,14 @@ function validateReport(one: Report, present: ReadonlySet<string>, at: string, e
 }
 
 function validateNetwork(
-  { interfaceName = "", hardwareAddress = "", ips = [] }: NonNullable<Report["networkData"]>,
+  { interfaceName = "", hardwareAddress = "", ips = [] }: NonNullable<DeviceStatus["networkData"]>,
   field: string,
   errors: FieldErrors,
 ): void {
   if (byteLength(interfaceName) > INTERFACE_BYTES_MAX) errors.tooLong(`${field}.interfaceName`, INTERFACE_BYTES_MAX);
   if (byteLength(hardwareAddress) > HARDWARE_ADDRESS_BYTES_MAX) errors.tooLong(`${field}.hardwareAddress`, HARDWARE_ADDRESS_BYTES_MAX);
   const address = (text: string, at: string) => errors.invalidEach(at, text, interfaceAddressErrors(text));
-  eachOnce(ips, `${field}.ips`, ADDRESSES_MAX, errors, address, (text) => text);
+  validateList(ips, `${field}.ips`, ADDRESSES_MAX, errors, address, (text) => text);
 }
 
 function validateConsumers({ metadata, status = {} }: ResourceClaim, old: ResourceClaim, errors: FieldErrors): void {
@@ -90,7 +90,7 @@ function validateAllocation(
   field: string,
   errors: FieldErrors,
 ): void {
-  eachOnce(devices?.results ?? [], `${field}.devices.results`, ITEMS_MAX, errors, (result, at) => {
+  validateList(devices?.results ?? [], `${field}.devices.results`, ITEMS_MAX, errors, (result, at) => {
     validateReference(result.request, names, `${at}.request`, errors);
     driverName(result.driver, `${at}.driver`, errors);
     poolName(result.pool, `${at}.pool`, errors);
@@ -99,7 +99,7 @@ function validateAllocation(
     if (result.shareID !== undefined) validateShareId(result.shareID, `${at}.shareID`, errors);
   });
   // The configurations of the class and those of the claim.
-  eachOnce(devices?.config ?? [], `${field}.devices.config`, 2 * ITEMS_MAX, errors, (config, at) => {
+  validateList(devices?.config ?? [], `${field}.devices.config`, 2 * ITEMS_MAX, errors, (config, at) => {
     if (!config.source) errors.required(`${at}.source`);
     else if (!SOURCES.includes(config.source)) errors.notSupported(`${at}.source`, config.source, SOURCES);
     validateReferences(config.requests, names, `${at}.requests`, errors);

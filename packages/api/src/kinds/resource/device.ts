@@ -9,7 +9,7 @@ import type { Wire } from "../../types.ts";
 import { repeatedIndexes } from "../../validation/repeats.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { validateRequestPolicy } from "./capacity.ts";
-import { attributeName, dnsLabel, eachOnce, labelName } from "./lists.ts";
+import { attributeName, dnsLabel, labelName, validateList } from "./lists.ts";
 import { validateTaints } from "./taints.ts";
 
 export type Device = Wire<k8s.V1Device>;
@@ -24,7 +24,7 @@ const BINDING_CONDITIONS_MAX = 4;
 const SEMVER =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
 
-/** @param choosesNodes whether each device says which nodes can use it, instead of the whole slice */
+/** @param choosesNodes whether node selection is per device instead of per slice */
 export function validateDevice(device: Device, choosesNodes: boolean, field: string, errors: FieldErrors): void {
   const { name, attributes = {}, capacity = {}, allowMultipleAllocations, taints = [], consumesCounters = [] } = device;
   dnsLabel(name, `${field}.name`, errors);
@@ -51,7 +51,7 @@ export function validateDevice(device: Device, choosesNodes: boolean, field: str
     validateCounters(counters, `${at}.counters`, errors);
   };
   const bySet = ({ counterSet }: { counterSet: string }) => counterSet;
-  eachOnce(consumesCounters, `${field}.consumesCounters`, CONSUMED_SETS_MAX, errors, consumed, bySet);
+  validateList(consumesCounters, `${field}.consumesCounters`, CONSUMED_SETS_MAX, errors, consumed, bySet);
   validateNodes(device, choosesNodes, field, errors);
   validateBindingConditions(device, field, errors);
 }
@@ -107,7 +107,7 @@ export function validateBindingConditions(
   const check = (name: string, at: string) => errors.invalidEach(at, name, qualifiedNameErrors(name));
   const conditions = new Set(bindingConditions);
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
-  for (const [list, names] of lists) eachOnce(names, `${field}.${list}`, BINDING_CONDITIONS_MAX, errors, check);
+  for (const [list, names] of lists) validateList(names, `${field}.${list}`, BINDING_CONDITIONS_MAX, errors, check);
   for (const [list, names] of lists) {
     const repeated = repeatedIndexes(names);
     names.forEach((name, index) => {

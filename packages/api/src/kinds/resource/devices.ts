@@ -1,11 +1,11 @@
-/** Checks what a claim asks for, and what a class says about its devices. */
+/** Validates the device requests of a claim, and the selectors and configuration of a class. */
 import type * as k8s from "@kubernetes/client-node";
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, dns1123SubdomainErrors } from "../../names.ts";
 import { isObject } from "../../schema/conform.ts";
 import type { Wire } from "../../types.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
-import { attributeName, dnsLabel, eachOnce } from "./lists.ts";
+import { attributeName, dnsLabel, validateList } from "./lists.ts";
 import { defaultTolerations, validateTolerations } from "./taints.ts";
 
 export type DeviceClaim = Wire<k8s.V1DeviceClaim>;
@@ -38,15 +38,15 @@ export function validateDeviceClaim(devices: DeviceClaim, field: string, errors:
   const { requests = [], constraints = [], config = [] } = devices;
   const names = requestNames(devices);
   const refer = (list: readonly string[] | undefined, at: string) => validateReferences(list, names, `${at}.requests`, errors);
-  eachOnce(requests, `${field}.requests`, ITEMS_MAX, errors, (request, at) => validateRequest(request, at, errors), byName);
-  eachOnce(constraints, `${field}.constraints`, ITEMS_MAX, errors, (constraint, at) => {
+  validateList(requests, `${field}.requests`, ITEMS_MAX, errors, (request, at) => validateRequest(request, at, errors), byName);
+  validateList(constraints, `${field}.constraints`, ITEMS_MAX, errors, (constraint, at) => {
     refer(constraint.requests, at);
     const { matchAttribute, distinctAttribute } = constraint;
     if (matchAttribute !== undefined) attributeName(matchAttribute, `${at}.matchAttribute`, errors, true);
     else if (distinctAttribute !== undefined) attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, true);
     else errors.required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set');
   });
-  eachOnce(config, `${field}.config`, ITEMS_MAX, errors, (one, at) => {
+  validateList(config, `${field}.config`, ITEMS_MAX, errors, (one, at) => {
     refer(one.requests, at);
     validateConfiguration(one, at, errors);
   });
@@ -59,7 +59,7 @@ export function validateReferences(
   field: string,
   errors: FieldErrors,
 ): void {
-  eachOnce(list ?? [], field, ITEMS_MAX, errors, (name, at) => validateReference(name, names, at, errors), byItself);
+  validateList(list ?? [], field, ITEMS_MAX, errors, (name, at) => validateReference(name, names, at, errors), byItself);
 }
 
 export function validateReference(name: string, names: ReadonlySet<string>, field: string, errors: FieldErrors): void {
@@ -87,7 +87,7 @@ function validateRequest({ name, exactly, firstAvailable = [] }: Request, field:
     dnsLabel(one.name, `${at}.name`, errors);
     validateOne(one, at, errors);
   };
-  eachOnce(firstAvailable, `${field}.firstAvailable`, ALTERNATIVES_MAX, errors, alternative, byName);
+  validateList(firstAvailable, `${field}.firstAvailable`, ALTERNATIVES_MAX, errors, alternative, byName);
 }
 
 function validateOne(request: OneRequest, field: string, errors: FieldErrors): void {
@@ -103,7 +103,7 @@ function validateOne(request: OneRequest, field: string, errors: FieldErrors): v
 
 /** Checks selectors, except for whether their expressions are valid CEL, which the API server does. */
 export function validateSelectors(selectors: readonly Selector[], field: string, errors: FieldErrors): void {
-  eachOnce(selectors, field, ITEMS_MAX, errors, ({ cel }, at) => {
+  validateList(selectors, field, ITEMS_MAX, errors, ({ cel }, at) => {
     if (!cel) errors.required(`${at}.cel`);
     else if (byteLength(cel.expression ?? "") > EXPRESSION_BYTES_MAX) errors.tooLong(`${at}.cel.expression`, EXPRESSION_BYTES_MAX);
   });
@@ -116,7 +116,7 @@ export function validateConfiguration({ opaque }: Configuration, field: string, 
   validateDriverData(parameters, `${field}.opaque.parameters`, errors);
 }
 
-/** Checks JSON that only a driver understands. */
+/** Validates opaque, driver-specific JSON. */
 export function validateDriverData(data: unknown, field: string, errors: FieldErrors): void {
   if (data === undefined || data === null) errors.required(field);
   else if (byteLength(JSON.stringify(data)) > DATA_BYTES_MAX) errors.tooLong(field, DATA_BYTES_MAX);

@@ -11,10 +11,10 @@ const C_IDENTIFIER_RULE =
   "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')";
 
 /**
- * Checks that there are not too many items, then each of them, and then that no two have the same key.
- * @param shown how the error about a repeated item shows it; by default by its key
+ * Validates a list's length, then each item, then that keys are unique.
+ * @param shown the value to show in a Duplicate error; by default the key
  */
-export function eachOnce<T>(
+export function validateList<T>(
   items: readonly T[],
   field: string,
   max: number,
@@ -36,7 +36,7 @@ export function eachOnce<T>(
   });
 }
 
-/** Checks a name whose absence upstream reports like any other wrong name. */
+/** Validates a name that upstream reports as Invalid, not Required, if it is missing. */
 export const dnsLabel = (name: string | undefined, field: string, errors: FieldErrors): void =>
   errors.invalidEach(field, name ?? "", dns1123LabelErrors(name ?? ""));
 

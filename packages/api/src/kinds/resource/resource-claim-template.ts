@@ -12,7 +12,7 @@ const UNUSED = [
 ] as const;
 type Metadata = NonNullable<ResourceClaimTemplate["spec"]>["metadata"];
 const ZERO_VALUES: readonly unknown[] = [null, "", 0];
-/** A grace period of 0 and an empty list are values. For the other fields, zero and empty texts mean that they are not set. */
+/** A grace period of 0 and an empty list count as set. For the other fields, zero and the empty string mean unset. */
 const isSet = (metadata: Metadata, name: (typeof UNUSED)[number]): boolean =>
   isSent(metadata, name) && (name === "deletionGracePeriodSeconds" || !ZERO_VALUES.includes(metadata?.[name]));
 

@@ -8,7 +8,7 @@ import { immutable } from "../../validation/common.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { type Device, namesOfSet, validateCounters, validateDevice } from "./device.ts";
-import { eachOnce, labelName, poolName } from "./lists.ts";
+import { labelName, poolName, validateList } from "./lists.ts";
 import { stampTaints } from "./taints.ts";
 import { type ResourceSlice, ResourceSlices } from "./types.ts";
 
@@ -28,7 +28,7 @@ export const resourceSlices = defineResource(ResourceSlices, {
   ],
   strategy: {
     tracksGeneration: true,
-    // Upstream compares the slices before it drops fields whose feature is off.
+    // Upstream compares the slices before it drops fields behind disabled feature gates.
     specChanged: ({ spec }, old) => !jsonEqual(spec, old.spec) || hasSentOff(spec),
     prepareForCreate: (slice, { now_ms }) => stampTaints(slice, now_ms),
     prepareForUpdate: (slice, _old, { now_ms }) => stampTaints(slice, now_ms),
@@ -87,10 +87,10 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
   const large = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length);
   const check = (device: Device, at: string) => validateDevice(device, perDeviceNodeSelection === true, at, errors);
   const byName = ({ name }: { name: string }) => name;
-  eachOnce(devices ?? [], "spec.devices", large ? LARGE_DEVICES_MAX : DEVICES_MAX, errors, check, byName);
+  validateList(devices ?? [], "spec.devices", large ? LARGE_DEVICES_MAX : DEVICES_MAX, errors, check, byName);
   const checkSet = ({ name, counters }: NonNullable<typeof sharedCounters>[number], at: string) => {
     labelName(name, `${at}.name`, errors);
     validateCounters(counters, `${at}.counters`, errors);
   };
-  eachOnce(sharedCounters ?? [], "spec.sharedCounters", COUNTER_SETS_MAX, errors, checkSet, byName);
+  validateList(sharedCounters ?? [], "spec.sharedCounters", COUNTER_SETS_MAX, errors, checkSet, byName);
 }

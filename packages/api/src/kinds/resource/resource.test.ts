@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cloneJson } from "../../json-equal.ts";
 import { beforeCreate, beforeUpdate } from "../../lifecycle.ts";
-import { causesOf, context, createCauses, defOf, make, refuses, type Tree } from "../testing/causes.ts";
+import { causesOf, context, createCauses, defOf, make, rejects, type Tree } from "../testing/causes.ts";
 
 const slice = (device: Tree, more: Tree = {}): Tree => ({
   spec: {
@@ -20,7 +20,7 @@ const claim = (request: Tree): Tree => ({
 const C_IDENTIFIER =
   "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')";
 
-refuses("ResourceSlice", [
+rejects("ResourceSlice", [
   [
     slice({ attributes: { model: { string: "x", int: 1 } } }, { nodeName: undefined }),
     [
@@ -67,7 +67,7 @@ refuses("ResourceSlice", [
   ],
 ]);
 
-refuses("ResourceSlice", [
+rejects("ResourceSlice", [
   [
     slice({ name: "d", capacity: { "a b": { value: "1" } } }, { allNodes: true, perDeviceNodeSelection: false }),
     [
@@ -78,7 +78,7 @@ refuses("ResourceSlice", [
   ],
 ]);
 
-refuses("ResourceClaim", [
+rejects("ResourceClaim", [
   [
     { spec: { devices: { requests: [{ name: "a", exactly: { deviceClassName: "gpu", count: -1 } }, { name: "a" }] } } },
     [
@@ -96,7 +96,7 @@ refuses("ResourceClaim", [
   ],
 ]);
 
-refuses("DeviceClass", [
+rejects("DeviceClass", [
   [
     { spec: { extendedResourceName: "kubernetes.io/gpu" } },
     ['spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name'],
@@ -113,7 +113,7 @@ test("a taint gets the time at which it was added, and a toleration the operator
   assert.equal(request.tolerations[0].operator, "Equal");
 });
 
-test("what a driver reported about a device goes when the device is released", () => {
+test("a device's status is dropped when the device is deallocated", () => {
   const gpu = { driver: "gpu.example.com", pool: "p", device: "d0" };
   const status = { allocation: { devices: { results: [{ request: "gpu", ...gpu }] } }, devices: [gpu] };
   const old: any = { ...make("ResourceClaim", claim({})), status };

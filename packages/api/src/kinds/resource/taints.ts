@@ -5,7 +5,7 @@ import type * as k8s from "@kubernetes/client-node";
 import type { FieldErrors } from "../../field-error.ts";
 import { labelValueErrors, qualifiedNameErrors } from "../../names.ts";
 import type { Wire } from "../../types.ts";
-import { eachOnce } from "./lists.ts";
+import { validateList } from "./lists.ts";
 import type { ResourceSlice } from "./types.ts";
 
 type Taint = Wire<k8s.V1DeviceTaint>;
@@ -14,13 +14,13 @@ type Toleration = Wire<k8s.V1DeviceToleration>;
 const TAINTS_MAX = 16;
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
 
-/** Writes the current time into taints without one. Tolerations with `tolerationSeconds` end that long after it. */
+/** Sets timeAdded on taints that lack it. Tolerations with `tolerationSeconds` expire relative to it. */
 export function stampTaints({ spec }: ResourceSlice, now_ms: number): void {
   for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints)) taint.timeAdded ??= rfc3339(now_ms);
 }
 
 export function validateTaints(taints: readonly Taint[], field: string, errors: FieldErrors): void {
-  eachOnce(taints, field, TAINTS_MAX, errors, ({ key, value, effect }, at) => {
+  validateList(taints, field, TAINTS_MAX, errors, ({ key, value, effect }, at) => {
     errors.invalidEach(`${at}.key`, key ?? "", qualifiedNameErrors(key ?? ""));
     if (value) errors.invalidEach(`${at}.value`, value, labelValueErrors(value));
     if (!effect) errors.required(`${at}.effect`);

@@ -39,7 +39,7 @@ export const priorityClasses = defineResource(PriorityClasses, {
   },
 });
 
-/** Says why this can't be one of the classes that every cluster has. */
+/** Returns why this isn't a valid system priority class. */
 function systemProblem({ metadata, value = 0, globalDefault }: PriorityClass): string | undefined {
   const name = metadata.name!;
   if (!Object.hasOwn(SYSTEM, name)) return `${name} is not a known system priority class`;

@@ -1,8 +1,8 @@
-import { refuses, type Tree } from "../testing/causes.ts";
+import { rejects, type Tree } from "../testing/causes.ts";
 
 const topology = (...matchLabelExpressions: Tree[]): Tree => ({ provisioner: "p", allowedTopologies: [{ matchLabelExpressions }] });
 
-refuses("StorageClass", [
+rejects("StorageClass", [
   [
     topology({ key: "z", values: ["a"] }, { key: "z", values: [] }),
     [

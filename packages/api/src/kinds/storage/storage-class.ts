@@ -73,7 +73,7 @@ function validateTopologies(terms: readonly Topology[], errors: FieldErrors): vo
   });
 }
 
-/** Returns a text that is the same for all terms that allow the same values. */
+/** Returns a key that is equal for all terms that allow the same values. */
 function allowedBy({ matchLabelExpressions = [] }: Topology): string {
   const values = new Map(matchLabelExpressions.map(({ key = "", values = [] }) => [key, [...new Set(values)].sort()]));
   return JSON.stringify([...values].sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { refuses, update } from "../testing/causes.ts";
+import { rejects, update } from "../testing/causes.ts";
 
-refuses("VolumeAttachment", [
+rejects("VolumeAttachment", [
   [
     { spec: { nodeName: "n", source: { persistentVolumeName: "" } } },
     [
@@ -26,14 +26,14 @@ refuses("VolumeAttachment", [
   ],
 ]);
 
-refuses("CSINode", [
+rejects("CSINode", [
   [
     { spec: { drivers: [{ name: "a", nodeID: "", topologyKeys: ["k", "k"] }] } },
     ["spec.drivers[0].nodeID: Required value", 'spec.drivers[0]: Duplicate value: "k"'],
   ],
 ]);
 
-refuses("PersistentVolume", [
+rejects("PersistentVolume", [
   [
     { spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi: {}, nfs: { server: "s", path: "/" }, volumeMode: "" } },
     [

@@ -40,12 +40,12 @@ export function causesOf(act: () => unknown): string[] {
 
 export const createCauses = (kind: string, body: Tree): string[] => causesOf(() => beforeCreate(defOf(kind), make(kind, body), context));
 
-/** Adds one test for each object: creating it must fail with exactly these causes ("field: message"). */
-export function refuses(kind: string, rows: readonly (readonly [body: Tree, causes: string[]])[]): void {
+/** Adds one test per object: creating it must fail with exactly these causes ("field: message"). */
+export function rejects(kind: string, rows: readonly (readonly [body: Tree, causes: string[]])[]): void {
   for (const [body, causes] of rows) test(`${kind}: ${causes[0]}`, () => assert.deepEqual(createCauses(kind, body), causes));
 }
 
-/** Updates an object by `change`. Returns the object, and the causes of the error if validation refuses the update. */
+/** Updates an object with `change`. Returns the object, and the causes if validation rejects the update. */
 export function update(kind: string, body: Tree, change: (object: any) => void, subresource?: string): { object: any; causes: string[] } {
   const def = defOf(kind);
   const old = make(kind, body);

@@ -4,7 +4,7 @@ import { builtinDefinitions } from "../../definitions.ts";
 import { findStruct, structOf } from "../../schema/schema.ts";
 import { describeType } from "./index.ts";
 
-test("every type and field that explain can show has a text", () => {
+test("every type and field that explain can show has a description", () => {
   const seen = new Set<string>();
   const silent: string[] = [];
   const visit = (full: string): void => {
@@ -35,5 +35,5 @@ const EXAMPLES: [string, string | undefined, RegExp][] = [
   ["rbac/v1.Subject", "kind", /^User, Group or ServiceAccount/],
 ];
 for (const [type, field, expected] of EXAMPLES) {
-  test(`text of ${type} ${field ?? ""}`, () => assert.match(describeType(type, field) ?? "", expected));
+  test(`description of ${type} ${field ?? ""}`, () => assert.match(describeType(type, field) ?? "", expected));
 }

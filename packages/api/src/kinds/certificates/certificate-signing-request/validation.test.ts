@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { refuses, type Tree, update } from "../../testing/causes.ts";
+import { rejects, type Tree, update } from "../../testing/causes.ts";
 
 const CERTIFICATE = btoa("-----BEGIN CERTIFICATE-----\neA==\n-----END CERTIFICATE-----\n");
 
@@ -8,7 +8,7 @@ const request = btoa("-----BEGIN CERTIFICATE REQUEST-----\nMA==\n-----END CERTIF
 const signing = (usages: string[], spec: Tree = {}): Tree => ({ spec: { request, signerName: "a.b/c", usages, ...spec } });
 const client = (spec: Tree) => signing(["client auth"], spec);
 
-refuses("CertificateSigningRequest", [
+rejects("CertificateSigningRequest", [
   [signing(["signing", "signing"]), ['spec.usages[1]: Duplicate value: "signing"']],
   [client({ request: "eA==" }), ['spec.request: Invalid value: "eA==": PEM block type must be CERTIFICATE REQUEST']],
   [client({ signerName: "" }), ["spec.signerName: Required value"]],

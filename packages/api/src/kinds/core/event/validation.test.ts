@@ -1,4 +1,4 @@
-import { refuses, type Tree } from "../../testing/causes.ts";
+import { rejects, type Tree } from "../../testing/causes.ts";
 
 const event = (more: Tree): Tree => ({
   regarding: { kind: "Pod", name: "p", namespace: "default" },
@@ -11,7 +11,7 @@ const event = (more: Tree): Tree => ({
   ...more,
 });
 
-refuses("Event", [
+rejects("Event", [
   [
     event({ reason: "", series: { count: 1 } }),
     ["reason: Required value", 'series.count: Invalid value: "": should be at least 2', "series.lastObservedTime: Required value"],

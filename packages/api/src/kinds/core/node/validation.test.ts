@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { refuses, update } from "../../testing/causes.ts";
+import { rejects, update } from "../../testing/causes.ts";
 
 const LABEL_VALUE =
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
 
-refuses("Node", [
+rejects("Node", [
   [
     { spec: { taints: [{ key: "k", value: "a b" }] } },
     [`metadata.taints[0].value: Invalid value: "a b": ${LABEL_VALUE}`, "metadata.taints[0].effect: Required value"],
@@ -16,7 +16,7 @@ refuses("Node", [
   ],
 ]);
 
-refuses("Node", [
+rejects("Node", [
   [
     { status: { capacity: { memory: "-1", "example.com/a": "500m" }, declaredFeatures: ["B", "A", "A"] } },
     [

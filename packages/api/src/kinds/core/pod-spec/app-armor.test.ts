@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate } from "../../../lifecycle.ts";
-import { context, defOf, make, refuses, type Tree, update } from "../../testing/causes.ts";
+import { context, defOf, make, rejects, type Tree, update } from "../../testing/causes.ts";
 
 const KEY = "container.apparmor.security.beta.kubernetes.io/c";
 const pod = (value: string, own?: Tree, ofPod?: Tree, key = KEY): Tree => ({
@@ -13,7 +13,7 @@ const pod = (value: string, own?: Tree, ofPod?: Tree, key = KEY): Tree => ({
 });
 const PROFILE = "spec.containers[0].securityContext.appArmorProfile";
 
-refuses("Pod", [
+rejects("Pod", [
   [pod("runtime/default", { type: "Unconfined" }), [`${PROFILE}.type: Forbidden: apparmor type in annotation and field must match`]],
   [
     pod("localhost/a", { type: "Localhost", localhostProfile: "b" }),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeUpdate } from "../../../lifecycle.ts";
-import { causesOf, context, createCauses, defOf, make, refuses, type Tree, update } from "../../testing/causes.ts";
+import { causesOf, context, createCauses, defOf, make, rejects, type Tree, update } from "../../testing/causes.ts";
 
 const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
 const mounted = (mount: Tree): Tree =>
@@ -16,7 +16,7 @@ const onNodes = (...terms: Tree[]): Tree => ({
 });
 const hasLabel = (key: string, ...values: string[]): Tree => ({ key, operator: "In", values });
 
-refuses("Pod", [
+rejects("Pod", [
   [
     pod({}, { resources: { limits: { "hugepages-2Mi": "3Mi", "hugepages-big": "4Mi" } } }),
     [

@@ -5,7 +5,7 @@ import { FieldErrors, invalidError } from "../../../field-error.ts";
 import { ipErrors } from "../../../validation/ip.ts";
 import { repeatedIndexes } from "../../../validation/repeats.ts";
 import type { Service } from "../types.ts";
-import { isHeadless, takesAddress } from "./traits.ts";
+import { isHeadless, needsClusterIp } from "./traits.ts";
 import type { ServiceSpec } from "./validation.ts";
 
 const FAMILIES = ["IPv4", "IPv6"];
@@ -18,7 +18,7 @@ const ADDRESSES_MAX = 2;
  */
 export function checkClusterIps({ metadata, spec }: Service, old: Service | undefined): void {
   const errors = new FieldErrors();
-  if (takesAddress(spec)) validateAddresses(spec, errors);
+  if (needsClusterIp(spec)) validateAddresses(spec, errors);
   const remaining = old ? errors.withoutStored(old) : errors;
   if (!remaining.empty) throw invalidError("", "Service", metadata.name ?? "", remaining);
 }
@@ -70,11 +70,11 @@ function validatePair(spec: ServiceSpec, ips: readonly string[], families: reado
 /** The second address may be added or removed. The first is immutable, unless the type changes from or to ExternalName. */
 export function validateAddressesUpdate(spec: ServiceSpec, before: ServiceSpec, errors: FieldErrors): void {
   if (spec.type === "ExternalName" || before.type === "ExternalName") return;
-  if (!isHeadless(spec) || !isHeadless(before)) validateKept(["clusterIPs", "clusterIP"], spec, before, errors);
-  if (!isHeadless(spec) && !isHeadless(before)) validateKept(["ipFamilies", "ipFamily"], spec, before, errors);
+  if (!isHeadless(spec) || !isHeadless(before)) validateImmutableEntries(["clusterIPs", "clusterIP"], spec, before, errors);
+  if (!isHeadless(spec) && !isHeadless(before)) validateImmutableEntries(["ipFamilies", "ipFamily"], spec, before, errors);
 }
 
-function validateKept(
+function validateImmutableEntries(
   [field, one]: ["clusterIPs", "clusterIP"] | ["ipFamilies", "ipFamily"],
   spec: ServiceSpec,
   before: ServiceSpec,

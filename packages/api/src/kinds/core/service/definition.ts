@@ -5,8 +5,8 @@ import { balancerAddresses, formatLabels, NONE } from "../../cells.ts";
 import { type Service, Services } from "../types.ts";
 import { checkClusterIps } from "./addresses.ts";
 import { validateServiceStatus } from "./load-balancer.ts";
-import { isExternallyAccessible, routesInside } from "./traits.ts";
-import { dropWhatTypeLost, keepAllocated, syncAddresses } from "./update.ts";
+import { isExternallyAccessible, needsInternalTrafficPolicy } from "./traits.ts";
+import { dropTypeDependentFields, keepAllocated, normalizeClusterIps } from "./update.ts";
 import { validateService, validateServiceUpdate } from "./validation.ts";
 import { serviceWarnings } from "./warnings.ts";
 
@@ -37,7 +37,7 @@ export const services = defineResource(Services, {
       spec.sessionAffinityConfig.clientIP.timeoutSeconds ??= 10_800;
     }
     if (spec.sessionAffinity === "None") delete spec.sessionAffinityConfig;
-    if (routesInside(spec)) spec.internalTrafficPolicy ??= "Cluster";
+    if (needsInternalTrafficPolicy(spec)) spec.internalTrafficPolicy ??= "Cluster";
     if (isExternallyAccessible(spec)) spec.externalTrafficPolicy ||= "Cluster";
     if (spec.type === "LoadBalancer") {
       spec.allocateLoadBalancerNodePorts ??= true;
@@ -53,14 +53,14 @@ export const services = defineResource(Services, {
     nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
     prepareForCreate(service) {
       service.status = { loadBalancer: {} };
-      syncAddresses(service.spec, undefined);
+      normalizeClusterIps(service.spec, undefined);
       checkClusterIps(service, undefined);
     },
     prepareForUpdate(service, old) {
       const [spec, before] = [service.spec, old.spec ?? {}];
       keepAllocated(spec, before);
-      syncAddresses(spec, before);
-      dropWhatTypeLost(spec, before);
+      normalizeClusterIps(spec, before);
+      dropTypeDependentFields(spec, before);
       // Only load balancers have addresses in their status.
       if (spec.type !== "LoadBalancer") service.status = { ...service.status, loadBalancer: {} };
       checkClusterIps(service, old);

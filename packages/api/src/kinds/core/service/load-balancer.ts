@@ -5,10 +5,10 @@ import { dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
 import { cidrErrors, ipErrors } from "../../../validation/ip.ts";
 import type { Node, Service } from "../types.ts";
 
-const ONLY_HERE = "may only be used when `type` is 'LoadBalancer'";
+const ONLY_LOAD_BALANCER = "may only be used when `type` is 'LoadBalancer'";
 const SOURCE_RANGES_ANNOTATION = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-/** Returns the ranges of clients that may use a Service's load balancer: those in the field, or else in the annotation. Empty: all may. */
+/** Returns the client CIDRs allowed to use a Service's load balancer, from the field or else the annotation. An empty list allows all. */
 export function sourceRangesOf({ metadata, spec }: Service): string[] {
   const annotation = metadata.annotations?.[SOURCE_RANGES_ANNOTATION]?.trim();
   const ranges = spec?.loadBalancerSourceRanges?.length ? spec.loadBalancerSourceRanges : (annotation || undefined)?.split(",");
@@ -16,47 +16,47 @@ export function sourceRangesOf({ metadata, spec }: Service): string[] {
 }
 
 const EXCLUDED_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers";
-const LEAVING_TAINT = "ToBeDeletedByClusterAutoscaler";
+const TO_BE_DELETED_TAINT = "ToBeDeletedByClusterAutoscaler";
 
 /**
- * Whether load balancers send connections to a node. Nodes that aren't ready stay in, as with upstream's controller, because health
- * checks find out which nodes answer.
+ * Whether load balancers send traffic to a node. Nodes that aren't ready are included, as in upstream's service controller, because health
+ * checks determine which nodes are serving.
  */
 export const takesExternalTraffic = ({ metadata, spec }: Node): boolean =>
-  metadata.labels?.[EXCLUDED_LABEL] === undefined && !spec?.taints?.some(({ key }) => key === LEAVING_TAINT);
+  metadata.labels?.[EXCLUDED_LABEL] === undefined && !spec?.taints?.some(({ key }) => key === TO_BE_DELETED_TAINT);
 
-/** The port at which kube-proxy says whether its node can take connections for Services. */
+/** The port of kube-proxy's health check, which reports whether the node can serve Service traffic. */
 export const KUBE_PROXY_HEALTH_PORT = 10256;
 
 export function validateLoadBalancing(service: Service, errors: FieldErrors): void {
   const spec = service.spec ?? {};
-  const balanced = spec.type === "LoadBalancer";
-  validateSourceRanges(service, balanced, errors);
+  const isLoadBalancer = spec.type === "LoadBalancer";
+  validateSourceRanges(service, isLoadBalancer, errors);
   const { allocateLoadBalancerNodePorts: allocate } = spec;
-  if (allocate !== undefined && !balanced) errors.forbidden("spec.allocateLoadBalancerNodePorts", ONLY_HERE);
-  if (allocate === undefined && balanced) errors.required("allocateLoadBalancerNodePorts");
+  if (allocate !== undefined && !isLoadBalancer) errors.forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER);
+  if (allocate === undefined && isLoadBalancer) errors.required("allocateLoadBalancerNodePorts");
   validateClass(spec, errors);
 }
 
 export function validateClass({ type, loadBalancerClass }: NonNullable<Service["spec"]>, errors: FieldErrors): void {
   if (loadBalancerClass === undefined) return;
-  if (type !== "LoadBalancer") errors.forbidden("spec.loadBalancerClass", ONLY_HERE);
+  if (type !== "LoadBalancer") errors.forbidden("spec.loadBalancerClass", ONLY_LOAD_BALANCER);
   else errors.invalidEach("spec.loadBalancerClass", loadBalancerClass, qualifiedNameErrors(loadBalancerClass));
 }
 
-/** Source ranges come from the field, or else from the annotation that it replaced. Blanks around a range are accepted. */
-function validateSourceRanges({ metadata, spec }: Service, balanced: boolean, errors: FieldErrors): void {
+/** Source ranges come from the field, or else from the annotation that it replaced. Whitespace around a CIDR is accepted. */
+function validateSourceRanges({ metadata, spec }: Service, isLoadBalancer: boolean, errors: FieldErrors): void {
   const ranges = spec?.loadBalancerSourceRanges ?? [];
   const annotation = metadata.annotations?.[SOURCE_RANGES_ANNOTATION];
   if (ranges.length > 0) {
-    if (!balanced) errors.forbidden("spec.LoadBalancerSourceRanges", ONLY_HERE);
+    if (!isLoadBalancer) errors.forbidden("spec.LoadBalancerSourceRanges", ONLY_LOAD_BALANCER);
     ranges.forEach((range, index) => {
       const path = ["spec", "loadBalancerSourceRanges"];
       errors.invalidIfNew(`spec.LoadBalancerSourceRanges[${index}]`, range.trim(), cidrErrors(range.trim()), path);
     });
   } else if (annotation !== undefined) {
     const field = `metadata.annotations[${SOURCE_RANGES_ANNOTATION}]`;
-    if (!balanced) errors.forbidden(field, ONLY_HERE);
+    if (!isLoadBalancer) errors.forbidden(field, ONLY_LOAD_BALANCER);
     const bad = annotation.trim() !== "" && annotation.split(",").some((range) => cidrErrors(range.trim()).length > 0);
     const problem = "must be a comma separated list of CIDRs e.g. 192.168.0.0/16,10.0.0.0/8";
     if (bad) errors.invalidIfNew(field, annotation, [problem], ["metadata", "annotations", SOURCE_RANGES_ANNOTATION]);

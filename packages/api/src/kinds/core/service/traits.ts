@@ -1,4 +1,4 @@
-/** Answers questions about a Service for its validation, its defaults, and the allocation of addresses and ports. */
+/** Predicates on a Service, for validation, defaulting, and the allocation of cluster IPs and node ports. */
 import type { Service } from "../types.ts";
 
 type Spec = NonNullable<Service["spec"]>;
@@ -7,14 +7,15 @@ type Spec = NonNullable<Service["spec"]>;
 export const isHeadless = ({ clusterIP, clusterIPs }: Spec): boolean =>
   clusterIPs === undefined ? clusterIP === "None" : clusterIPs.length === 1 && clusterIPs[0] === "None";
 
-/** Whether services of this type have a cluster IP, or "None" in its place. This includes unknown types, which validation refuses. */
-export const takesAddress = ({ type }: Spec): boolean => type !== "ExternalName";
+/** Whether Services of this type have a cluster IP (or "None"). Includes unknown types, which validation rejects. */
+export const needsClusterIp = ({ type }: Spec): boolean => type !== "ExternalName";
 
-/** Whether the service needs a policy for traffic from inside of the cluster. */
-export const routesInside = ({ type }: Spec): boolean => type === "ClusterIP" || type === "NodePort" || type === "LoadBalancer";
+/** Whether the Service needs an internalTrafficPolicy. */
+export const needsInternalTrafficPolicy = ({ type }: Spec): boolean =>
+  type === "ClusterIP" || type === "NodePort" || type === "LoadBalancer";
 
-/** Whether each of the service's ports gets a port on every node. */
-export const takesNodePorts = ({ type, allocateLoadBalancerNodePorts }: Spec): boolean =>
+/** Whether each of the Service's ports is allocated a node port. */
+export const needsNodePorts = ({ type, allocateLoadBalancerNodePorts }: Spec): boolean =>
   type === "NodePort" || (type === "LoadBalancer" && allocateLoadBalancerNodePorts !== false);
 
 export const isExternallyAccessible = ({ type, externalIPs }: Spec): boolean =>

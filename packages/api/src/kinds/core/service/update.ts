@@ -1,13 +1,13 @@
 /** Updates of a Service by clients that leave out allocated fields, or send fields that the new type doesn't have. */
 import { jsonEqual } from "../../../json-equal.ts";
 import type { Service } from "../types.ts";
-import { isExternallyAccessible, isHeadless, needsHealthCheck, takesAddress, takesNodePorts } from "./traits.ts";
+import { isExternallyAccessible, isHeadless, needsClusterIp, needsHealthCheck, needsNodePorts } from "./traits.ts";
 
 type Spec = NonNullable<Service["spec"]>;
 
 /** Keeps allocated values that the client left out. */
 export function keepAllocated(spec: Spec, before: Spec): void {
-  if (takesAddress(spec) && takesAddress(before)) {
+  if (needsClusterIp(spec) && needsClusterIp(before)) {
     if (!spec.clusterIP && before.clusterIP) spec.clusterIP = before.clusterIP;
     if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs) spec.clusterIPs = before.clusterIPs;
     const keepsAddresses = jsonEqual(spec.clusterIPs, before.clusterIPs);
@@ -16,8 +16,8 @@ export function keepAllocated(spec: Spec, before: Spec): void {
     spec.ipFamilyPolicy ??= before.ipFamilyPolicy as string;
     if (spec.ipFamilyPolicy === undefined) delete spec.ipFamilyPolicy;
   }
-  // A load balancer that gets no node ports by itself gives back those that the client leaves out.
-  if (takesNodePorts(spec) && takesNodePorts(before)) keepNodePorts(spec, before);
+  // With allocateLoadBalancerNodePorts=false, node ports that the client omits are released.
+  if (needsNodePorts(spec) && needsNodePorts(before)) keepNodePorts(spec, before);
   if (needsHealthCheck(spec) && needsHealthCheck(before) && !spec.healthCheckNodePort && before.healthCheckNodePort) {
     spec.healthCheckNodePort = before.healthCheckNodePort;
   }
@@ -44,7 +44,7 @@ function keepNodePorts(spec: Spec, before: Spec): void {
 const isUnset = (list: readonly unknown[] | undefined): boolean => list === undefined || list.length === 0;
 
 /** Keeps clusterIP and clusterIPs equal when a client that knows only one of them changes it. */
-export function syncAddresses(spec: Spec, before: Spec | undefined): void {
+export function normalizeClusterIps(spec: Spec, before: Spec | undefined): void {
   if (!before) {
     if (spec.clusterIP && isUnset(spec.clusterIPs)) spec.clusterIPs = [spec.clusterIP];
     return;
@@ -56,18 +56,18 @@ export function syncAddresses(spec: Spec, before: Spec | undefined): void {
 }
 
 /** Removes fields that only the old type has. A field that the client has changed stays, so that validation reports it. */
-export function dropWhatTypeLost(spec: Spec, before: Spec): void {
-  if (lost(takesAddress) && spec.clusterIP === before.clusterIP) {
+export function dropTypeDependentFields(spec: Spec, before: Spec): void {
+  if (lost(needsClusterIp) && spec.clusterIP === before.clusterIP) {
     const same = jsonEqual(spec.clusterIPs ?? [], before.clusterIPs ?? []);
     delete spec.clusterIP;
     if (same) delete spec.clusterIPs;
   }
-  if (lost(takesAddress) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
-  if (lost(takesAddress) && spec.ipFamilyPolicy === before.ipFamilyPolicy) delete spec.ipFamilyPolicy;
+  if (lost(needsClusterIp) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
+  if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy) delete spec.ipFamilyPolicy;
   const held = new Set(nodePortsOf(before));
   if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => held.has(port))) for (const port of spec.ports ?? []) delete port.nodePort;
   if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) delete spec.healthCheckNodePort;
-  if (lost(isBalanced)) {
+  if (lost(isLoadBalancer)) {
     if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts) delete spec.allocateLoadBalancerNodePorts;
     if (spec.loadBalancerClass === before.loadBalancerClass) delete spec.loadBalancerClass;
   }
@@ -78,5 +78,5 @@ export function dropWhatTypeLost(spec: Spec, before: Spec): void {
   }
 }
 
-const isBalanced = ({ type }: Spec): boolean => type === "LoadBalancer";
+const isLoadBalancer = ({ type }: Spec): boolean => type === "LoadBalancer";
 const nodePortsOf = ({ ports }: Spec): number[] => (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);

@@ -58,10 +58,10 @@ const INVALID: [kind: string, body: Tree, causes: string[]][] = [
 
 for (const [kind, body, expected] of INVALID) test(`${kind}: ${expected[0]}`, () => assert.deepEqual(createCauses(kind, body), expected));
 
-const balanced = service({ type: "LoadBalancer", clusterIP: "10.0.0.1", ports: [{ port: 80, nodePort: 30080 }] });
+const isLoadBalancer = service({ type: "LoadBalancer", clusterIP: "10.0.0.1", ports: [{ port: 80, nodePort: 30080 }] });
 
 test("node ports are removed when the new type has none", () => {
-  const { object, causes } = update("Service", balanced, ({ spec }) => {
+  const { object, causes } = update("Service", isLoadBalancer, ({ spec }) => {
     spec.type = "ClusterIP";
   });
   assert.deepEqual(causes, []);
@@ -70,7 +70,7 @@ test("node ports are removed when the new type has none", () => {
   assert.equal(object.spec.externalTrafficPolicy, undefined);
 });
 
-test("addresses and families left out of an update stay", () => {
+test("cluster IPs and IP families omitted from an update are kept", () => {
   const dual = service({ clusterIP: "10.0.0.1", ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" });
   const { object, causes } = update("Service", dual, ({ spec }) => {
     for (const name of ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"]) delete spec[name];
@@ -79,7 +79,7 @@ test("addresses and families left out of an update stay", () => {
   assert.deepEqual([object.spec.clusterIPs, object.spec.ipFamilies, object.spec.ipFamilyPolicy], [["10.0.0.1"], ["IPv4"], "SingleStack"]);
 });
 
-test("the address itself is immutable", () => {
+test("the cluster IP is immutable", () => {
   const { causes } = update("Service", service({ clusterIP: "10.0.0.1" }), ({ spec }) => {
     spec.clusterIP = "10.0.0.2";
   });

@@ -11,7 +11,7 @@ import { validatePort } from "../pod-spec/validation/probe.ts";
 import type { Service } from "../types.ts";
 import { validateAddressesUpdate } from "./addresses.ts";
 import { validateClass, validateLoadBalancing } from "./load-balancer.ts";
-import { isExternallyAccessible, isHeadless, needsHealthCheck, routesInside } from "./traits.ts";
+import { isExternallyAccessible, isHeadless, needsHealthCheck, needsInternalTrafficPolicy } from "./traits.ts";
 import { HINTS, TOPOLOGY_MODE } from "./warnings.ts";
 
 export type ServiceSpec = NonNullable<Service["spec"]>;
@@ -120,7 +120,7 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
     else errors.invalidEach(field, spec.healthCheckNodePort, portNumberErrors(spec.healthCheckNodePort));
   }
   if (internal === undefined) {
-    if (routesInside(spec)) errors.required("spec.internalTrafficPolicy");
+    if (needsInternalTrafficPolicy(spec)) errors.required("spec.internalTrafficPolicy");
   } else if (!TRAFFIC_POLICIES.includes(internal)) errors.notSupported("spec.internalTrafficPolicy", internal, TRAFFIC_POLICIES);
   if (trafficDistribution !== undefined && !DISTRIBUTIONS.includes(trafficDistribution)) {
     errors.notSupported("spec.trafficDistribution", trafficDistribution, DISTRIBUTIONS);
@@ -134,7 +134,7 @@ export function validateServiceUpdate(service: Service, old: Service, errors: Fi
   if (type === "LoadBalancer" && before.type === type && !jsonEqual(loadBalancerClass, before.loadBalancerClass)) {
     errors.invalid("spec.loadBalancerClass", loadBalancerClass, "may not change once set");
   }
-  // Upstream finds the other errors about this field twice, and shows them where they come first.
+  // Upstream reports the other errors for this field twice, and shows the first occurrence.
   validateClass(spec, errors);
   if (needsHealthCheck(spec) && needsHealthCheck(before) && spec.healthCheckNodePort !== before.healthCheckNodePort) {
     errors.forbidden("spec.healthCheckNodePort", FIELD_IMMUTABLE);

@@ -13,13 +13,13 @@ test("a service without deprecated or ignored fields gets no warning", () => {
   );
 });
 
-test("external addresses are deprecated", () => {
+test("externalIPs is deprecated", () => {
   assert.deepEqual(warningsOf({ type: "ClusterIP", clusterIP: "10.96.0.7", externalIPs: ["1.2.3.4"] }), [
     "spec.externalIPs is deprecated and may no longer be implemented in some clusters",
   ]);
 });
 
-test("fields that a headless service ignores are named", () => {
+test("fields that a headless service ignores cause warnings", () => {
   const spec = { type: "ClusterIP", clusterIP: "None", loadBalancerIP: "1.2.3.5", externalIPs: ["1.2.3.4"], sessionAffinity: "ClientIP" };
   assert.deepEqual(warningsOf(spec), [
     "spec.loadBalancerIP is ignored for headless services",
@@ -28,7 +28,7 @@ test("fields that a headless service ignores are named", () => {
   ]);
 });
 
-test("only services of type ExternalName have an external name, and they have no external addresses", () => {
+test("externalName applies only to ExternalName services, and externalIPs doesn't apply to them", () => {
   assert.deepEqual(warningsOf({ type: "ClusterIP", externalName: "x.com" }), [
     'spec.externalName is ignored when spec.type is not "ExternalName"',
   ]);

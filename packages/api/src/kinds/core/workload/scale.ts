@@ -18,7 +18,7 @@ export const replicasScale: ScaleView = {
       kind: "Scale",
       apiVersion: "autoscaling/v1",
       metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
-      // Zero is left out, as by upstream.
+      // Zero is omitted, as upstream does.
       spec: obj.spec?.replicas ? { replicas: obj.spec.replicas } : {},
       status: { replicas: obj.status?.replicas ?? 0, selector: formatLabelSelector(obj.spec?.selector) },
     };

@@ -1,4 +1,4 @@
-/** Rules of all kinds that make pods from a template: the selector must match the template, and the counts in the status must fit. */
+/** Validation shared by all workloads: the selector must match the template, and the status counts must be consistent. */
 import type { FieldErrors } from "../../../field-error.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { matchesLabelSelector } from "../../../selectors.ts";
@@ -40,7 +40,7 @@ export function requireMatch(selector: LabelSelector | undefined, template: PodT
   errors.invalid("spec.template.metadata.labels", asSent(template?.metadata, "labels"), "`selector` does not match template `labels`");
 }
 
-/** Checks a template whose pods are restarted for ever. */
+/** Validates a template whose restartPolicy must be Always. */
 export function validateTemplateOf(owner: string, { template }: WorkloadSpec, errors: FieldErrors): void {
   validatePodTemplate(template, "spec.template", errors);
   validateRestarts(owner, template, errors);

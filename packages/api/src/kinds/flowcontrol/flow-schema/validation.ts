@@ -40,11 +40,11 @@ function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
   if (subjects.length === 0) errors.required(`${field}.subjects`, "subjects must contain at least one value");
   for (const [index, subject] of subjects.entries()) {
     const at = `${field}.subjects[${index}]`;
-    const own = KINDS[subject.kind as keyof typeof KINDS];
-    if (!own) errors.notSupported(`${at}.kind`, subject.kind ?? "", Object.keys(KINDS));
-    else validateSubject(subject, own, `${at}.${own}`, errors);
-    for (const other of own ? MEMBERS : []) {
-      if (other === own || !subject[other]) continue;
+    const member = KINDS[subject.kind as keyof typeof KINDS];
+    if (!member) errors.notSupported(`${at}.kind`, subject.kind ?? "", Object.keys(KINDS));
+    else validateSubject(subject, member, `${at}.${member}`, errors);
+    for (const other of member ? MEMBERS : []) {
+      if (other === member || !subject[other]) continue;
       errors.forbidden(`${at}.${other}`, `${other} is forbidden when subject kind is not '${kindOf(other)}'`);
     }
   }
@@ -72,12 +72,12 @@ function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
 
 type Subject = NonNullable<Rule["subjects"]>[number];
 
-function validateSubject(subject: Subject, own: (typeof KINDS)[keyof typeof KINDS], field: string, errors: FieldErrors): void {
-  const named = subject[own] as { name?: string; namespace?: string } | undefined;
-  if (!named) return errors.required(field, `${own} is required when subject kind is '${subject.kind}'`);
+function validateSubject(subject: Subject, member: (typeof KINDS)[keyof typeof KINDS], field: string, errors: FieldErrors): void {
+  const named = subject[member] as { name?: string; namespace?: string } | undefined;
+  if (!named) return errors.required(field, `${member} is required when subject kind is '${subject.kind}'`);
   const { name, namespace } = named;
   if (!name) errors.required(`${field}.name`);
-  if (own !== "serviceAccount") return;
+  if (member !== "serviceAccount") return;
   if (name && name !== "*") errors.invalidEach(`${field}.name`, name, dns1123SubdomainErrors(name));
   if (!namespace) errors.required(`${field}.namespace`, "must specify namespace for service account");
   else errors.invalidEach(`${field}.namespace`, namespace, dns1123LabelErrors(namespace));

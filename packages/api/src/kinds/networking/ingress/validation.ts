@@ -22,7 +22,7 @@ type Path = NonNullable<NonNullable<Spec["rules"]>[number]["http"]>["paths"][num
 export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const BAD_SEQUENCES = ["//", "/./", "/../", "%2f", "%2F"];
-const BAD_ENDS = ["/..", "/."];
+const INVALID_SUFFIXES = ["/..", "/."];
 const CONTROLLER_BYTES_MAX = 250;
 const HOST_BYTES_MAX = 253;
 const WILDCARD = /^\*\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
@@ -91,7 +91,7 @@ function validatePath({ path = "", pathType, backend }: Path, field: string, err
   } else {
     if (!path.startsWith("/")) errors.invalid(`${field}.path`, path, "must be an absolute path");
     for (const part of BAD_SEQUENCES) if (path.includes(part)) errors.invalid(`${field}.path`, path, `must not contain '${part}'`);
-    for (const end of BAD_ENDS) if (path.endsWith(end)) errors.invalid(`${field}.path`, path, `cannot end with '${end}'`);
+    for (const suffix of INVALID_SUFFIXES) if (path.endsWith(suffix)) errors.invalid(`${field}.path`, path, `cannot end with '${suffix}'`);
   }
   validateBackend(backend ?? {}, `${field}.backend`, errors);
 }

@@ -63,11 +63,11 @@ function validatePeer({ podSelector, namespaceSelector, ipBlock }: Peer, field: 
 function validateBlock({ cidr, except = [] }: NonNullable<Peer["ipBlock"]>, field: string, errors: FieldErrors): void {
   if (!cidr) return errors.required(`${field}.cidr`);
   errors.invalidIfNew(`${field}.cidr`, cidr, cidrErrors(cidr));
-  const whole = parseCidr(cidr);
-  if (!whole) return;
+  const block = parseCidr(cidr);
+  if (!block) return;
   except.forEach((text, index) => {
     const part = parseCidr(text);
     errors.invalidIfNew(`${field}.except[${index}]`, text, cidrErrors(text));
-    if (part && !isStrictSubset(part, whole)) errors.invalid(`${field}.except[${index}]`, text, "must be a strict subset of `cidr`");
+    if (part && !isStrictSubset(part, block)) errors.invalid(`${field}.except[${index}]`, text, "must be a strict subset of `cidr`");
   });
 }
