@@ -27,14 +27,14 @@ async function run(data: Record<string, string>, hashes: string[] = [caCertHash(
   const result = discover({ clock, connect }, { endpoint: "10.0.0.1:6443", token, hashes, timeout_ms: 10_000 });
   result.catch(() => {});
   await clock.advanceAsync(20_000);
-  return { found: await result, asked: requests };
+  return { found: await result, requests };
 }
 
 test("verifies the token's signature, then refetches cluster-info with the discovered CA", async () => {
-  const { found, asked: requests } = await run(signed);
+  const { found, requests } = await run(signed);
   assert.deepEqual(found, { server, ca });
   assert.deepEqual(requests, [{ insecureSkipVerify: true }, { ca }]);
-  assert.equal((await run(signed, [])).asked.length, 1, "without a hash, the signature alone counts");
+  assert.equal((await run(signed, [])).requests.length, 1, "without a hash, the signature alone counts");
 });
 
 test("rejects invalid input with kubeadm's messages", async () => {

@@ -6,7 +6,7 @@ const MIN_TIMEOUT_MS = 100;
 const LAST_WRITES = 20;
 
 interface Attempt {
-  begun: number;
+  start_ms: number;
   hasFailed: boolean;
 }
 
@@ -26,7 +26,7 @@ export class OutageDetector {
   }
 
   begin(now: number): { done(now: number): void; failed(): void } {
-    const attempt: Attempt = { begun: now, hasFailed: false };
+    const attempt: Attempt = { start_ms: now, hasFailed: false };
     this.attempts.add(attempt);
     return {
       done: (at) => this.succeeded(attempt, at),
@@ -36,15 +36,15 @@ export class OutageDetector {
     };
   }
 
-  /** Checks whether an outage has begun. */
+  /** Checks whether an outage has start_ms. */
   check(now: number): void {
     // Before the first success, the cluster may just be starting.
     if (this.since !== undefined || this.durations_ms.length === 0) return;
     const timeout_ms = Math.max(MIN_TIMEOUT_MS, 2 * Math.max(...this.durations_ms));
-    const failed = [...this.attempts].find(({ begun, hasFailed }) => hasFailed || now - begun > timeout_ms);
+    const failed = [...this.attempts].find(({ start_ms, hasFailed }) => hasFailed || now - start_ms > timeout_ms);
     if (!failed) return;
-    this.since = failed.begun;
-    this.report(false, failed.begun);
+    this.since = failed.start_ms;
+    this.report(false, failed.start_ms);
   }
 
   /** Resets the detector. Nothing is known about the time until the next attempt. */
@@ -54,12 +54,12 @@ export class OutageDetector {
     this.since = undefined;
   }
 
-  private succeeded({ begun }: Attempt, now: number): void {
+  private succeeded({ start_ms }: Attempt, now: number): void {
     this.check(now);
     // Earlier attempts may be stuck in a paused server, and no longer matter.
     this.attempts.clear();
     if (this.since !== undefined) this.report(true, now);
-    else this.durations_ms = [...this.durations_ms.slice(1 - LAST_WRITES), now - begun];
+    else this.durations_ms = [...this.durations_ms.slice(1 - LAST_WRITES), now - start_ms];
     this.since = undefined;
   }
 }

@@ -8,16 +8,16 @@ import { Poller } from "./poller.ts";
 const CLUSTER = {} as AnyCluster; // the collectors of this test don't use it
 
 function counting(idle_ms: number | undefined, poll = () => {}) {
-  const seen = { looks: 0, rests: 0 };
+  const seen = { polls: 0, suspensions: 0 };
   const collector: Collector = {
     name: "test",
     watched_ms: 100,
     idle_ms,
     poll: () => {
-      seen.looks++;
+      seen.polls++;
       return poll();
     },
-    suspend: () => void seen.rests++,
+    suspend: () => void seen.suspensions++,
   };
   return { seen, collector };
 }
@@ -29,25 +29,25 @@ test("collectors poll often while the dashboard is open, and rarely or never oth
   const hanging = counting(5000, () => new Promise<void>(() => {}) as never);
   poller.start([hanging.collector, rare.collector, never.collector], () => CLUSTER);
   await clock.advanceAsync(9000);
-  assert.deepEqual([rare.seen.looks, never.seen.looks, hanging.seen.looks], [2, 0, 1]);
+  assert.deepEqual([rare.seen.polls, never.seen.polls, hanging.seen.polls], [2, 0, 1]);
 
   const leave = poller.watch();
   await clock.advanceAsync(1000);
-  assert.ok(rare.seen.looks >= 11 && never.seen.looks >= 10);
+  assert.ok(rare.seen.polls >= 11 && never.seen.polls >= 10);
   leave();
   await clock.advanceAsync(1000);
-  assert.deepEqual(never.seen.rests, 1);
-  const before = rare.seen.looks;
+  assert.deepEqual(never.seen.suspensions, 1);
+  const before = rare.seen.polls;
 
   poller.boost();
   await clock.advanceAsync(14_000);
-  assert.ok(rare.seen.looks > before + 100, "a fault is observed closely though nobody watches");
-  assert.equal(never.seen.rests, 1);
-  const timeouts = never.seen.looks;
+  assert.ok(rare.seen.polls > before + 100, "a fault is observed closely though nobody watches");
+  assert.equal(never.seen.suspensions, 1);
+  const pollsSoFar = never.seen.polls;
   // The user opens the dashboard because of the fault.
   poller.watch();
   await clock.advanceAsync(1000);
-  assert.ok(never.seen.looks >= timeouts + 10);
+  assert.ok(never.seen.polls >= pollsSoFar + 10);
   poller.stop();
 });
 
@@ -60,7 +60,7 @@ test("a stopped cluster isn't polled", async () => {
   await clock.advanceAsync(100);
   cluster = undefined;
   await clock.advanceAsync(10_000);
-  assert.deepEqual(seen, { looks: 1, rests: 1 });
+  assert.deepEqual(seen, { polls: 1, suspensions: 1 });
   poller.stop();
 });
 
@@ -71,10 +71,10 @@ test("a cluster with accelerated time is polled less often, except after an even
   poller.watch();
   poller.start([collector], () => CLUSTER);
   await clock.advanceAsync(10_000);
-  assert.ok(seen.looks <= 11, `${seen.looks} looks`);
-  const before = seen.looks;
+  assert.ok(seen.polls <= 11, `${seen.polls} polls`);
+  const before = seen.polls;
   poller.boost();
   await clock.advanceAsync(1000);
-  assert.ok(seen.looks >= before + 10);
+  assert.ok(seen.polls >= before + 10);
   poller.stop();
 });

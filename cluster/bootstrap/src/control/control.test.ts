@@ -108,14 +108,20 @@ test("status warns about unreachable kubelets", async (t) => {
 test("a fault stays active although its process prints a terminal warning", async () => {
   const calls: string[] = [];
   const program = {
-    ...{ output: () => "begun", errors: () => "Cannot read termcap database;\nusing dumb terminal settings.\n" },
+    ...{ output: () => "started", errors: () => "Cannot read termcap database;\nusing dumb terminal settings.\n" },
     ...{ onOutput() {}, exited: new Promise<undefined>(() => {}) },
     write: () => program.onOutput(),
     closeStdin: () => void calls.push("end"),
   };
   const hosts = { start: async () => program } as unknown as Hosts;
   const effect = async () => ({ struck: 0, text: "" });
-  const faultCommand = { host: "madrid", command: ["nft", "-i"], input: "table", isActive: (output: string) => output === "begun", effect };
+  const faultCommand = {
+    host: "madrid",
+    command: ["nft", "-i"],
+    input: "table",
+    isActive: (output: string) => output === "started",
+    effect,
+  };
   await new RemoteFault({ clock: new FakeClock(), hosts }, faultCommand).apply();
   assert.deepEqual(calls, []);
 });

@@ -41,7 +41,7 @@ const ONCE = `${EACH}each "$@"`;
 /** Repeats until stdin closes, since the processes may be restarted. Then resumes paused processes. */
 const REPEATED = `${EACH}exec 3<&0
 cat <&3 >/dev/null &
-echo begun
+echo started
 while kill -0 $! 2>/dev/null; do
   each "$@"
   sleep 0.3
@@ -94,7 +94,7 @@ export function processFaultCommand(component: Component, { state }: ProcessFaul
     host: machine,
     command: command(REPEATED, signal, component),
     input: "",
-    isActive: (output) => output.startsWith("begun"),
+    isActive: (output) => output.startsWith("started"),
     async effect(output) {
       const pids = [...new Set(output.split("\n").filter((line) => /^\d+$/.test(line)))];
       const processes = pids.length === 1 ? `pid ${pids[0]}` : `${pids.length} processes`;

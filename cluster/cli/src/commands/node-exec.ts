@@ -16,8 +16,8 @@ export function nodeExecCommands(program: Command, context: Context): void {
     .allowUnknownOption()
     .helpOption(false)
     .action((_, __, command: Command) => {
-      const { own, rest } = clusterOptions(command.args);
-      return withControl(context, own, async ({ control }) => {
+      const { selector, rest } = clusterOptions(command.args);
+      return withControl(context, selector, async ({ control }) => {
         const { machines } = await control.call(ControlService.status, {});
         const machine = machines.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
         if (!machine) throw new Error("no control plane node is running; see: flotilla status");
@@ -55,7 +55,7 @@ function splitOptions(ssh: Command, rest: string[]): { command: string[]; option
 }
 
 /** Extracts `--name` and `--state-dir`, which select the cluster, from an etcdctl command line. */
-function clusterOptions(args: readonly string[]): { own: { name?: string; stateDir?: string }; rest: string[] } {
+function clusterOptions(args: readonly string[]): { selector: { name?: string; stateDir?: string }; rest: string[] } {
   const rest = [...args];
   const take = (option: string): string | undefined => {
     const end = rest.indexOf("--");
@@ -66,7 +66,7 @@ function clusterOptions(args: readonly string[]): { own: { name?: string; stateD
   };
   const name = take("--name");
   const stateDir = take("--state-dir");
-  return { own: { ...(name && { name }), ...(stateDir && { stateDir }) }, rest };
+  return { selector: { ...(name && { name }), ...(stateDir && { stateDir }) }, rest };
 }
 
 /** Runs a command on a node, attached to the user's terminal. Resolves to its exit code. */
