@@ -38,7 +38,8 @@ type Print = (line: string) => void;
 
 /** Loads an existing CA, which the user may have provided, or creates one. */
 function ensureCa(base: string, commonName: string, env: IssueEnv, print: Print): KeyPair {
-  const [crt, key] = [join(PKI, `${base}.crt`), join(PKI, `${base}.key`)];
+  const crt = join(PKI, `${base}.crt`);
+  const key = join(PKI, `${base}.key`);
   if (existsSync(crt) && existsSync(key)) {
     print(`[certs] Using existing ${base} certificate authority`);
     return { cert: readFileSync(crt, "utf8"), key: readFileSync(key, "utf8") };
@@ -56,7 +57,8 @@ function write(base: string, pair: KeyPair, print: Print): void {
 }
 
 function serviceAccountKey(print: Print): ClusterCas["serviceAccount"] {
-  const [pub, key] = [join(PKI, "sa.pub"), join(PKI, "sa.key")];
+  const pub = join(PKI, "sa.pub");
+  const key = join(PKI, "sa.key");
   if (existsSync(pub) && existsSync(key)) {
     print(`[certs] Using the existing "sa" key`);
     return { publicPem: readFileSync(pub, "utf8"), privatePem: readFileSync(key, "utf8") };

@@ -141,7 +141,7 @@ function joinCommand(program: Command, deps: HostDeps): void {
     .command("join")
     .argument("<api-server-endpoint>", "address of the API Server, host:port", parseEndpoint)
     .description(
-      "Run this on any host that should join an existing cluster. 'flotilla init' and 'flotilla token create --print-join-command' print it with its options.",
+      "Run this on any machine you wish to join an existing cluster. 'flotilla init' and 'flotilla token create --print-join-command' print it with its options.",
     )
     .option(
       "--token <token>",
@@ -177,7 +177,8 @@ function joinCommand(program: Command, deps: HostDeps): void {
     )
     .option(...IGNORE, parseList)
     .action(async (endpoint: string, options) => {
-      const [discoveryToken, bootstrapToken] = [options.discoveryToken ?? options.token, options.tlsBootstrapToken ?? options.token];
+      const discoveryToken = options.discoveryToken ?? options.token;
+      const bootstrapToken = options.tlsBootstrapToken ?? options.token;
       if (!discoveryToken || !bootstrapToken)
         throw new Error("the bootstrap token is invalid: pass --token, which 'flotilla token create' prints");
       if (!options.controlPlane && (options.certificateKey || options.apiserverCertExtraSans))

@@ -146,14 +146,14 @@ const encryptionKey = ({ random }: HostDeps): object => ({
 const DNS_REPLICAS = 2;
 
 async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, layout: HostLayout, spec: ClusterSpec): Promise<void> {
-  const facts = {
+  const params = {
     spec,
     machines: "",
     image: (component: string) => componentImage(component, spec),
     installDirs: installDirsOf(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,
   };
-  await applyAddons(client, clock, facts, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });
+  await applyAddons(client, clock, params, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });
   for (const name of ["DNS", "kube-proxy", "pod-network"]) terminal.print(`[addons] Applied essential addon: ${name}`);
 }
 
@@ -164,9 +164,9 @@ function doneText(
   certificateKey: string | undefined,
 ): string {
   const access = loadKubeconfig(join(KUBERNETES, "admin.conf"), (path) => readFileSync(path, "utf8"));
-  const facts = { access, token: skipTokenPrint ? "<value withheld>" : `${token.id}.${token.secret}` };
+  const params = { access, token: skipTokenPrint ? "<value withheld>" : `${token.id}.${token.secret}` };
   const more = controlPlaneEndpoint
-    ? `\n${controlPlaneText(joinText(program, { ...facts, certificateKey: certificateKey ?? "" }), certificateKey)}`
+    ? `\n${controlPlaneText(joinText(program, { ...params, certificateKey: certificateKey ?? "" }), certificateKey)}`
     : "";
   return `
 Your Kubernetes control-plane has initialized successfully!
@@ -185,7 +185,7 @@ The cluster has a pod network already: the DaemonSet pod-network in kube-system.
 ${more}
 Then you can join any number of worker nodes by running the following on each as root:
 
-${joinText(program, facts)}
+${joinText(program, params)}
 `;
 }
 

@@ -18,11 +18,11 @@ export function joinArguments({ access, token, certificateKey }: JoinParams): st
 }
 
 /** The command on one line, for scripts. */
-export const joinLine = (program: string, facts: JoinParams): string => [program, ...joinArguments(facts)].join(" ");
+export const joinLine = (program: string, params: JoinParams): string => [program, ...joinArguments(params)].join(" ");
 
 /** The command wrapped for a terminal, as `init` prints it. */
-export function joinText(program: string, facts: JoinParams): string {
-  const [join, endpoint, ...rest] = joinArguments(facts);
+export function joinText(program: string, params: JoinParams): string {
+  const [join, endpoint, ...rest] = joinArguments(params);
   const lines = [`${program} ${join} ${endpoint} ${rest[0]} ${rest[1]}`, `${rest[2]} ${rest[3]}`];
   if (rest.length > 4) lines.push(rest.slice(4).join(" "));
   return lines.join(" \\\n\t");

@@ -130,8 +130,8 @@ async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOption
     ? [...controlPlaneChecks(layout), ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined)]
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
   await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
-  const { endpoint, discoveryToken: token, hashes, discoveryTimeout_ms: limit_ms } = options;
-  const cluster = await discover(deps, { endpoint, token, hashes, timeout_ms: limit_ms }).catch((error) => {
+  const { endpoint, discoveryToken: token, hashes, discoveryTimeout_ms: timeout_ms } = options;
+  const cluster = await discover(deps, { endpoint, token, hashes, timeout_ms }).catch((error) => {
     throw wrapError("couldn't validate the identity of the API Server", error);
   });
   const access = bootstrapClientConfig(cluster, options.bootstrapToken);

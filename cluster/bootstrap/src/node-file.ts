@@ -10,9 +10,9 @@ export interface NodeIdentity {
   address: string;
 }
 
-export function writeNode(layout: HostLayout, facts: NodeIdentity): void {
+export function writeNode(layout: HostLayout, identity: NodeIdentity): void {
   mkdirSync(dirname(layout.nodeFile), { recursive: true });
-  replaceFile(layout.nodeFile, `${JSON.stringify(facts, null, 2)}\n`);
+  replaceFile(layout.nodeFile, `${JSON.stringify(identity, null, 2)}\n`);
 }
 
 /** Returns undefined if this host isn't a node. */

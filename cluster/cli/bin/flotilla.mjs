@@ -4,10 +4,12 @@ import { installSystemPackages } from "./system-packages.mjs";
 
 const [command, ...args] = process.argv.slice(2);
 if (["up", "init", "join"].includes(command) && process.platform === "linux" && !args.includes("--help") && !args.includes("-h")) {
-  const say = (text) => process.stderr.write(` • ${text}\n`);
-  const byHand = installSystemPackages(say);
-  if (byHand) {
-    process.stderr.write(` ✗ this host is missing tools that cluster networking requires\n   Install them, for example with: ${byHand}\n`);
+  const log = (text) => process.stderr.write(` • ${text}\n`);
+  const installCommand = installSystemPackages(log);
+  if (installCommand) {
+    process.stderr.write(
+      ` ✗ this host is missing tools that cluster networking requires\n   Install them, for example with: ${installCommand}\n`,
+    );
     process.exit(1);
   }
 }

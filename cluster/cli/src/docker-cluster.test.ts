@@ -85,5 +85,5 @@ test("a stopped container doesn't cause a second cluster to be created", async (
   assert.match(await stderr("mine exited \n"), /docker start mine/);
   assert.match(await stderr("mine paused \n"), /docker unpause mine/);
   assert.match(await stderr("mine restarting \n"), /can't start its cluster.* docker logs --tail 9 mine/);
-  assert.equal((await flotilla(`${COMPOSE}old exited \n`, "status")).ran.length, 1, "the one that runs is meant");
+  assert.equal((await flotilla(`${COMPOSE}old exited \n`, "status")).ran.length, 1, "the running container is selected");
 });

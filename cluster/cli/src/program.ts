@@ -43,10 +43,10 @@ function addCommands(program: Command, context: Context): void {
 /** Runs one command line and resolves to the exit code. */
 export function runProgram(given: Omit<Context, "rewriteHints" | "selected" | "withCluster">, argv: readonly string[]): Promise<number> {
   const selected = { cluster: DEFAULT_NAME };
-  const spell = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
+  const rewrite = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
   const context: Context = {
-    ...{ ...given, selected, rewriteHints: spell },
-    printErr: (text) => given.printErr(spell(text)),
+    ...{ ...given, selected, rewriteHints: rewrite },
+    printErr: (text) => given.printErr(rewrite(text)),
     withCluster: (options, work) => withControl(context, options, work),
   };
   return runCommands(context, (program) => addCommands(program, context), argv);

@@ -47,11 +47,11 @@ test("relays lines between a browser and the command until the socket closes", a
   assert.deepEqual(socket.sent, ["--name test lab follow --language es", '{"command": "hint"}']);
   assert.equal(socket.closed, false);
   socket.emit("close");
-  await eventually("the command has ended", () => socket.closed, LIMIT_MS);
+  await eventually("the command has exited", () => socket.closed, LIMIT_MS);
 });
 
 test("reports why the command exited", async () => {
   const socket = connect("en", `console.error("flotilla: no cluster"); process.exit(1);`);
-  await eventually("the command has ended", () => socket.closed, LIMIT_MS);
+  await eventually("the command has exited", () => socket.closed, LIMIT_MS);
   assert.deepEqual(socket.sent, ['{"problem":"flotilla: no cluster"}']);
 });

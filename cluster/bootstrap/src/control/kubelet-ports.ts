@@ -13,7 +13,8 @@ export async function unreachableKubeletWarnings(nodes: readonly Node[]): Promis
   const running = new Set(machinesOf(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])));
   const warnings = nodes.map(async (node) => {
     const name = node.metadata.name!;
-    const [host, port] = [addressOf(node), node.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT];
+    const host = addressOf(node);
+    const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
     if (!running.has(name) || (await isTcpReachable(host, port))) return [];
     return [
       `the kubelet of ${name} can't be reached at ${joinHostPort(host, port)}, so \`kubectl logs\` and \`exec\` don't work there. Open this port in its firewall. If it is behind a router with NAT, \`flotilla reset\` it, and join again with --behind-nat`,

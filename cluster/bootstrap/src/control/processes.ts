@@ -83,7 +83,7 @@ export const terminateLocal = async (component: string): Promise<string> =>
  */
 export function componentsIn(target: Target<Component>): Component[] {
   if (target.kind === "components") return target.components;
-  throw new UsageError(target.kind === "unknown" ? target.why : `${target.name} is a host of its own: switch it off or on there`);
+  throw new UsageError(target.kind === "unknown" ? target.why : `${target.name} is a separate host: power it off or on there`);
 }
 
 /** Keeps a component paused, or kills it whenever it restarts. */

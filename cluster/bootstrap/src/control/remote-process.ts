@@ -45,7 +45,11 @@ export function startLocal([command, ...args]: readonly string[]): HostProcess {
 }
 
 /** The first byte of each message is the channel. */
-const [STDIN, STDOUT, STDERR, RESULT, CLOSE] = [0, 1, 2, 3, 255];
+const STDIN = 0;
+const STDOUT = 1;
+const STDERR = 2;
+const RESULT = 3;
+const CLOSE = 255;
 const PROTOCOL = "v5.channel.k8s.io";
 
 /** Starts a process in a pod in kube-system, like `kubectl exec -i`. */

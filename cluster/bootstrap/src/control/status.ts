@@ -46,7 +46,8 @@ function kubeletUidOf({ metadata }: Pod): string {
 export function componentsOf({ nodes, pods, leaders }: ClusterSnapshot): (Component & { podUid: string })[] {
   const kubelets = machinesOf(nodes).map(({ name, state }) => ({ component: "kubelet", machine: name, state, restarts: 0, podUid: "" }));
   const others = pods.flatMap((pod) => {
-    const [component, machine] = [nameOf(pod), pod.spec?.nodeName];
+    const component = nameOf(pod);
+    const machine = pod.spec?.nodeName;
     if (!component || !machine) return [];
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
     const restarts = (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount = 0 }) => sum + restartCount, 0);

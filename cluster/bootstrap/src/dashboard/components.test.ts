@@ -29,7 +29,7 @@ test("hosts and control plane components come from the API, with their exit and 
   const live = new LiveTable(() => {});
   const events: ClusterEvent[] = [];
   live.report = (event) => void events.push(event);
-  const { poll: look } = componentCollector({
+  const { poll } = componentCollector({
     clock,
     live,
     nodes: new Map([["madrid", { address: "10.0.0.2", ready: false }]]),
@@ -38,14 +38,14 @@ test("hosts and control plane components come from the API, with their exit and 
   api.seed(Nodes, node("berlin", "10.0.0.1", { "node-role.kubernetes.io/control-plane": "" }) as never);
   api.seed(Nodes, node("madrid", "10.0.0.2") as never);
   api.seed(Pods, scheduler(0, "2026-01-01T00:00:00Z") as never);
-  await look(cluster);
+  await poll(cluster);
   assert.deepEqual(live.get("machine/madrid"), { role: "worker", address: "10.0.0.2", state: "running", ready: false });
   assert.equal(live.get("process/berlin/kube-scheduler")?.startedAt, Date.parse("2026-01-01T00:00:00Z"));
   assert.deepEqual(events, []);
 
   await api.updateStatus(Pods, scheduler(1, "2026-01-01T00:01:02Z", "2026-01-01T00:01:00Z") as never);
   await api.delete(Nodes, "madrid");
-  await look(cluster);
+  await poll(cluster);
   assert.deepEqual(
     events.map(({ type, at }) => [type, new Date(at).toISOString().slice(14, 19)]),
     [
@@ -60,7 +60,7 @@ test("a kubelet that stops renewing its Lease is unreachable, regardless of its 
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const live = new LiveTable(() => {});
-  const { poll: look } = componentCollector({ clock, live, nodes: new Map() } as unknown as Sources);
+  const { poll } = componentCollector({ clock, live, nodes: new Map() } as unknown as Sources);
   const cluster = new MultiHostCluster(api);
   const lease = (name: string, renewTime: string) => ({ metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime } }) as never;
   for (const name of ["berlin", "madrid"]) {
@@ -68,11 +68,11 @@ test("a kubelet that stops renewing its Lease is unreachable, regardless of its 
     api.seed(Leases, lease(name, "2020-01-01T00:00:00.000000Z"));
   }
   const states = () => ["berlin", "madrid"].map((name) => live.get(`process/${name}/kubelet`)?.state);
-  await look(cluster);
+  await poll(cluster);
   assert.deepEqual(states(), ["running", "running"]);
   await clock.advanceAsync(30_000);
   await api.update(Leases, lease("berlin", "2020-01-01T00:00:10.000000Z"));
-  await look(cluster);
+  await poll(cluster);
   assert.deepEqual(states(), ["running", "unreachable"]);
 });
 

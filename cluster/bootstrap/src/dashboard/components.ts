@@ -59,9 +59,9 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         role: role as MachineSpec["role"],
       }));
       for (const { name, address, role } of cluster.spec.machines) {
-        const { address: _, ...facts } = nodes.get(name) ?? { address };
+        const { address: _, ...nodeState } = nodes.get(name) ?? { address };
         // An unreachable host may still be running. The dashboard shows that its node isn't ready.
-        set(`machine/${name}`, { role, address, state: "running", ...facts });
+        set(`machine/${name}`, { role, address, state: "running", ...nodeState });
         set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
       }
       for (const pod of pods.items) {

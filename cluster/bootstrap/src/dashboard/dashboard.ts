@@ -35,12 +35,12 @@ export async function openHostDashboard(
   options: DashboardOptions = {},
 ): Promise<DashboardHandle> {
   const server = new DashboardServer(layout.state, deps, options);
-  const { observer: observation } = server;
-  const { live } = observation;
+  const { observer } = server;
+  const { live } = observer;
   const cluster = new MultiHostCluster(actor.api);
   const { leases } = actor;
   const channels = new Map<string, Channel>();
-  const store = async (machine: string): Promise<Channel> => {
+  const etcdClient = async (machine: string): Promise<Channel> => {
     const { address = "" } = cluster.spec.machines.find(({ name }) => name === machine) ?? {};
     const channel = channels.get(address) ?? etcdChannel(deps.clock, address);
     channels.set(address, channel);
@@ -50,15 +50,15 @@ export async function openHostDashboard(
     assets: assetsOf(install),
     routes: {
       ...sharedRoutes({
-        ...{ clock: deps.clock, layout, install, observer: observation },
+        ...{ clock: deps.clock, layout, install, observer },
         // Commands on the hosts need no --name.
         cluster: () => "flotilla",
         backend: {
-          stop: unsupported("A host can't be switched off from here"),
-          start: unsupported("A host can't be switched on from here"),
+          stop: unsupported("A host can't be powered off from here"),
+          start: unsupported("A host can't be powered on from here"),
           faults: { leases },
           act: (action, target) => actor.act(action, target),
-          beforeFault: () => observation.boost(),
+          beforeFault: () => observer.boost(),
         },
       }),
       ...hostLogs(actor.hosts, (pod) => live.get(pod as `pod/${string}`)?.machine),
@@ -72,7 +72,7 @@ export async function openHostDashboard(
     },
     collectors: (sources) => [
       componentCollector(sources),
-      members({ ...sources, faults: { etcdClient: store } }),
+      members({ ...sources, faults: { etcdClient } }),
       ...apiCollectors(sources, leases),
     ],
     cluster: () => cluster,
@@ -92,7 +92,7 @@ export async function openHostDashboard(
   }
 
   return {
-    boost: () => observation.boost(),
+    boost: () => observer.boost(),
     report: (event) => live.report(event),
     url: (once) => server.url(once),
     close() {

@@ -115,7 +115,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       });
       const { url: page, servicesUrl: services } = await control.call(ControlService.page, { once: false });
       if (settings.output === "json") {
-        const facts = {
+        const result = {
           name: settings.name,
           context: kubeconfig.context,
           server: kubeconfig.server,
@@ -125,7 +125,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
           page,
           elapsed_s: Number(elapsed_s.toFixed(2)),
         };
-        context.print(`${JSON.stringify(facts, null, 2)}\n`);
+        context.print(`${JSON.stringify(result, null, 2)}\n`);
         return;
       }
       const started = { name: settings.name, kubeconfig, file, elapsed_s, services, page, isFederation: options.federation === true };

@@ -35,8 +35,13 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
         }
         for (const warning of warnings) context.print(`Warning: ${warning}\n`);
         const isHealthy = warnings.length === 0 && found.every(({ weight }) => weight === "fact");
-        const spell = (command: string) => context.rewriteHints(`: ${command}`).slice(2);
-        const text = explanationText(found, { language, now_ms: snapshot.now_ms, verbose: options.verbose === true, rewriteHints: spell });
+        const rewrite = (command: string) => context.rewriteHints(`: ${command}`).slice(2);
+        const text = explanationText(found, {
+          language,
+          now_ms: snapshot.now_ms,
+          verbose: options.verbose === true,
+          rewriteHints: rewrite,
+        });
         context.print(`${text}${isHealthy ? `${text && "\n"}${healthyMessage(language, !named)}` : ""}`);
       }),
     );

@@ -89,5 +89,5 @@ test("the end of an outage is recorded even if the dashboard is closed", async (
 
   const { writes } = state;
   await poll();
-  assert.equal(state.writes, writes, "it goes on writing though nobody watches");
+  assert.equal(state.writes, writes, "it keeps writing although the dashboard is closed");
 });

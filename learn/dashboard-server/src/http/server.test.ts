@@ -88,7 +88,7 @@ test("a ticket works only once", async () => {
 
 test("rejects requests without the token, from other origins, or for another host name", async () => {
   const mine = { cookie: await cookie() };
-  const own = `http://127.0.0.1:${port}`;
+  const sameOrigin = `http://127.0.0.1:${port}`;
   const table: [number, string, http.OutgoingHttpHeaders, string?][] = [
     [401, "/", {}],
     [401, "/?token=wrong", {}],
@@ -97,16 +97,16 @@ test("rejects requests without the token, from other origins, or for another hos
     [401, `${access.path}table`, { cookie: "flotilla=wrong" }],
     [401, "/table", mine],
     [401, "//", {}],
-    [401, "//", { connection: "upgrade", upgrade: "websocket", origin: own }],
+    [401, "//", { connection: "upgrade", upgrade: "websocket", origin: sameOrigin }],
     [200, `${access.path}table`, mine],
-    [200, `${access.path}table`, { ...mine, origin: own }],
+    [200, `${access.path}table`, { ...mine, origin: sameOrigin }],
     [200, `${access.path}table`, { ...mine, host: `localhost:${port}` }],
     [403, `${access.path}table`, { ...mine, host: `evil.example:${port}` }],
     [403, `/?token=${TOKEN}`, { host: `evil.example:${port}` }],
     [403, `${access.path}table`, { ...mine, origin: "http://127.0.0.1:30080" }],
     [403, `${access.path}act`, mine, "POST"],
     [403, `${access.path}act`, { ...mine, origin: "http://127.0.0.1:30080" }, "POST"],
-    [400, `${access.path}act`, { ...mine, origin: own }, "POST"],
+    [400, `${access.path}act`, { ...mine, origin: sameOrigin }, "POST"],
   ];
   for (const [code, path, headers, method] of table) {
     assert.equal((await send(path, headers, method, "{}")).code, code, `${method ?? "GET"} ${path} ${JSON.stringify(headers)}`);
@@ -158,9 +158,9 @@ test("a WebSocket gets the full table first, and unauthorized ones are rejected"
   const frames: Frame[] = [];
   const received = (count: number) =>
     new Promise<void>((resolve) => {
-      const look = () => frames.length >= count && resolve();
-      socket.on("message", look);
-      look();
+      const check = () => frames.length >= count && resolve();
+      socket.on("message", check);
+      check();
     });
   socket.on("message", (data) => frames.push(JSON.parse(String(data))));
   await received(1);

@@ -24,7 +24,7 @@ const running = (containerID: string, more: object = {}) => ({
   state: { running: {} },
   ...more,
 });
-const ended = (containerID: string, exitCode: number) => ({
+const terminated = (containerID: string, exitCode: number) => ({
   terminated: { containerID, exitCode, reason: exitCode === 0 ? "Completed" : "Error" },
 });
 const READY = [{ type: "Ready", status: "True" }];
@@ -32,9 +32,9 @@ const READY = [{ type: "Ready", status: "True" }];
 test("pod events are derived from state changes", () => {
   let before: PodState | undefined;
   const next = (state: Pod) => {
-    const facts = podState(state, 0);
-    const events = podEvents("pod/default/web-5f4-x", before, facts, 5);
-    before = facts;
+    const current = podState(state, 0);
+    const events = podEvents("pod/default/web-5f4-x", before, current, 5);
+    before = current;
     return events.map(({ type, at, pod, ...rest }: any) => [type, ...Object.values(rest)].join(" "));
   };
   assert.deepEqual(next(pod()), ["pod-created workload/default/Deployment/web"]);
@@ -45,12 +45,12 @@ test("pod events are derived from state changes", () => {
   ]);
   assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [running("a")], conditions: READY }, "worker1")), []);
   // The kubelet may report an exit and the next start in one update.
-  const again = running("b", { restartCount: 1, lastState: ended("a", 137) });
+  const again = running("b", { restartCount: 1, lastState: terminated("a", 137) });
   assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [again], conditions: READY }, "worker1")), [
     "container-exited web 137 Error",
     "container-started web",
   ]);
-  const done = { name: "web", containerID: "b", state: ended("b", 0), lastState: ended("a", 137) };
+  const done = { name: "web", containerID: "b", state: terminated("b", 0), lastState: terminated("a", 137) };
   assert.deepEqual(next(pod({ phase: "Succeeded", containerStatuses: [done] }, "worker1")), [
     "container-exited web 0 Completed",
     "pod-not-ready",

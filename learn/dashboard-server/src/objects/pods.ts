@@ -25,10 +25,10 @@ export function pods({ live }: Sources): ObjectView<Pod> {
     set(pod, at, isInitial) {
       if (isControlPlanePod(pod)) return;
       const key = keyOf(pod);
-      const facts = podState(pod, at);
-      if (!isInitial) for (const event of podEvents(key, known.get(key), facts, at)) live.report(event);
-      known.set(key, facts);
-      live.set(key, facts.entry);
+      const current = podState(pod, at);
+      if (!isInitial) for (const event of podEvents(key, known.get(key), current, at)) live.report(event);
+      known.set(key, current);
+      live.set(key, current.entry);
     },
     delete(namespace, name, at) {
       const key: Key<"pod"> = `pod/${namespace}/${name}`;
@@ -64,10 +64,10 @@ export function podState(pod: Pod, now_ms: number): PodState {
   const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
   const containers = new Map(
     statuses.map(({ name, containerID, state, lastState }) => {
-      const ended = state?.terminated ?? lastState?.terminated;
+      const terminated = state?.terminated ?? lastState?.terminated;
       const run = state?.running || state?.terminated ? (containerID ?? state.running?.startedAt) : undefined;
-      const end = ended && (ended.containerID ?? ended.finishedAt);
-      return [name, { run, end, exitCode: ended?.exitCode ?? 0, reason: ended?.reason ?? "" }];
+      const end = terminated && (terminated.containerID ?? terminated.finishedAt);
+      return [name, { run, end, exitCode: terminated?.exitCode ?? 0, reason: terminated?.reason ?? "" }];
     }),
   );
   return { entry, containers };

@@ -18,8 +18,8 @@ const ours = daemonSet(["a"], { replicas: 2 });
 const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject, unknown][] = [
   ["new", undefined, undefined, ours, { kind: "create" }],
   ["the same", ours, served(["a"], { replicas: 2 }), ours, { kind: "leave" }],
-  ["changed by somebody, not by us", ours, served(["b"], { replicas: 5 }), ours, { kind: "leave" }],
-  ["deleted by somebody", ours, undefined, ours, { kind: "theirs", how: "deleted" }],
+  ["modified by a user, but not by us", ours, served(["b"], { replicas: 5 }), ours, { kind: "leave" }],
+  ["deleted by a user", ours, undefined, ours, { kind: "theirs", how: "deleted" }],
   [
     "changed by us alone",
     ours,
@@ -29,7 +29,7 @@ const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject
   ],
   ["changed by both", ours, served(["mine"], { replicas: 2 }), daemonSet(["b"], { replicas: 2 }), { kind: "theirs", how: "changed" }],
   ["a field that goes", ours, served(["a"], { replicas: 2 }), daemonSet(["a"]), { kind: "patch", body: { spec: { replicas: null } } }],
-  ["there, and nobody knows who made it", undefined, served(["b"]), ours, { kind: "patch", body: ours }],
+  ["present but not in the record", undefined, served(["b"]), ours, { kind: "patch", body: ours }],
 ];
 for (const [what, last, live, wanted, plan] of CASES) {
   test(`an addon that is ${what}`, () => assert.deepEqual(planAddon(last, live, wanted), plan));

@@ -25,8 +25,8 @@ export function mainPort(ports: readonly PortOfService[], secure: boolean): Port
   return fitting.find(({ port }) => port === (secure ? 443 : 80)) ?? fitting.find(isWeb) ?? fitting[0] ?? ports[0];
 }
 
-export const findPort = (ports: readonly PortOfService[], part: string): PortOfService | undefined =>
-  ports.find(({ port, name }) => (NUMBER.test(part) ? port === Number(part) : name === part));
+export const findPort = (ports: readonly PortOfService[], nameOrNumber: string): PortOfService | undefined =>
+  ports.find(({ port, name }) => (NUMBER.test(nameOrNumber) ? port === Number(nameOrNumber) : name === nameOrNumber));
 
 /** Returns the `kubectl port-forward` command for Service ports, which works for non-HTTP protocols too. */
 export const portForward = ({ metadata: { namespace, name } }: Service, ports: readonly (number | undefined)[]): string =>
