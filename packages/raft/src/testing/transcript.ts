@@ -50,12 +50,12 @@ export class TranscriptCluster {
         this.change(id, args.slice(1));
         break;
       case "read":
-        this.out.push(this.node(id).readIndex(second) ? "asked" : "no leader");
+        this.out.push(this.node(id).readIndex(second) ? "requested" : "no leader");
         break;
       case "transfer":
-        this.out.push(this.node(id).transferLeader(second) ? "started" : "refused");
+        this.out.push(this.node(id).transferLeader(second) ? "started" : "rejected");
         break;
-      case "leader-gone":
+      case "leader-exited":
         this.node(id).suspectLeader(second);
         this.node(id).campaign();
         break;
@@ -73,7 +73,7 @@ export class TranscriptCluster {
       case "progress":
         for (const [member, p] of this.node(id).progress ?? []) if (member !== id) this.out.push(describeProgress(member, p));
         break;
-      case "repeat":
+      case "duplicate":
         // Duplicates the in-flight messages.
         this.queue.push(...this.queue.filter((m) => matches(m, options)));
         break;
@@ -89,7 +89,7 @@ export class TranscriptCluster {
       case "drop":
         this.queue = this.queue.filter((m) => !matches(m, options));
         break;
-      case "settle":
+      case "stabilize":
         this.settle(options);
         break;
       case "status":
@@ -127,7 +127,7 @@ export class TranscriptCluster {
       if (r.hardState) disk.hardState = r.hardState;
       if (r.snapshot) Object.assign(disk, { snapshot: r.snapshot, entries: [] });
       for (const e of r.entries) disk.entries = [...disk.entries.filter((old) => old.index < e.index), e];
-      if (r.hardState && r.mustSync) this.out.push(`${id} keeps term ${r.hardState.term}, vote ${r.hardState.vote}`);
+      if (r.hardState && r.mustSync) this.out.push(`${id} persists term ${r.hardState.term}, vote ${r.hardState.vote}`);
       if (r.entries.length > 0) this.out.push(`${id} writes ${r.entries.map(short).join(" ")}`);
       if (r.snapshot) this.out.push(`${id} installs the snapshot at ${r.snapshot.index}`);
       for (const m of [...r.messages, ...r.afterPersist]) this.out.push(`  ${show(m)}`);
@@ -170,7 +170,7 @@ export class TranscriptCluster {
       this.queue = [];
       for (const m of due) if (!without.includes(m.to) && !without.includes(m.from)) this.nodes.get(m.to)?.step(m);
     }
-    throw new Error("does not settle");
+    throw new Error("does not stabilize");
   }
 
   private change(id: NodeId, words: readonly string[]): void {
@@ -217,11 +217,11 @@ function show(m: Message): string {
       return `${head} log ${m.lastIndex}/${m.lastTerm}${m.transfer ? " transfer" : ""}`;
     case "vote-reply":
     case "pre-vote-reply":
-      return `${head} ${m.granted ? "granted" : "refused"}`;
+      return `${head} ${m.granted ? "granted" : "rejected"}`;
     case "append":
       return `${head} after ${m.prevIndex}/${m.prevTerm} commit ${m.commit}${m.entries.length ? ` [${m.entries.map(short).join(" ")}]` : ""}`;
     case "append-reply":
-      return m.rejected ? `${head} refused ${m.index} hint ${m.hintIndex}/${m.hintTerm}` : `${head} has ${m.index}`;
+      return m.rejected ? `${head} rejected ${m.index} hint ${m.hintIndex}/${m.hintTerm}` : `${head} match ${m.index}`;
     case "heartbeat":
       return `${head} commit ${m.commit} round ${m.readRound}`;
     case "heartbeat-reply":

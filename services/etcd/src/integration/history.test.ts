@@ -9,27 +9,27 @@ const RUNS: HistoryOptions[] = [
     members: 3,
     clients: 6,
     length_ms: 7000,
-    faults: ["kill the leader", "cut off the leader", "a sync fails", "stop the leader", "the leader's disk runs full"],
+    faults: ["kill the leader", "partition the leader", "an fsync fails", "pause the leader", "the leader's disk fills up"],
   },
   {
     seed: 12,
     members: 3,
     clients: 6,
     length_ms: 6500,
-    faults: ["all lose, delay, repeat messages", "leader is not heard", "leader hears nobody", "slow disk of the leader", "kill all"],
+    faults: [
+      "all drop, delay, duplicate messages",
+      "drop the leader's outgoing messages",
+      "drop the leader's incoming messages",
+      "slow disk of the leader",
+      "kill all",
+    ],
   },
   {
     seed: 13,
     members: 5,
     clients: 6,
     length_ms: 6500,
-    faults: [
-      "cut off a minority",
-      "wrong clocks of all",
-      "kill a member",
-      "leader and one follower do not hear each other",
-      "stop a member",
-    ],
+    faults: ["partition a minority", "clock skew on all", "kill a member", "partition the leader from one follower", "pause a member"],
   },
 ];
 
@@ -44,7 +44,7 @@ for (const options of RUNS) {
 }
 
 test("the checker detects stale reads that bypass the quorum", async () => {
-  const faults = ["cut off the leader", "slow disk of the leader", "cut off a minority"];
+  const faults = ["partition the leader", "slow disk of the leader", "partition a minority"];
   const { violations } = await runHistory({ seed: 14, members: 3, clients: 6, length_ms: 5000, faults, staleReads: true });
   assert.match(violations.join("\n"), /no order of the \d+ operations explains the responses|after client .* had already got revision/);
 });

@@ -21,24 +21,24 @@ const FAULTS: Record<string, Fault> = {
   "kill the leader": async (n) => n.kill([await n.leader()]),
   "kill a member": async (n) => n.kill([n.any()]),
   "kill all": async (n) => n.kill(n.members),
-  "stop the leader": async (n) => n.pause(await n.leader()),
-  "stop a member": async (n) => n.pause(n.any()),
-  "cut off the leader": async (n) => n.network([await n.leader()], [link({ cut: true })]),
-  "cut off a minority": async (n) => n.network(n.minority(), [link({ cut: true })]),
-  "leader is not heard": async (n) => n.network([await n.leader()], [link({ cut: true, direction: "out" })]),
-  "leader hears nobody": async (n) => n.network([await n.leader()], [link({ cut: true, direction: "in" })]),
-  "leader and one follower do not hear each other": async (n) => {
+  "pause the leader": async (n) => n.pause(await n.leader()),
+  "pause a member": async (n) => n.pause(n.any()),
+  "partition the leader": async (n) => n.network([await n.leader()], [link({ cut: true })]),
+  "partition a minority": async (n) => n.network(n.minority(), [link({ cut: true })]),
+  "drop the leader's outgoing messages": async (n) => n.network([await n.leader()], [link({ cut: true, direction: "out" })]),
+  "drop the leader's incoming messages": async (n) => n.network([await n.leader()], [link({ cut: true, direction: "in" })]),
+  "partition the leader from one follower": async (n) => {
     const leader = await n.leader();
     const other = n.members.find((m) => m !== leader)!;
     return n.network([leader], [link({ cut: true, peer: other.name })]);
   },
-  "all lose, delay, repeat messages": async (n) =>
+  "all drop, delay, duplicate messages": async (n) =>
     n.network(n.members, [link({ drop_permille: 80, duplicate_permille: 100, delay_permille: 250, delay_ms: 80 })]),
   "slow disk of the leader": async (n) => n.disk([await n.leader()], { sync_delay_ms: 300 + randomInt(n.random, 2000) }),
   "slow disks of all": async (n) => n.disk(n.members, { sync_delay_ms: 50 + randomInt(n.random, 150) }),
-  "a sync fails": async (n) => n.fatal(n.any(), { syncFailure_permille: 1000 }),
-  "the leader's disk runs full": async (n) => n.fatal(await n.leader(), { full: true, fullAfter_bytes: randomInt(n.random, 5000) }),
-  "wrong clocks of all": async (n) => n.clocks(),
+  "an fsync fails": async (n) => n.fatal(n.any(), { syncFailure_permille: 1000 }),
+  "the leader's disk fills up": async (n) => n.fatal(await n.leader(), { full: true, fullAfter_bytes: randomInt(n.random, 5000) }),
+  "clock skew on all": async (n) => n.clocks(),
   "a graceful stop of the leader": async (n) => n.kill([await n.leader()], "SIGTERM"),
 };
 

@@ -315,7 +315,7 @@ export class Replica {
     this.gone = id;
     if (!node.suspectLeader(id)) return;
     const delay_ms = campaignDelay_ms(this.self, node.conf, id, ports.random);
-    ports.log.info("leader's process has ended", { leader: this.machine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
+    ports.log.info("leader's process has exited", { leader: this.machine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
     this.campaignIn(delay_ms);
   }
 

@@ -15,7 +15,7 @@ export class CorruptSnapshotError extends Error {
 
   constructor(file: string, what: string) {
     super(
-      `${file}: ${what}. This member's state is damaged; remove the member from the cluster, wipe its data directory and add it again.`,
+      `${file}: ${what}. This member's state is corrupt; remove the member from the cluster, wipe its data directory and add it again.`,
     );
   }
 }

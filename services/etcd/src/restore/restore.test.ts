@@ -69,7 +69,7 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
     }),
     { numRuns: 400 },
   );
-  assert.throws(() => new BoltReader(Buffer.alloc(8192)), /no meta page is whole/);
+  assert.throws(() => new BoltReader(Buffer.alloc(8192)), /no valid meta page/);
 });
 
 test("the keys of revisions sort in the revisions' order", () => {

@@ -24,7 +24,7 @@ const RAFT =
  */
 const BUGS = {
   "a vote for an older log": { rules: { isUpToDate: () => true }, seed: 11, found: RAFT },
-  "an acknowledgement before the sync": {
+  "an acknowledgment before the fsync": {
     disk: (disk) => {
       disk.lies = true;
     },

@@ -20,7 +20,7 @@ export class CorruptLogError extends Error {
 
   constructor(file: string, offset_bytes: number, what: string) {
     super(
-      `${file}: ${what} at offset ${offset_bytes}. This member's log is damaged; remove the member from the cluster, ` +
+      `${file}: ${what} at offset ${offset_bytes}. This member's WAL is corrupt; remove the member from the cluster, ` +
         "wipe its data directory and add it again.",
     );
   }

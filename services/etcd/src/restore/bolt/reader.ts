@@ -36,7 +36,7 @@ export class BoltReader {
     this.data = data;
     const metas = [metaAt(data, 0), ...[4096, 8192, 16384, 65536].map((size) => metaAt(data, size))].filter((m) => m !== undefined);
     const newest = metas.sort((a, b) => (a.transaction < b.transaction ? 1 : -1))[0];
-    if (!newest) throw new Error("not a database: no meta page is whole");
+    if (!newest) throw new Error("not a database: no valid meta page");
     this.page_bytes = newest.page_bytes;
     this.root = newest.root;
   }
@@ -92,13 +92,13 @@ export class BoltReader {
     if (at + this.page_bytes > this.data.length) throw new Error(`page ${id} lies beyond the end of the file`);
     const overflow = this.data.readUInt32LE(at + 12);
     const end = at + (overflow + 1) * this.page_bytes;
-    if (Number(this.data.readBigUInt64LE(at)) !== id || end > this.data.length) throw new Error(`page ${id} is damaged`);
+    if (Number(this.data.readBigUInt64LE(at)) !== id || end > this.data.length) throw new Error(`page ${id} is corrupt`);
     return pageIn(this.data.subarray(at, end), `page ${id}`);
   }
 }
 
 function pageIn(bytes: Buffer, name: string): Page {
-  if (bytes.length < PAGE_HEADER_BYTES) throw new Error(`${name} is cut short`);
+  if (bytes.length < PAGE_HEADER_BYTES) throw new Error(`${name} is truncated`);
   const flags = bytes.readUInt16LE(8);
   if (flags !== FLAGS.branch && flags !== FLAGS.leaf) throw new Error(`${name} is neither branch nor leaf`);
   return { flags, count: bytes.readUInt16LE(10), bytes };
@@ -106,7 +106,7 @@ function pageIn(bytes: Buffer, name: string): Page {
 
 function elementAt(page: Page, i: number, size: number): number {
   const at = PAGE_HEADER_BYTES + i * size;
-  if (at + size > page.bytes.length) throw new Error("a page has more elements than room");
+  if (at + size > page.bytes.length) throw new Error("a page has more elements than fit");
   return at;
 }
 
