@@ -35,7 +35,16 @@ export class Cluster {
     const names = numbered("m", simulator.pick([1, 3, 3]));
     const initialCluster = names.map((name) => `${name}=http://${name}:2380`).join(",");
     this.members = names.map(
-      (name) => new SimMember(simulator, network, { name, initialCluster, state: "new", rules: {}, plant() {}, onWrong, limits: LIMITS }),
+      (name) =>
+        new SimMember(simulator, network, {
+          name,
+          initialCluster,
+          state: "new",
+          rules: {},
+          plant() {},
+          onViolation: onWrong,
+          limits: LIMITS,
+        }),
     );
     const store = this.members.map(({ url }) => url);
     const nodes = numbered("n", simulator.pick([2, 3]));

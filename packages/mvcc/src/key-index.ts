@@ -33,26 +33,26 @@ export class KeyIndex {
   /** The key of the last lookup, or undefined if its position may have changed since. */
   private sought: Bytes | undefined;
   private leaf = 0;
-  private place = 0;
-  private isThere = false;
+  private slot = 0;
+  private exists = false;
   /** Whether the last write was at the end of its leaf. Then the next key is probably the following one. */
   private atEnd = false;
 
   get(key: Bytes): Version | undefined {
-    return this.find(key) ? this.currentLeaf.heads[this.place] : undefined;
+    return this.find(key) ? this.currentLeaf.heads[this.slot] : undefined;
   }
 
   set(key: Bytes, head: Version): void {
     if (!this.find(key)) this.insert(key, head);
-    else this.currentLeaf.heads[this.place] = head;
-    this.atEnd = this.place === this.currentLeaf.keys.length - 1;
+    else this.currentLeaf.heads[this.slot] = head;
+    this.atEnd = this.slot === this.currentLeaf.keys.length - 1;
   }
 
   delete(key: Bytes): void {
     if (!this.find(key)) return;
     const { keys, heads } = this.currentLeaf;
-    keys.splice(this.place, 1);
-    heads.splice(this.place, 1);
+    keys.splice(this.slot, 1);
+    heads.splice(this.slot, 1);
     this.size--;
     this.sought = undefined;
     this.atEnd = false;
@@ -62,7 +62,7 @@ export class KeyIndex {
   /** Calls `visit` for every key from `from` on that is less than `end`, until it returns true. Without an end there is no limit. */
   forRange(from: Bytes, end: Bytes | undefined, visit: (head: Version) => boolean | undefined): void {
     this.find(from);
-    let at = this.place;
+    let at = this.slot;
     for (let leaf = this.leaf; leaf < this.leaves.length; leaf++, at = 0) {
       const { keys, heads } = this.leaves[leaf]!;
       // Most leaves are in the range as a whole, so their keys needn't be compared.
@@ -76,7 +76,7 @@ export class KeyIndex {
   /** Yields the newest version of every key after `key`, or of all keys. */
   *after(key: Bytes | undefined): Generator<Version> {
     const isFound = key !== undefined && this.find(key);
-    let at = key === undefined ? 0 : this.place + (isFound ? 1 : 0);
+    let at = key === undefined ? 0 : this.slot + (isFound ? 1 : 0);
     for (let leaf = key === undefined ? 0 : this.leaf; leaf < this.leaves.length; leaf++, at = 0) {
       const { heads } = this.leaves[leaf]!;
       for (; at < heads.length; at++) yield heads[at]!;
@@ -85,10 +85,10 @@ export class KeyIndex {
 
   /** Sets `leaf` and `slot`. Returns whether the key exists. */
   private find(key: Bytes): boolean {
-    if (key === this.sought) return this.isThere;
+    if (key === this.sought) return this.exists;
     this.sought = key;
     this.atEnd &&= this.isNext(key);
-    if (this.atEnd) return this.isThere;
+    if (this.atEnd) return this.exists;
     const { leaves } = this;
     // The key belongs into the last leaf that doesn't begin with a greater key, or into the first leaf.
     let low = 1;
@@ -100,18 +100,18 @@ export class KeyIndex {
     }
     this.leaf = low - 1;
     const { keys } = leaves[this.leaf]!;
-    this.place = firstNotBelow(keys, key);
-    this.isThere = this.place < keys.length && keys[this.place] === key;
-    return this.isThere;
+    this.slot = firstNotBelow(keys, key);
+    this.exists = this.slot < keys.length && keys[this.slot] === key;
+    return this.exists;
   }
 
   /** Returns whether the key is the last one of the current leaf or directly follows it, and if so sets `slot`. */
   private isNext(key: Bytes): boolean {
     const { keys } = this.currentLeaf;
     const last = keys[keys.length - 1]!;
-    this.isThere = key === last;
-    this.place = this.isThere ? keys.length - 1 : keys.length;
-    if (this.isThere) return true;
+    this.exists = key === last;
+    this.slot = this.exists ? keys.length - 1 : keys.length;
+    if (this.exists) return true;
     return key > last && (this.leaf === this.leaves.length - 1 || key < this.leaves[this.leaf + 1]!.keys[0]!);
   }
 
@@ -124,14 +124,14 @@ export class KeyIndex {
   private insert(key: Bytes, head: Version): void {
     if (this.currentLeaf.keys.length === LEAF_KEYS_MAX) this.split();
     const { keys, heads } = this.currentLeaf;
-    if (this.place === keys.length) {
+    if (this.slot === keys.length) {
       keys.push(key);
       heads.push(head);
     } else {
-      keys.splice(this.place, 0, key);
-      heads.splice(this.place, 0, head);
+      keys.splice(this.slot, 0, key);
+      heads.splice(this.slot, 0, head);
     }
-    this.isThere = true;
+    this.exists = true;
     this.size++;
   }
 
@@ -139,11 +139,11 @@ export class KeyIndex {
   private split(): void {
     const { keys, heads } = this.currentLeaf;
     // If keys come in their order, the full leaf stays full, and the next one begins with the new key.
-    const from = this.place === LEAF_KEYS_MAX ? LEAF_KEYS_MAX : LEAF_KEYS_MAX / 2;
+    const from = this.slot === LEAF_KEYS_MAX ? LEAF_KEYS_MAX : LEAF_KEYS_MAX / 2;
     this.leaves.splice(this.leaf + 1, 0, { keys: keys.splice(from), heads: heads.splice(from) });
-    if (this.place < from) return;
+    if (this.slot < from) return;
     this.leaf++;
-    this.place -= from;
+    this.slot -= from;
   }
 
   /** Removes an empty leaf, or merges a small one with the next. */

@@ -9,7 +9,7 @@ export interface Lease {
   /** When the lease expires on the leader, in the caller's monotonic milliseconds. It is Infinity on other members. */
   expires_ms: number;
   /** Whether the leader has proposed to revoke the lease because it had expired. */
-  ending: boolean;
+  revoking: boolean;
 }
 
 /** The maximum TTL in seconds, as in etcd (about 285 years). */
@@ -111,7 +111,7 @@ export class Lessor {
     const out: Lease[] = [];
     if (!this.primary) return out;
     for (const lease of this.leases.values()) {
-      if (lease.expires_ms > now_ms || lease.ending) continue;
+      if (lease.expires_ms > now_ms || lease.revoking) continue;
       out.push(lease);
       if (out.length >= count_max) break;
     }
@@ -120,7 +120,7 @@ export class Lessor {
 
   /** Adds a lease from a snapshot. */
   import(id: string, ttl_s: number): void {
-    this.leases.set(id, { id, ttl_s, keys: new Set(), expires_ms: Number.POSITIVE_INFINITY, ending: false });
+    this.leases.set(id, { id, ttl_s, keys: new Set(), expires_ms: Number.POSITIVE_INFINITY, revoking: false });
   }
 
   private deadline(ttl_s: number, now_ms: number): number {

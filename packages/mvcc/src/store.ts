@@ -37,7 +37,7 @@ export class Store {
   private holds = 0;
   private discarded = false;
   /** The last key that the current pass of `defragment` visited, or undefined if no pass is running. */
-  private tidied: Bytes | undefined;
+  private defragmentedUpTo: Bytes | undefined;
 
   constructor(options: StoreOptions = {}) {
     this.values = new Values(options);
@@ -151,7 +151,7 @@ export class Store {
     for (let n = 0; n < count_max; n++) {
       const v = this.history.first();
       // Watchers may still start at the compacted revision itself, so its versions are kept.
-      if (!v || v.mod >= this.compacted) return this.tidy();
+      if (!v || v.mod >= this.compacted) return this.defragment();
       this.history.shift();
       // At the compacted revision, v has replaced all earlier versions of its key.
       if (v.prev) {
@@ -230,15 +230,15 @@ export class Store {
    * Copies live values out of slabs that compactions have left sparse. Each call visits a batch of keys. Returns true if there is more to
    * do.
    */
-  private tidy(): boolean {
-    if (this.tidied === undefined && !this.values.isWasteful) return false;
+  private defragment(): boolean {
+    if (this.defragmentedUpTo === undefined && !this.values.isWasteful) return false;
     let count = 0;
-    for (const head of this.index.after(this.tidied)) {
-      for (let v: Version | undefined = head; v; v = v.prev) v.tidy();
-      this.tidied = head.key;
+    for (const head of this.index.after(this.defragmentedUpTo)) {
+      for (let v: Version | undefined = head; v; v = v.prev) v.defragment();
+      this.defragmentedUpTo = head.key;
       if (++count > DEFRAGMENT_BATCH_KEYS) return true;
     }
-    this.tidied = undefined;
+    this.defragmentedUpTo = undefined;
     return false;
   }
 

@@ -19,7 +19,7 @@ function run(random: Random, withFile: boolean): void {
     const bytes = filled(size, randomInt(random, 256));
     const slab = values.append(size % 2 === 0 ? bytes : Buffer.from(bytes).toString("latin1"));
     if (size > 0) kept.push({ slab, at: slab.used_bytes - size, bytes });
-    if (random.next() < 0.3) file?.settle();
+    if (random.next() < 0.3) file?.flush();
     while (kept.length > 0 && random.next() < 0.4) {
       const [deleted] = kept.splice(randomInt(random, Math.min(kept.length, 300)), 1);
       values.release(deleted!.slab, deleted!.bytes.length);
@@ -29,8 +29,8 @@ function run(random: Random, withFile: boolean): void {
   }
   for (const v of kept) assert.ok(Buffer.compare(values.read(v.slab, v.at, v.bytes.length), v.bytes) === 0);
   for (const v of kept) values.release(v.slab, v.bytes.length);
-  file?.settle();
-  if (file) assert.equal(file.places, 0, "what is not in use is given back");
+  file?.flush();
+  if (file) assert.equal(file.slots, 0, "what is not in use is given back");
 }
 
 test("values are read as they were written: from memory, from the file, and while they are written to the file", () => {
@@ -42,12 +42,12 @@ test("a store bounds the memory for its values, and frees its file slots when it
   const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
   for (let i = 0; i < 4000; i++) {
     put(space, { key: `k${i}`, value: filled(4000, i % 256), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
-    file.settle();
+    file.flush();
   }
-  assert.ok(file.places >= 10, `${file.places} slabs are in the file`);
+  assert.ok(file.slots >= 10, `${file.slots} slabs are in the file`);
   assert.equal(space.store.get("k17")!.value, Buffer.alloc(4000, 17).toString("latin1"));
   space.store.discard();
-  assert.equal(file.places, 0);
+  assert.equal(file.slots, 0);
 });
 
 test("memory stays bounded while no asynchronous write completes, as during a restart", () => {
@@ -67,7 +67,7 @@ test("a discarded store keeps its values until the snapshot that is being read f
     const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
     for (let i = 0; i < 2000; i++) {
       put(space, { key: `k${i}`, value: filled(4000, byte), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
-      file.settle();
+      file.flush();
     }
     return space.store;
   };
@@ -78,7 +78,7 @@ test("a discarded store keeps its values until the snapshot that is being read f
   for (const v of old.export(undefined, old.revision, Infinity)) assert.deepEqual(v.bytes(), filled(4000, 1));
   release();
   next.discard();
-  assert.equal(file.places, 0);
+  assert.equal(file.slots, 0);
 });
 
 test("after a compaction the live values are defragmented, and the freed memory is released", () => {
@@ -89,12 +89,12 @@ test("after a compaction the live values are defragmented, and the freed memory 
   // Every hundredth write creates a key that stays, and all others replace each other.
   for (let i = 0; i < 10_000; i++) {
     write(i % 100 === 0 ? `kept${i}` : "busy", i % 256);
-    file.settle();
+    file.flush();
   }
   space.store.compact(space.store.revision);
   while (space.store.sweep(1000));
-  file.settle();
-  assert.ok(file.places < 10, `${file.places} slabs for one megabyte of values`);
+  file.flush();
+  assert.ok(file.slots < 10, `${file.slots} slabs for one megabyte of values`);
   for (let i = 0; i < 10_000; i += 100) assert.equal(space.store.get(`kept${i}`)!.bytes()[9999], i % 256);
 });
 
@@ -105,16 +105,16 @@ test("slabs that fail to spill to a full disk are released with their values, an
   const write = (count: number) =>
     Array.from({ length: count }, () => {
       const slab = values.append(filled(100_000, 1));
-      file.settle();
+      file.flush();
       return slab;
     });
   for (const slab of write(500)) values.release(slab, 100_000);
   assert.equal(values.isWasteful, false, "nothing is in use, so no memory is held");
   write(500);
-  assert.equal(file.places, 0);
+  assert.equal(file.slots, 0);
   isFull = false;
   write(20);
-  assert.ok(file.places >= 45, `${file.places} of 52 slabs are in the file`);
+  assert.ok(file.slots >= 45, `${file.slots} of 52 slabs are in the file`);
 });
 
 test("less unused memory is tolerated without a file", () => {

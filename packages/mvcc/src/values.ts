@@ -41,7 +41,7 @@ export interface Slab {
   used_bytes: number;
   live_bytes: number;
   /** The position in the file, once the slab has been written there. */
-  place: number | undefined;
+  offset: number | undefined;
   /** Whether the slab may be spilled to the file. It may not during a write, or after a failed one. */
   state: "movable" | "writing" | "refused";
   readonly owner: Values;
@@ -63,7 +63,7 @@ export class Values {
   private readonly cache = new Map<Slab, Uint8Array>();
   private lastMiss: Slab | undefined;
   /** The slabs that are in the file. */
-  private readonly away = new Set<Slab>();
+  private readonly spilled = new Set<Slab>();
   private held_bytes = 0;
   private live_bytes = 0;
   /**
@@ -71,7 +71,7 @@ export class Values {
    * KB.
    */
   private spare: Uint8Array | undefined;
-  private gone = false;
+  private discarded = false;
   /** The slab of all empty values, which need no memory. */
   private readonly none: Slab;
 
@@ -93,7 +93,7 @@ export class Values {
   }
 
   /** Returns a slab with space for `length` more bytes, starting at its `used_bytes`. */
-  private room(length: number): Slab {
+  private reserve(length: number): Slab {
     if (length > SHARED_BYTES_MAX) {
       const slab = this.newSlab(length);
       this.sealed(slab);
@@ -110,7 +110,7 @@ export class Values {
   append(value: Bytes | Uint8Array): Slab {
     const { length } = value;
     if (length === 0) return this.none;
-    const slab = this.room(length);
+    const slab = this.reserve(length);
     const bytes = slab.bytes!;
     const at = slab.used_bytes;
     if (typeof value === "string") bufferOver(bytes).write(value, at, length, "latin1");
@@ -132,9 +132,9 @@ export class Values {
     // follow, so the whole slab is read.
     if (this.lastMiss !== slab) {
       this.lastMiss = slab;
-      return this.file!.read(slab.place! + at, length);
+      return this.file!.read(slab.offset! + at, length);
     }
-    const all = this.file!.read(slab.place!, slab.used_bytes);
+    const all = this.file!.read(slab.offset!, slab.used_bytes);
     for (const oldest of this.cache.keys()) {
       if (this.cache.size < CACHED_MAX) break;
       this.cache.delete(oldest);
@@ -150,15 +150,15 @@ export class Values {
     assert(slab.live_bytes >= 0, "no value is released twice");
     if (slab.live_bytes > 0 || slab === this.open || slab === this.none) return;
     this.cache.delete(slab);
-    if (slab.place !== undefined) this.forget(slab);
+    if (slab.offset !== undefined) this.forget(slab);
     else if (slab.state !== "writing") this.drop(slab);
     // A slab that is being written is released afterwards.
   }
 
   /** Releases everything. Nothing may be read or written afterwards. */
   discard(): void {
-    this.gone = true;
-    for (const slab of this.away) this.forget(slab);
+    this.discarded = true;
+    for (const slab of this.spilled) this.forget(slab);
     this.full.length = 0;
     this.cache.clear();
   }
@@ -167,7 +167,7 @@ export class Values {
     this.held_bytes += length;
     const bytes = length === SLAB_BYTES && this.spare ? this.spare : new Uint8Array(length);
     if (bytes === this.spare) this.spare = undefined;
-    return { bytes, size_bytes: length, used_bytes: 0, live_bytes: 0, place: undefined, state: "movable", owner: this };
+    return { bytes, size_bytes: length, used_bytes: 0, live_bytes: 0, offset: undefined, state: "movable", owner: this };
   }
 
   private sealed(slab: Slab): void {
@@ -186,11 +186,11 @@ export class Values {
     this.writing = true;
     file.write(slab.bytes!.subarray(0, slab.used_bytes), (offset) => {
       this.writing = false;
-      if (this.gone) {
+      if (this.discarded) {
         if (offset !== undefined) file.free(offset);
         return;
       }
-      if (offset === undefined) this.refused(slab);
+      if (offset === undefined) this.spillFailed(slab);
       else this.moved(slab, offset);
       this.spill();
     });
@@ -204,20 +204,20 @@ export class Values {
     const slab = this.file && this.full.find((s) => s.state === "movable");
     if (!slab) return;
     const offset = this.file.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
-    if (offset === undefined) this.refused(slab);
+    if (offset === undefined) this.spillFailed(slab);
     else this.moved(slab, offset);
   }
 
   /** Called when a write fails, e.g. on a full disk. The slab stays in memory until another write has succeeded. */
-  private refused(slab: Slab): void {
+  private spillFailed(slab: Slab): void {
     slab.state = "refused";
     if (slab.live_bytes === 0) this.drop(slab);
   }
 
   private moved(slab: Slab, offset: number): void {
     this.unload(slab);
-    slab.place = offset;
-    this.away.add(slab);
+    slab.offset = offset;
+    this.spilled.add(slab);
     if (slab.live_bytes === 0) this.forget(slab);
     for (const other of this.full) if (other.state === "refused") other.state = "movable";
   }
@@ -229,9 +229,9 @@ export class Values {
   }
 
   private forget(slab: Slab): void {
-    this.away.delete(slab);
+    this.spilled.delete(slab);
     this.held_bytes -= slab.size_bytes;
-    if (slab.place !== undefined) this.file!.free(slab.place);
+    if (slab.offset !== undefined) this.file!.free(slab.offset);
   }
 
   private unload(slab: Slab): void {

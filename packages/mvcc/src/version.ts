@@ -63,7 +63,7 @@ export class Version implements VersionFields {
   }
 
   /** Moves the value to another slab if its current one is sparse. */
-  tidy(): void {
+  defragment(): void {
     const { slab } = this;
     if (this.size === 0 || !slab.owner.isSparse(slab)) return;
     const to = slab.owner.append(this.bytes());

@@ -39,7 +39,7 @@ export interface LeaderRole {
   readonly reads: ReadQueue;
   /** It is undefined if leases aren't used, or a leadership transfer has begun. */
   lease: ReadLease | undefined;
-  readonly passedOn: ForwardedProposals;
+  readonly forwarded: ForwardedProposals;
   /** The index of the last membership change. Another one may be proposed only after this entry has been applied. */
   pendingConfIndex: number;
   transfer: Transfer | undefined;

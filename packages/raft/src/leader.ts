@@ -19,7 +19,7 @@ export function becomeLeader(core: Core): void {
     progress,
     reads: new ReadQueue(),
     lease: core.settings.leaseReads ? new ReadLease(core.settings.rules.leaseTicks(core.settings.election_ticks)) : undefined,
-    passedOn: new ForwardedProposals(),
+    forwarded: new ForwardedProposals(),
     // The log may contain a membership change that hasn't been applied, so no new one may be proposed before the whole log has
     // been applied.
     pendingConfIndex: core.log.lastIndex,
@@ -83,7 +83,7 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
     case "propose":
       // A batch of forwarded proposals is valid for one term only. So two leaders can never append the same batch, and neither
       // can one leader twice.
-      if (!role.passedOn.take(m.from, m.id)) return;
+      if (!role.forwarded.take(m.from, m.id)) return;
       if (role.transfer) role.transfer.held.push(...m.proposals);
       else appendForwarded(core, role, m.proposals);
       return;
@@ -96,7 +96,7 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
   if (m.rejected) {
     // Up to this index, the follower's log has no term above hintTerm, so the next attempt must not have one either (paper §5.3).
     const hint = m.hintTerm > 0 ? core.log.lastNotAbove(m.hintIndex, m.hintTerm) : m.hintIndex;
-    if (progress.refused(m.index, hint)) sendAppend(core, m.from, progress, true);
+    if (progress.rejected(m.index, hint)) sendAppend(core, m.from, progress, true);
     return;
   }
   const wasBlocked = progress.blocked(core.settings.flow);

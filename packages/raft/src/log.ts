@@ -17,7 +17,7 @@ export class RaftLog {
   committed = 0;
   applied = 0;
   persisted = 0;
-  handed = 0;
+  submitted = 0;
   /** In-flight writes, oldest first. */
   private readonly writes: { readonly token: number; last: number }[] = [];
   /** The total size of the entries' data, so that callers can limit the log's memory. */
@@ -30,7 +30,7 @@ export class RaftLog {
     this.entries.forEach((e, i) => {
       assert(e.index === this.offset + 1 + i, `log has a gap at ${e.index}`);
     });
-    this.persisted = this.handed = this.lastIndex;
+    this.persisted = this.submitted = this.lastIndex;
     for (const e of this.entries) this.bytes += e.data.length;
     this.applied = snapshot.index;
     this.committed = Math.max(snapshot.index, Math.min(committed, this.lastIndex));
@@ -112,14 +112,14 @@ export class RaftLog {
   }
 
   /** Whether there are entries that have not been submitted to storage yet. */
-  hasUnhanded(): boolean {
-    return this.handed < this.lastIndex;
+  hasUnsubmitted(): boolean {
+    return this.submitted < this.lastIndex;
   }
 
   /** Returns the entries that the disk has to write next. `written` must be called with the same token afterwards. */
-  takeUnhanded(token: number): Entry[] {
-    const out = this.entries.slice(this.handed - this.offset);
-    this.handed = this.lastIndex;
+  takeUnsubmitted(token: number): Entry[] {
+    const out = this.entries.slice(this.submitted - this.offset);
+    this.submitted = this.lastIndex;
     this.writes.push({ token, last: this.lastIndex });
     return out;
   }
@@ -166,7 +166,7 @@ export class RaftLog {
     this.bytes = 0;
     this.offset = snapshot.index;
     this.offsetTerm = snapshot.term;
-    this.committed = this.applied = this.persisted = this.handed = snapshot.index;
+    this.committed = this.applied = this.persisted = this.submitted = snapshot.index;
     this.replaced(snapshot.index + 1);
   }
 
@@ -182,7 +182,7 @@ export class RaftLog {
   private truncate(first: number): void {
     this.forget(first - this.offset - 1, this.entries.length);
     this.entries.length = first - this.offset - 1;
-    this.handed = Math.min(this.handed, first - 1);
+    this.submitted = Math.min(this.submitted, first - 1);
     this.persisted = Math.min(this.persisted, first - 1);
     this.replaced(first);
   }

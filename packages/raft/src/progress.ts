@@ -95,7 +95,7 @@ export class Progress {
    * Called when the follower has rejected an append after index `rejected`. Its log may match up to `hint`. Returns false if the response
    * is stale.
    */
-  refused(rejected: number, hint: number): boolean {
+  rejected(rejected: number, hint: number): boolean {
     if (this.sending.kind === "replicate") {
       if (rejected <= this.match) return false;
       this.next = this.match + 1;

@@ -27,7 +27,7 @@ export class RawNode {
   private lastHardState: HardState;
   private pendingSnapshot: SnapshotMeta | undefined;
   private token = 0;
-  private readonly passedOn: ForwardedIds;
+  private readonly forwarded: ForwardedIds;
   /** The messages to this member itself that wait until their Ready has been written. */
   private readonly toSelf: { token: number; messages: Message[] }[] = [];
 
@@ -36,7 +36,7 @@ export class RawNode {
     const election_ticks = options.election_ticks ?? 10;
     this.applyPerReady_max = options.applyPerReady_max ?? 4096;
     this.lastHardState = hardState;
-    this.passedOn = new ForwardedIds(options.boot, options.random);
+    this.forwarded = new ForwardedIds(options.boot, options.random);
     this.core = {
       settings: {
         id: options.id,
@@ -87,7 +87,7 @@ export class RawNode {
       }
     } else if (m.term < core.term) {
       // The response informs a stale leader of the new term (paper §5.1).
-      if (m.type === "append" || m.type === "heartbeat") this.answerStale(m.from);
+      if (m.type === "append" || m.type === "heartbeat") this.rejectStale(m.from);
       return;
     }
     switch (m.type) {
@@ -119,7 +119,7 @@ export class RawNode {
       return "appended";
     }
     if (core.leader === NONE || core.leaderSuspected) return "no-leader";
-    core.messages.push({ type: "propose", from: core.settings.id, to: core.leader, term: core.term, id: this.passedOn.next(), proposals });
+    core.messages.push({ type: "propose", from: core.settings.id, to: core.leader, term: core.term, id: this.forwarded.next(), proposals });
     return "forwarded";
   }
 
@@ -181,7 +181,7 @@ export class RawNode {
       core.afterPersist.length > 0 ||
       core.reads.length > 0 ||
       this.pendingSnapshot !== undefined ||
-      core.log.hasUnhanded() ||
+      core.log.hasUnsubmitted() ||
       core.log.hasApplicable() ||
       (core.role.kind === "leader" && (core.role.broadcastDue || core.role.reads.due)) ||
       this.hardStateChanged()
@@ -194,7 +194,7 @@ export class RawNode {
     if (core.role.kind === "leader") flushLeader(core, core.role);
     const snapshot = this.pendingSnapshot;
     const token = ++this.token;
-    const entries = core.log.takeUnhanded(token);
+    const entries = core.log.takeUnsubmitted(token);
     const before = this.lastHardState;
     const hardState = this.hardStateChanged() ? this.hardState : undefined;
     if (hardState) this.lastHardState = hardState;
@@ -316,7 +316,7 @@ export class RawNode {
     return this.core.role.kind === "leader" ? this.core.role.progress.get(id) : undefined;
   }
 
-  private answerStale(to: NodeId): void {
+  private rejectStale(to: NodeId): void {
     const { core } = this;
     const term = core.term;
     core.afterPersist.push({

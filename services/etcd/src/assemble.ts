@@ -32,12 +32,12 @@ const defer = (fn: () => void) => void setImmediate(fn);
  * Starts an etcd member with its listeners. `member.ts` has everything that needs no sockets.
  * @throws Error if the data directory or a listen address cannot be used
  */
-export async function createEtcd(ports: EtcdDeps, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
-  const { random, log } = ports;
-  const injection = (config.faultInjection ? withFaults : noFaults)({ ...ports, disk: ports.disk ?? nodeDisk() });
+export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
+  const { random, log } = deps;
+  const injection = (config.faultInjection ? withFaults : noFaults)({ ...deps, disk: deps.disk ?? nodeDisk() });
   const { clock, disk } = injection;
   const peerTls = clientTls(config.peerTls, log);
-  const onDiskFailure = (error: Error) => ports.exit(walFailure(error, config.dataDir), error);
+  const onDiskFailure = (error: Error) => deps.exit(walFailure(error, config.dataDir), error);
   const values = openSlabFile(join(config.dataDir, "member"), log);
   const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, minLeaseTtl_s(config));
   const { self, clusterId, machine, wal } = start;
@@ -58,7 +58,7 @@ export async function createEtcd(ports: EtcdDeps, config: EtcdConfig): Promise<C
   const { receive, hears } = injection;
   const bcrypt = new BcryptThread();
   const member = createMember(
-    { clock, random, log, peers, bcrypt, defer, exit: ports.exit, receive, hears, leaderChanged, applied, received },
+    { clock, random, log, peers, bcrypt, defer, exit: deps.exit, receive, hears, leaderChanged, applied, received },
     config,
     start,
   );

@@ -28,16 +28,16 @@ test("a new member joins if only some of the others know of it already", async (
   };
   const flags = ["--name=c", "--data-dir=/c", "--initial-advertise-peer-urls=http://c:2380", "--initial-cluster-state=existing"];
   const config = configOf(parseFlags(FLAGS, [...flags, "--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380"]));
-  const ports = { disk: memoryDisk(), log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, dial };
-  const start = await prepareStart(config, ports, 1);
+  const deps = { disk: memoryDisk(), log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, dial };
+  const start = await prepareStart(config, deps, 1);
   assert.deepEqual([start.self, start.peers.length], [3, 3]);
 });
 
 test("a new member cuts WAL segments at the same size before and after its first restart", async () => {
   const disk = memoryDisk();
   const flags = ["--name=a", "--data-dir=/a", "--initial-advertise-peer-urls=http://a:2380", "--initial-cluster=a=http://a:2380"];
-  const ports = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, segment_bytes_max: 1000 };
-  const { wal } = await prepareStart(configOf(parseFlags(FLAGS, flags)), ports, 1);
+  const deps = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, segment_bytes_max: 1000 };
+  const { wal } = await prepareStart(configOf(parseFlags(FLAGS, flags)), deps, 1);
   for (let index = 2; index < 12; index++) {
     const entries = [{ index, term: 1, kind: "normal", data: Buffer.alloc(500) }] as const;
     await new Promise<void>((done) => wal.append({ entries, hardState: undefined, restored: undefined, sync: true }, done));

@@ -55,20 +55,20 @@ const EMPTY_SNAPSHOT: SnapshotMeta = { index: 0, term: 0, conf: { voters: [], ou
  * Restarts from the data directory. If that is empty, forms a new cluster or joins an existing one.
  * @throws Error if the configuration doesn't fit the cluster, or the member has lost its data
  */
-export async function prepareStart(config: EtcdConfig, ports: StartDeps, ttl_s_min: number): Promise<InitialState> {
-  const { disk, log } = ports;
+export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_min: number): Promise<InitialState> {
+  const { disk, log } = deps;
   const member = pathOf(config.dataDir, "member");
   disk.mkdir(member);
   const files = new SnapshotFiles(disk, pathOf(member, "snap"), log);
   const walOptions = {
     disk,
     folder: config.walDir || pathOf(member, "wal"),
-    onFailure: ports.onDiskFailure,
-    segment_bytes_max: ports.segment_bytes_max,
+    onFailure: deps.onDiskFailure,
+    segment_bytes_max: deps.segment_bytes_max,
   };
-  const newest = files.newest(ttl_s_min, ports.values);
-  const machine = new StateMachine(ttl_s_min, ports.values);
-  if (newest) machine.become(newest.machine);
+  const newest = files.newest(ttl_s_min, deps.values);
+  const machine = new StateMachine(ttl_s_min, deps.values);
+  if (newest) machine.restore(newest.machine);
   const snapshot = newest?.header?.meta ?? EMPTY_SNAPSHOT;
   const opened = await openWal(walOptions, snapshot.index);
   if (opened) {
@@ -76,7 +76,7 @@ export async function prepareStart(config: EtcdConfig, ports: StartDeps, ttl_s_m
     const entries = entriesAfter(snapshot, opened.contents.entries);
     log.info("restarting from the data directory", { snapshot: snapshot.index, entries: entries.length, term: hardState?.term });
     // A member that hasn't received its first snapshot doesn't know the other members yet, so it has to fetch them.
-    const peers = machine.members.size > 0 ? [...machine.members.values()] : (await requireRemoteMembers(config, ports)).members;
+    const peers = machine.members.size > 0 ? [...machine.members.values()] : (await requireRemoteMembers(config, deps)).members;
     return {
       self: Number(meta.memberId),
       clusterId: meta.clusterId,
@@ -95,7 +95,7 @@ export async function prepareStart(config: EtcdConfig, ports: StartDeps, ttl_s_m
       `${walOptions.folder} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
     );
   }
-  if (config.initialClusterState === "existing") return join(config, ports, ttl_s_min, files, walOptions);
+  if (config.initialClusterState === "existing") return join(config, deps, ttl_s_min, files, walOptions);
   const members = bootstrapMembers(parseInitialCluster(config.initialCluster), config.initialClusterToken);
   const self = members.find((m) => m.name === config.name);
   if (!self) throw new Error(`couldn't find local name "${config.name}" in the initial cluster configuration`);
@@ -104,8 +104,8 @@ export async function prepareStart(config: EtcdConfig, ports: StartDeps, ttl_s_m
       `--initial-cluster has ${config.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${config.advertisePeerUrls.join()}`,
     );
   }
-  checkNotBootstrapped(await remoteMembers(config, ports), self.id, config);
-  const { onDiskFailure: onFailure, segment_bytes_max } = ports;
+  checkNotBootstrapped(await remoteMembers(config, deps), self.id, config);
+  const { onDiskFailure: onFailure, segment_bytes_max } = deps;
   const bootstrapDeps = {
     disk,
     log,
@@ -113,9 +113,9 @@ export async function prepareStart(config: EtcdConfig, ports: StartDeps, ttl_s_m
     folder: member,
     walDir: config.walDir,
     segment_bytes_max,
-    dataId: freshDataId(ports.random),
+    dataId: freshDataId(deps.random),
   };
-  return bootstrapCluster(new StateMachine(ttl_s_min, ports.values), members, self, config.initialClusterToken, bootstrapDeps);
+  return bootstrapCluster(new StateMachine(ttl_s_min, deps.values), members, self, config.initialClusterToken, bootstrapDeps);
 }
 
 export interface BootstrapDeps {
@@ -123,7 +123,7 @@ export interface BootstrapDeps {
   readonly log: Logger;
   readonly onFailure: (error: Error) => void;
   /** The `member` subdirectory of the data directory. */
-  readonly folder: string;
+  readonly dir: string;
   /** The WAL directory. If empty, the WAL is in `dir`. */
   readonly walDir: string;
   readonly segment_bytes_max?: number | undefined;
@@ -139,10 +139,10 @@ export async function bootstrapCluster(
   members: readonly Member[],
   self: Member,
   token: string,
-  { disk, log, onFailure, folder, walDir, segment_bytes_max, dataId }: BootstrapDeps,
+  { disk, log, onFailure, dir, walDir, segment_bytes_max, dataId }: BootstrapDeps,
 ): Promise<InitialState> {
-  disk.mkdir(folder);
-  const files = new SnapshotFiles(disk, pathOf(folder, "snap"), log);
+  disk.mkdir(dir);
+  const files = new SnapshotFiles(disk, pathOf(dir, "snap"), log);
   const ids = members.map((m) => m.id);
   const clusterId = String(clusterIdOf(ids, token));
   const first: SnapshotMeta = { ...BOOTSTRAP, conf: confOf(members) };
@@ -154,7 +154,7 @@ export async function bootstrapCluster(
   await file.commit();
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
-  const walOptions = { disk, folder: walDir || pathOf(folder, "wal"), onFailure, segment_bytes_max, meta };
+  const walOptions = { disk, folder: walDir || pathOf(dir, "wal"), onFailure, segment_bytes_max, meta };
   const wal = await createWal(walOptions, first.index + 1, hardState);
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
   return { self: self.id, clusterId, machine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };
@@ -166,20 +166,20 @@ export async function bootstrapCluster(
  */
 async function join(
   config: EtcdConfig,
-  ports: StartDeps,
+  deps: StartDeps,
   ttl_s_min: number,
   files: SnapshotFiles,
-  walOptions: { disk: Disk; folder: string; onFailure: (error: Error) => void; segment_bytes_max: number | undefined },
+  walOptions: { disk: Disk; dir: string; onFailure: (error: Error) => void; segment_bytes_max: number | undefined },
 ): Promise<InitialState> {
-  const remote = await requireRemoteMembers(config, ports);
+  const remote = await requireRemoteMembers(config, deps);
   const self = remote.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
   if (!self)
     throw new Error(`the cluster has no member with the peer URLs ${config.advertisePeerUrls.join()}; add it first (etcdctl member add)`);
   checkNotBootstrapped(remote, self.id, config);
-  const dataId = freshDataId(ports.random);
+  const dataId = freshDataId(deps.random);
   const wal = await createWal({ ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } }, 1, undefined);
-  ports.log.info("joining", { clusterId: remote.clusterId, member: self.id });
-  const machine = new StateMachine(ttl_s_min, ports.values);
+  deps.log.info("joining", { clusterId: remote.clusterId, member: self.id });
+  const machine = new StateMachine(ttl_s_min, deps.values);
   return {
     self: self.id,
     clusterId: remote.clusterId,
@@ -229,8 +229,8 @@ function entriesAfter(snapshot: SnapshotMeta, entries: readonly Entry[]): readon
   return stale < 0 ? entries : entries.slice(0, stale);
 }
 
-async function requireRemoteMembers(config: EtcdConfig, ports: StartDeps): Promise<{ clusterId: string; members: Member[] }> {
-  const remote = await remoteMembers(config, ports);
+async function requireRemoteMembers(config: EtcdConfig, deps: StartDeps): Promise<{ clusterId: string; members: Member[] }> {
+  const remote = await remoteMembers(config, deps);
   if (!remote) throw new Error("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
   return remote;
 }
@@ -239,12 +239,12 @@ async function requireRemoteMembers(config: EtcdConfig, ports: StartDeps): Promi
  * Fetches the member list from the other members of --initial-cluster. Returns undefined if none responds. A lagging or removed member may
  * not know this one, so a response that includes it is preferred.
  */
-async function remoteMembers(config: EtcdConfig, ports: StartDeps): Promise<Remote | undefined> {
+async function remoteMembers(config: EtcdConfig, deps: StartDeps): Promise<Remote | undefined> {
   let response: Remote | undefined;
   const others = [...parseInitialCluster(config.initialCluster)].filter(([name]) => name !== config.name).flatMap(([, urls]) => urls);
   for (const url of others) {
-    const connection = (ports.dial ?? overSocket)(url, ports.peerTls(), { ended() {} });
-    const timer = ports.clock?.setTimeout(
+    const connection = (deps.dial ?? overSocket)(url, deps.peerTls(), { ended() {} });
+    const timer = deps.clock?.setTimeout(
       () => connection.close(new Error(`no response within ${MEMBER_LIST_TIMEOUT_MS} ms`)),
       MEMBER_LIST_TIMEOUT_MS,
     );
@@ -252,7 +252,7 @@ async function remoteMembers(config: EtcdConfig, ports: StartDeps): Promise<Remo
       response = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));
       if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls))) return response;
     } catch (error) {
-      ports.log.warn("failed to get cluster members", { url, error: (error as Error).message });
+      deps.log.warn("failed to get cluster members", { url, error: (error as Error).message });
     } finally {
       timer?.cancel();
       connection.close();

@@ -22,9 +22,9 @@ export interface HttpDeps {
 type Check = { name: string; run: (done: (failure: string | undefined) => void) => void };
 
 /** Serves /health, /livez, /readyz, /version and /metrics, as etcd does on its client and metrics URLs. */
-export function httpApi(ports: HttpDeps): RequestListener {
-  const { replica } = ports;
-  const checks = checksOf(ports);
+export function httpApi(deps: HttpDeps): RequestListener {
+  const { replica } = deps;
+  const checks = checksOf(deps);
   return (request, response) => {
     const url = URL.parse(request.url ?? "/", "http://localhost");
     if (!url) return send(response, 400, "text/plain; charset=utf-8", "400 Bad Request\n");
@@ -32,7 +32,7 @@ export function httpApi(ports: HttpDeps): RequestListener {
       case "/version":
         return onGet(request, response, () => json(response, 200, { etcdserver: SERVER_VERSION, etcdcluster: CLUSTER_VERSION }));
       case "/metrics":
-        return onGet(request, response, () => send(response, 200, "text/plain; version=0.0.4; charset=utf-8", ports.metrics()));
+        return onGet(request, response, () => send(response, 200, "text/plain; version=0.0.4; charset=utf-8", deps.metrics()));
       case "/health":
         return onGet(request, response, () => health(url.searchParams, response));
       case "/livez":
@@ -49,7 +49,7 @@ export function httpApi(ports: HttpDeps): RequestListener {
   /** Handles /health. A member is healthy if it has no alarms except excluded ones, has a leader, and can read within the timeout. */
   function health(query: URLSearchParams, response: ServerResponse): void {
     const respond = (reason: string) => {
-      ports.checked(reason === "");
+      deps.checked(reason === "");
       json(response, reason ? 503 : 200, { health: reason ? "false" : "true", reason });
     };
     const excluded = new Set(query.getAll("exclude"));

@@ -19,10 +19,10 @@ if ("exit" in line) {
 }
 process.argv.splice(2, Number.POSITIVE_INFINITY, ...line.argv);
 
-await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft.", FLAGS, (flags, ports) => {
+await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft.", FLAGS, (flags, deps) => {
   const exit = (reason: string, error?: Error) => {
-    ports.log.error(reason, { error });
+    deps.log.error(reason, { error });
     process.exit(1);
   };
-  return createEtcd({ ...ports, exit }, configOf(flags));
+  return createEtcd({ ...deps, exit }, configOf(flags));
 });

@@ -81,15 +81,15 @@ interface Components {
  * Creates a member from the state on its disk. Its components live as long as the member, so none of them may retain `start` itself, which
  * references all log entries that were read at startup.
  */
-export function createMember(ports: MemberDeps, config: EtcdConfig, start: InitialState): Member {
-  const { clock } = ports;
+export function createMember(deps: MemberDeps, config: EtcdConfig, start: InitialState): Member {
+  const { clock } = deps;
   const { self, dataId, peers: known } = start;
-  const peers = withRemotes(ports.peers, self);
-  const replica = createReplica(ports, config, start, peers);
-  const components: Components = { replica, peers, snapshots: createSnapshots(ports, config, start, replica, peers) };
-  const clients = serveClients(ports, config, start, components);
-  const members = servePeerApi(ports, start, components);
-  replica.events = replicaEvents(ports, config, components, () => members.hangUpOnRemoved());
+  const peers = withRemotes(deps.peers, self);
+  const replica = createReplica(deps, config, start, peers);
+  const components: Components = { replica, peers, snapshots: createSnapshots(deps, config, start, replica, peers) };
+  const clients = serveClients(deps, config, start, components);
+  const members = servePeerApi(deps, start, components);
+  replica.events = replicaEvents(deps, config, components, () => members.hangUpOnRemoved());
   let compaction: { cancel(): void } | undefined;
   return {
     replica,
@@ -112,8 +112,8 @@ export function createMember(ports: MemberDeps, config: EtcdConfig, start: Initi
 }
 
 /** Creates the Raft node and the replica that drives it. */
-function createReplica(ports: MemberDeps, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
-  const { clock, random, log, defer } = ports;
+function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
+  const { clock, random, log, defer } = deps;
   const tick_ms = tickInterval_ms(config.heartbeat_ms, config.leaseReads);
   const node = new RawNode({
     id: start.self,
@@ -124,7 +124,7 @@ function createReplica(ports: MemberDeps, config: EtcdConfig, start: InitialStat
     election_ticks: Math.round(config.election_ms / tick_ms),
     leaseReads: config.leaseReads,
     heartbeat_ticks: Math.max(1, Math.round(config.heartbeat_ms / tick_ms)),
-    rules: ports.tuning?.rules,
+    rules: deps.tuning?.rules,
   });
   const boot = randomInt(random, 2 ** 20);
   const ticker = new Ticker(clock, tick_ms, tickBatchSize(config.leaseReads));
@@ -132,23 +132,23 @@ function createReplica(ports: MemberDeps, config: EtcdConfig, start: InitialStat
   return new Replica({ clock, random, log, node, wal, peers, machine, defer, ticker }, boot, config.election_ms);
 }
 
-function createSnapshots(ports: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
+function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
   const { wal, files, clusterId, snapshot } = start;
   return new Snapshots({
     ...{ replica, files, peers, clusterId },
-    log: ports.log,
+    log: deps.log,
     snapshotCount: config.snapshotCount,
     ttl_s_min: minLeaseTtl_s(config),
     purgeWal: (index) => wal.purge(index),
-    defer: ports.defer,
+    defer: deps.defer,
     from: snapshot.index,
-    logEntries_max: ports.tuning?.logEntries_max,
+    logEntries_max: deps.tuning?.logEntries_max,
   });
 }
 
 /** Returns the handlers for the replica's events. */
-function replicaEvents(ports: MemberDeps, config: EtcdConfig, components: Components, membersChanged: () => void): Replica["events"] {
-  const { clock } = ports;
+function replicaEvents(deps: MemberDeps, config: EtcdConfig, components: Components, membersChanged: () => void): Replica["events"] {
+  const { clock } = deps;
   const { replica, snapshots } = components;
   const stalls = new DiskStallDetector(config.election_ms);
   const expiry = new LeaseExpiry(replica, clock.monotonic());
@@ -156,26 +156,26 @@ function replicaEvents(ports: MemberDeps, config: EtcdConfig, components: Compon
     sendSnapshot: (message) => snapshots.send(message),
     takeInstalled: (index) => snapshots.takeInstalled(index),
     applied: (took_ms) => {
-      ports.applied?.(took_ms);
+      deps.applied?.(took_ms);
       snapshots.applied();
     },
     membersChanged,
-    leaderChanged: ports.leaderChanged,
+    leaderChanged: deps.leaderChanged,
     ticked: (now_ms) => {
-      if (stalls.look(now_ms, replica.node)) transferOnDiskStall(replica, ports.log);
-      expiry.look(now_ms);
+      if (stalls.check(now_ms, replica.node)) transferOnDiskStall(replica, deps.log);
+      expiry.check(now_ms);
     },
-    removed: () => void clock.setTimeout(() => ports.exit("the member has been permanently removed from the cluster"), REMOVED_GRACE_MS),
+    removed: () => void clock.setTimeout(() => deps.exit("the member has been permanently removed from the cluster"), REMOVED_GRACE_MS),
   };
 }
 
 /** Serves the API of etcd to clients. */
-function serveClients(ports: MemberDeps, config: EtcdConfig, { self, clusterId, machine }: InitialState, { replica, peers }: Components) {
-  const { clock, random } = ports;
+function serveClients(deps: MemberDeps, config: EtcdConfig, { self, clusterId, machine }: InitialState, { replica, peers }: Components) {
+  const { clock, random } = deps;
   const memberId = String(self);
   const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
   machine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
-  const passwords = new Passwords(ports.bcrypt, random, config.passwordCost);
+  const passwords = new Passwords(deps.bcrypt, random, config.passwordCost);
   const context: ApiContext = {
     access: new Access({ machine, clock, tokens, passwords, certAuth: config.clientCertAuth }),
     ...{ replica, peers, clock, random, clusterId, memberId },
@@ -192,7 +192,7 @@ function serveClients(ports: MemberDeps, config: EtcdConfig, { self, clusterId, 
 }
 
 /** Serves the peer API. */
-function servePeerApi(ports: MemberDeps, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Components) {
+function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Components) {
   const router = new Router(PEER_MESSAGE_BYTES_MAX);
   const step = (messages: readonly Message[]) => {
     // Another member may have used this address before, so messages for its id are ignored.
@@ -200,7 +200,7 @@ function servePeerApi(ports: MemberDeps, { self, clusterId, entries }: InitialSt
     try {
       replica.step(forSelf);
     } catch (error) {
-      ports.exit("the member's log does not agree with its cluster: was its data directory changed or lost?", error as Error);
+      deps.exit("the member's log does not agree with its cluster: was its data directory changed or lost?", error as Error);
     }
   };
   const logged = publishedDataIds(entries);
@@ -209,15 +209,15 @@ function servePeerApi(ports: MemberDeps, { self, clusterId, entries }: InitialSt
     dataIdOf: (member) => replica.machine.members.get(member)?.dataId ?? logged.get(member),
     clusterId,
     heardFrom: (member, urls) => peers.heardFrom(member, urls),
-    receive: (from, messages) => ports.receive(from, messages, step),
-    hears: ports.hears,
+    receive: (from, messages) => deps.receive(from, messages, step),
+    hears: deps.hears,
     receiveSnapshot: (call) => snapshots.receive(call),
-    clock: ports.clock,
-    received: ports.received,
+    clock: deps.clock,
+    received: deps.received,
     changeMembers: async (entry) => proposeChange(replica, JSON.parse(entry.toString())),
   });
   serveRole(router, replica);
-  return { router, hangUpOnRemoved: () => service.hangUpOnRemoved() };
+  return { router, hangUpOnRemoved: () => service.disconnectRemoved() };
 }
 
 /** Transfers leadership, because this member's disk is stalled. */

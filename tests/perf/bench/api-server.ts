@@ -52,9 +52,9 @@ export class BenchApiServer {
   private readonly replicas: Replica[];
 
   private constructor(store: EtcdCluster, replicas: Replica[], ready_ms: number) {
-    const file = (name: string) => readFileSync(join(store.folder, name));
+    const file = (name: string) => readFileSync(join(store.dir, name));
     this.store = store;
-    this.folder = store.folder;
+    this.folder = store.dir;
     this.replicas = replicas;
     this.ready_ms = ready_ms;
     this.identity = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
@@ -66,7 +66,7 @@ export class BenchApiServer {
     const store = await EtcdCluster.start(kind, 1);
     const replicas: Replica[] = [];
     try {
-      writeCertificates(store.folder);
+      writeCertificates(store.dir);
       const started = performance.now();
       for (let i = 0; i < count; i++) replicas.push(await startReplica(store, i, program, flags));
       await Promise.all(replicas.map((replica) => untilReady(replica, limit_ms)));
@@ -117,7 +117,7 @@ const hasEnded = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitC
 
 async function startReplica(store: EtcdCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
   const [port, grpcPort] = (await freePorts(2)) as [number, number];
-  const file = (name: string) => join(store.folder, name);
+  const file = (name: string) => join(store.dir, name);
   const log = file(`apiserver-${index}.log`);
   const output = openSync(log, "a");
   const [command, ...args] = program === "ours" ? [...ownCommand(), `--grpc-port=${grpcPort}`] : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
@@ -134,7 +134,7 @@ async function startReplica(store: EtcdCluster, index: number, program: Program,
     "--authorization-mode=Node,RBAC",
   ];
   const env = { ...process.env, ...componentEnv(INSTALL, "kube-apiserver") };
-  const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: store.folder, env });
+  const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: store.dir, env });
   closeSync(output);
   child.on("error", () => {}); // the program doesn't exist, which `untilReady` reports
   return { port, grpcPort, log, process: child };

@@ -33,7 +33,7 @@ export class MemoryCluster {
     const network = new SimNetwork(simulator);
     const member = new SimMember(simulator, network, {
       ...{ name: "m1", initialCluster: "m1=http://m1:2380", state: "new", rules: {}, limits: LIMITS },
-      ...{ plant() {}, onWrong() {} },
+      ...{ plant() {}, onViolation() {} },
     });
     const nodes = ["cp1", "worker1"];
     const server = apiServer({

@@ -48,13 +48,13 @@ export function partition<S, I, O>(model: Model<S, I, O>, operations: readonly O
     return root;
   };
   for (const { input } of operations) {
-    const keys = model.parts(input);
+    const keys = model.keys(input);
     const root = rootOf(keys[0] ?? "");
     for (const other of keys.slice(1)) parent.set(rootOf(other), root);
   }
   const groups = new Map<string, Operation<I, O>[]>();
   for (const operation of operations) {
-    const root = rootOf(model.parts(operation.input)[0] ?? "");
+    const root = rootOf(model.keys(operation.input)[0] ?? "");
     const group = groups.get(root);
     if (group) group.push(operation);
     else groups.set(root, [operation]);

@@ -73,7 +73,7 @@ export const kvModel: KvModel = {
     }
     return key;
   },
-  parts: (input) => (input.kind === "txn" ? [...input.compare, ...input.success, ...input.failure].map((x) => x.key) : [input.key]),
+  keys: (input) => (input.kind === "txn" ? [...input.compare, ...input.success, ...input.failure].map((x) => x.key) : [input.key]),
   describe: (input, output) => `${describeInput(input)} -> ${output ? describeOutput(output) : "?"}`,
 };
 

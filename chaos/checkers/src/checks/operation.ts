@@ -27,7 +27,7 @@ export interface Model<S, I, O> {
   /** Returns a key for the state. Two states have the same key only if they are equal. */
   key(state: S): string;
   /** Returns the keys that an operation touches. Operations with disjoint keys are checked separately (P-compositionality). */
-  parts(input: I): readonly string[];
+  keys(input: I): readonly string[];
   /** Describes the operation in one line, for messages. */
   describe(input: I, output: O | undefined): string;
 }

@@ -47,7 +47,7 @@ export class EtcdWatcher {
     for (let attempt = first; !this.stopped.signal.aborted; attempt++) {
       const client = connect(attempt);
       // Members fail on purpose. Events that are missed because of that are found when the streams are checked.
-      await this.follow(client).catch((error) => log?.debug("watch failed", { name, error: errorMessage(error) }));
+      await this.watchOnce(client).catch((error) => log?.debug("watch failed", { name, error: errorMessage(error) }));
       client.close();
       await sleep(this.clock, RETRY_MS, this.stopped.signal);
     }
@@ -68,7 +68,7 @@ export class EtcdWatcher {
     this.stopped.abort();
   }
 
-  private async follow(client: MemberClient): Promise<void> {
+  private async watchOnce(client: MemberClient): Promise<void> {
     const { name, key, end } = this.options;
     const { clock } = this;
     const responses: WatchResponse[] = [];

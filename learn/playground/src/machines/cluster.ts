@@ -188,7 +188,7 @@ export class BrowserCluster {
         state: "new",
         rules: {},
         plant() {},
-        onWrong,
+        onViolation: onWrong,
         limits: LIMITS,
       });
       member.disk.load(this.saved?.disks[name] ?? {});

@@ -77,7 +77,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
     },
     effect: async () => ({ struck: 1, text: `cut ${text}` }),
     async heal() {
-      for (const [from, to] of pairs) cluster.network.mend(from, to);
+      for (const [from, to] of pairs) cluster.network.uncut(from, to);
     },
   };
 }

@@ -91,7 +91,7 @@ export class SimProcess {
     this.gate.end();
     this.clock.stop();
     simulator.note(name, `ends: ${why}`);
-    network.gone(url, silently);
+    network.processExited(url, silently);
     simulator.after(silently ? HALF_OPEN_TIMEOUT_MS : CLOSE_DELAY_MS[0], () => {
       for (const connection of this.connections) connection.close();
       this.connections.clear();

@@ -11,7 +11,7 @@ export class MemorySlabFile implements SlabFile {
     this.fails = fails;
   }
 
-  get places(): number {
+  get slots(): number {
     return this.slabs.size;
   }
 
@@ -38,7 +38,7 @@ export class MemorySlabFile implements SlabFile {
     if (!this.slabs.delete(offset)) throw new Error(`nothing is at ${offset}`);
   }
 
-  settle(): void {
+  flush(): void {
     for (let all = this.waiting; all.length > 0; all = this.waiting) {
       this.waiting = [];
       for (const done of all) done();

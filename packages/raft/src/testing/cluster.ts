@@ -50,7 +50,7 @@ class SimCluster {
   private proposals = 0;
   private now = 0;
   /** The last printed role and term of each member. */
-  private readonly said = new Map<NodeId, string>();
+  private readonly printed = new Map<NodeId, string>();
   private nextRead = 0;
 
   constructor(options: SimOptions) {
@@ -70,7 +70,7 @@ class SimCluster {
     };
     const hooks = {
       send: (m: Message) => this.network.send(m.from, m.to, m),
-      read: (m: SimMember, id: number, index: number) => this.answered(m, id, index),
+      read: (m: SimMember, id: number, index: number) => this.checkRead(m, id, index),
     };
     // With membership changes there are two spare nodes, which are not members at first.
     const ids = options.membershipChanges ? [...voters, size + 1, size + 2] : voters;
@@ -89,7 +89,7 @@ class SimCluster {
   run(): SimResult {
     for (let step = 0; step < this.options.steps; step++) {
       this.now = step;
-      this.disturb();
+      this.injectFaults();
       this.work();
       this.step(step);
     }
@@ -104,7 +104,7 @@ class SimCluster {
       m.disk.step();
       m.run();
     }
-    if (this.options.print) this.tell();
+    if (this.options.print) this.printChanges();
     this.checker.observe(this.members);
   }
 
@@ -113,16 +113,16 @@ class SimCluster {
   }
 
   /** Prints the roles, terms and commit indexes that have changed in this step. */
-  private tell(): void {
+  private printChanges(): void {
     for (const { id, node } of this.members) {
       const now = node ? `${node.role} in term ${node.term}, log to ${node.log.lastIndex}, committed ${node.log.committed}` : "down";
-      if (this.said.get(id) === now) continue;
-      this.said.set(id, now);
+      if (this.printed.get(id) === now) continue;
+      this.printed.set(id, now);
       this.note(id, now);
     }
   }
 
-  private disturb(): void {
+  private injectFaults(): void {
     const chance = (p: number) => this.random.next() < p;
     const any = this.members[randomInt(this.random, this.members.length)]!;
     if (chance(0.004) && any.up) any.crash();
@@ -156,7 +156,7 @@ class SimCluster {
     }
   }
 
-  private answered(member: SimMember, id: number, index: number): void {
+  private checkRead(member: SimMember, id: number, index: number): void {
     const before = this.reads.get(id);
     if (before !== undefined) this.checker.read(member.id, index, before);
   }

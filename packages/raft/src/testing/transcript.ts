@@ -90,7 +90,7 @@ export class TranscriptCluster {
         this.queue = this.queue.filter((m) => !matches(m, options));
         break;
       case "stabilize":
-        this.settle(options);
+        this.stabilize(options);
         break;
       case "status":
         for (const node of this.nodes.values()) this.out.push(describe(node));
@@ -161,7 +161,7 @@ export class TranscriptCluster {
   }
 
   /** Delivers messages and handles Readys until the cluster is quiescent. `without=3` excludes member 3. */
-  private settle(options: ReadonlyMap<string, string>): void {
+  private stabilize(options: ReadonlyMap<string, string>): void {
     const without = (options.get("without") ?? "").split(",").map(Number);
     for (let round = 0; round < 100; round++) {
       for (const id of this.nodes.keys()) if (!without.includes(id)) this.ready(id);

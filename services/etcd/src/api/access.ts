@@ -47,14 +47,14 @@ export class Access {
     if (!machine.auth.enabled) {
       // Another member may have issued the token just after authentication was enabled, which this member doesn't know yet. If
       // it ignored the token, the write would reach the log without a user, and fail there.
-      if (token !== undefined && this.isAhead(token)) return this.later(call, token, action, 0);
+      if (token !== undefined && this.isAhead(token)) return this.retryLater(call, token, action, 0);
       return action(ANONYMOUS);
     }
     if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : ANONYMOUS);
     if (tokens instanceof JwtTokens) return this.runWithJwt(call, tokens, token, action);
     const who = tokens.verify(token, machine.auth.revision);
     if (who) return action(who);
-    if (this.isAhead(token)) return this.later(call, token, action, 0);
+    if (this.isAhead(token)) return this.retryLater(call, token, action, 0);
     throw rpcError("invalidAuthToken");
   }
 
@@ -64,7 +64,7 @@ export class Access {
   }
 
   /** Returns an authorizer for the current permissions, or undefined while authentication is disabled. */
-  rights(who: AuthInfo): Authorizer | undefined {
+  authorizer(who: AuthInfo): Authorizer | undefined {
     const { machine } = this.options;
     return machine.auth.enabled ? new Authorizer(machine.auth, machine.lessor, who) : undefined;
   }
@@ -89,13 +89,13 @@ export class Access {
   }
 
   /** Retries shortly, because another member issued the token and its log entry has not been applied here yet. */
-  private later(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
+  private retryLater(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
     const { machine, clock } = this.options;
     clock.setTimeout(() => {
       if (call.gone) return;
       try {
         if (!this.isAhead(token)) return this.run(call, action);
-        if (waited_ms < CATCH_UP_MS) return this.later(call, token, action, waited_ms + POLL_MS);
+        if (waited_ms < CATCH_UP_MS) return this.retryLater(call, token, action, waited_ms + POLL_MS);
         // Without authentication, tokens don't matter: this one may come from before a restore.
         if (!machine.auth.enabled) return action(ANONYMOUS);
         throw rpcError("invalidAuthToken");

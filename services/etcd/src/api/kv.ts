@@ -79,7 +79,7 @@ export function serveKv(router: Router, c: ApiContext): void {
     checkTxn(op, c.limits.txnOps_max);
     if (isReadOnly(op)) {
       return read(call, isSerializable(op), (who) => {
-        c.access.rights(who)?.txn(op);
+        c.access.authorizer(who)?.txn(op);
         sendTxn(c, call, txn(machine, op));
       });
     }

@@ -73,7 +73,7 @@ export function serveLease(router: Router, c: ApiContext): void {
     const { ID, keys } = decode(rpc.LeaseTimeToLiveRequest, request);
     await linearizable(c);
     // Listing the attached keys requires read permission on them.
-    if (keys) c.access.rights(who)?.leaseKeys(ID);
+    if (keys) c.access.authorizer(who)?.leaseKeys(ID);
     const { ttl_s, granted_s } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
     const attached = keys && ttl_s >= 0 ? [...(machine.lessor.get(ID)?.keys ?? [])].sort() : [];
     reply(c, call, rpc.LeaseTimeToLiveResponse, {

@@ -22,7 +22,7 @@ const needsLeader = (headers: Headers) => headers["hasleader"] === "true";
  */
 export class ClientRouter extends Router {
   private readonly replica: Replica;
-  private readonly needy = new Set<StreamCall>();
+  private readonly requiringLeader = new Set<StreamCall>();
   private readonly timer: Timer;
 
   constructor(message_bytes_max: number, replica: Replica, clock: Clock, election_ms: number) {
@@ -32,8 +32,8 @@ export class ClientRouter extends Router {
     this.timer = clock.setInterval(() => {
       missed = replica.node.leader === 0 ? missed + 1 : 0;
       if (missed < NO_LEADER_CHECKS_MAX) return;
-      for (const call of this.needy) call.fail(rpcError("noLeader"));
-      this.needy.clear();
+      for (const call of this.requiringLeader) call.fail(rpcError("noLeader"));
+      this.requiringLeader.clear();
     }, election_ms);
   }
 
@@ -52,7 +52,7 @@ export class ClientRouter extends Router {
         if (this.isLearner && path !== SNAPSHOT) throw rpcError("notLearnerCapable");
         this.checkLeader(call.headers);
         handler(call);
-        if (needsLeader(call.headers)) this.follow(call);
+        if (needsLeader(call.headers)) this.track(call);
       },
       type,
     );
@@ -62,11 +62,11 @@ export class ClientRouter extends Router {
     this.timer.cancel();
   }
 
-  private follow(call: StreamCall): void {
-    this.needy.add(call);
+  private track(call: StreamCall): void {
+    this.requiringLeader.add(call);
     const { onClose } = call;
     call.onClose = () => {
-      this.needy.delete(call);
+      this.requiringLeader.delete(call);
       onClose();
     };
   }

@@ -21,7 +21,7 @@ interface ActiveWatch {
   readonly fragment: boolean;
   readonly progress: boolean;
   /** True if something was sent since the last round of progress notifications. */
-  spoke: boolean;
+  sentEvents: boolean;
 }
 
 /** Serves etcdserverpb.Watch, where one stream carries many watches. */
@@ -66,7 +66,7 @@ class WatchSession implements WatchSink {
   events(watcher: Watcher, versions: Version[]): void {
     const open = this.byWatcher.get(watcher);
     if (!open) return;
-    open.spoke = true;
+    open.sentEvents = true;
     const { revision } = this.c.replica.machine.store;
     if (open.fragment) return this.sendFragments(open, versions, revision);
     const events = this.cache.join(versions, open.prevKv, revision);
@@ -90,8 +90,8 @@ class WatchSession implements WatchSink {
 
   progressDue(): void {
     for (const open of this.open.values()) {
-      if (open.progress && !open.spoke && open.watcher.state === "synced") this.send(open.id, this.c.replica.machine.store.revision);
-      open.spoke = false;
+      if (open.progress && !open.sentEvents && open.watcher.state === "synced") this.send(open.id, this.c.replica.machine.store.revision);
+      open.sentEvents = false;
     }
   }
 
@@ -158,7 +158,7 @@ class WatchSession implements WatchSink {
       prevKv: request.prevKv,
       fragment: request.fragment,
       progress: request.progressNotify,
-      spoke: false,
+      sentEvents: false,
     };
     this.open.set(id, open);
     this.byWatcher.set(watcher, open);

@@ -25,7 +25,7 @@ export class AuthStore {
   private readonly users = new Map<string, User>();
   private readonly roles = new Map<string, Role>();
   /** Caches each user's merged permissions. Entries are computed on first use after a change. */
-  private readonly rights = new Map<string, RangePermissions>();
+  private readonly permissionCache = new Map<string, RangePermissions>();
 
   /** @throws RpcError: permission denied, user name is empty, or revision of auth store is old */
   requireRead(who: AuthInfo, range: KeyRange): void {
@@ -172,19 +172,19 @@ export class AuthStore {
     if (who.revision === 0) throw rpcError("userEmpty");
     if (who.revision < this.revision) throw rpcError("authOldRevision");
     if (this.isRoot(who.user)) return;
-    if (!covers(this.rightsOf(who.user)[what], range)) throw rpcError("permissionDenied");
+    if (!covers(this.permissionsOf(who.user)[what], range)) throw rpcError("permissionDenied");
   }
 
   private isRoot(name: string): boolean {
     return this.users.get(name)?.roles.includes(ROOT) ?? false;
   }
 
-  private rightsOf(name: string): RangePermissions {
-    let merged = this.rights.get(name);
+  private permissionsOf(name: string): RangePermissions {
+    let merged = this.permissionCache.get(name);
     if (!merged) {
       const roles = this.users.get(name)?.roles ?? [];
       merged = mergePermissions(roles.flatMap((r) => this.roles.get(r)?.permissions ?? []));
-      this.rights.set(name, merged);
+      this.permissionCache.set(name, merged);
     }
     return merged;
   }
@@ -201,7 +201,7 @@ export class AuthStore {
 
   private changed(): void {
     this.revision++;
-    this.rights.clear();
+    this.permissionCache.clear();
   }
 }
 

@@ -11,7 +11,7 @@ export interface DiskFaultDeps {
 const DELAY_STEP_MS = 50;
 
 /** Wraps a disk and makes it slow, full or unable to sync while such a fault is set. */
-export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultDeps): Disk {
+export function faultyDisk(inner: Disk, faults: Faults, deps: DiskFaultDeps): Disk {
   return {
     mkdir: (path) => inner.mkdir(path),
     list: (path) => inner.list(path),
@@ -19,17 +19,17 @@ export function faultyDisk(inner: Disk, faults: Faults, ports: DiskFaultDeps): D
     readInBackground: inner.readInBackground,
     async open(path, keep_bytes) {
       if (keep_bytes === 0 && faults.takeSpace(1) === 0) throw full(faults, "open");
-      return faultyFile(await inner.open(path, keep_bytes), faults, ports);
+      return faultyFile(await inner.open(path, keep_bytes), faults, deps);
     },
     async rename(from, to) {
-      await slow(faults, ports);
+      await slow(faults, deps);
       await inner.rename(from, to);
     },
     remove: (path) => inner.remove(path),
   };
 }
 
-function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultDeps): DiskFile {
+function faultyFile(inner: DiskFile, faults: Faults, deps: DiskFaultDeps): DiskFile {
   return {
     async append(data, zeros_bytes) {
       const fits_bytes = faults.takeSpace(data.length);
@@ -39,9 +39,9 @@ function faultyFile(inner: DiskFile, faults: Faults, ports: DiskFaultDeps): Disk
       throw full(faults, "write");
     },
     async sync() {
-      await slow(faults, ports);
+      await slow(faults, deps);
       const { syncFailure_permille } = faults.current.disk;
-      if (syncFailure_permille > 0 && ports.random.next() * 1000 < syncFailure_permille) {
+      if (syncFailure_permille > 0 && deps.random.next() * 1000 < syncFailure_permille) {
         faults.count("sync-failed");
         throw errno("EIO", "EIO: i/o error, fdatasync");
       }

@@ -41,17 +41,17 @@ export const noFaults = ({ clock, disk }: MemberIoDeps): Injection => ({
 });
 
 /** Injects the faults that are set in `faults`. Clients set them by the service `Faults`. */
-export function withFaults(ports: MemberIoDeps, faults = new Faults()): Injection {
+export function withFaults(deps: MemberIoDeps, faults = new Faults()): Injection {
   let network: NetworkFaults | undefined;
   return {
-    clock: skewedClock(ports.clock, faults),
-    disk: faultyDisk(ports.disk, faults, ports),
+    clock: skewedClock(deps.clock, faults),
+    disk: faultyDisk(deps.disk, faults, deps),
     transport(inner, nameOf) {
-      network = new NetworkFaults(faults, { ...ports, nameOf });
+      network = new NetworkFaults(faults, { ...deps, nameOf });
       return faultyTransport(inner, network);
     },
     receive: (from, messages, step) => (network ? network.pass("in", from, messages, step) : step(messages)),
     hears: (from) => !network?.isCut("in", from),
-    serve: (router) => serveFaults(router, faults, ports.log),
+    serve: (router) => serveFaults(router, faults, deps.log),
   };
 }

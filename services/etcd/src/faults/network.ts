@@ -19,47 +19,47 @@ const DELAYED_MAX = 10_000;
  */
 export class NetworkFaults {
   private readonly faults: Faults;
-  private readonly ports: NetworkFaultDeps;
-  private held = 0;
+  private readonly deps: NetworkFaultDeps;
+  private delayed = 0;
 
-  constructor(faults: Faults, ports: NetworkFaultDeps) {
+  constructor(faults: Faults, deps: NetworkFaultDeps) {
     this.faults = faults;
-    this.ports = ports;
+    this.deps = deps;
   }
 
   /** Tells whether the link to this member is cut in this direction. */
   isCut(direction: "in" | "out", peer: NodeId): boolean {
-    return this.meant(direction, peer).some((f) => f.cut);
+    return this.matching(direction, peer).some((f) => f.cut);
   }
 
   /** Calls `deliver` at once with the messages that get through on time, and later again for each delayed one. */
   pass(direction: "in" | "out", peer: NodeId, messages: readonly Message[], deliver: (messages: readonly Message[]) => void): void {
-    const links = this.meant(direction, peer);
+    const links = this.matching(direction, peer);
     if (links.length === 0) return deliver(messages);
     const onTime = messages.filter((m) => {
-      const delivery = this.fateOf(links);
-      if (delivery.copy_ms !== undefined) this.later([m], delivery.copy_ms, deliver);
-      if (delivery.kind === "late") this.later([m], delivery.delay_ms, deliver);
+      const delivery = this.decide(links);
+      if (delivery.copy_ms !== undefined) this.delay([m], delivery.copy_ms, deliver);
+      if (delivery.kind === "late") this.delay([m], delivery.delay_ms, deliver);
       return delivery.kind === "on-time";
     });
     if (onTime.length > 0) deliver(onTime);
   }
 
-  private meant(direction: "in" | "out", peer: NodeId): readonly LinkFault[] {
+  private matching(direction: "in" | "out", peer: NodeId): readonly LinkFault[] {
     const { network } = this.faults.current;
     if (network.length === 0) return network;
-    const names = ["", peer.toString(16), this.ports.nameOf(peer)];
+    const names = ["", peer.toString(16), this.deps.nameOf(peer)];
     return network.filter((f) => includes(f.direction, direction) && names.includes(f.peer));
   }
 
-  private fateOf(links: readonly LinkFault[]): Delivery {
+  private decide(links: readonly LinkFault[]): Delivery {
     let delay_ms: number | undefined;
     let copy_ms: number | undefined;
     for (const f of links) {
       if (f.cut) return this.lost("cut");
-      if (this.strikes(f.drop_permille)) return this.lost("dropped");
-      if (this.strikes(f.duplicate_permille)) copy_ms = this.within(f.delay_ms, "duplicated");
-      if (this.strikes(f.delay_permille)) delay_ms = (delay_ms ?? 0) + this.within(f.delay_ms, "delayed");
+      if (this.triggers(f.drop_permille)) return this.lost("dropped");
+      if (this.triggers(f.duplicate_permille)) copy_ms = this.randomDelay(f.delay_ms, "duplicated");
+      if (this.triggers(f.delay_permille)) delay_ms = (delay_ms ?? 0) + this.randomDelay(f.delay_ms, "delayed");
     }
     return delay_ms === undefined ? { kind: "on-time", copy_ms } : { kind: "late", delay_ms, copy_ms };
   }
@@ -69,20 +69,20 @@ export class NetworkFaults {
     return { kind: "lost", copy_ms: undefined };
   }
 
-  private strikes(permille: number): boolean {
-    return permille > 0 && this.ports.random.next() * 1000 < permille;
+  private triggers(permille: number): boolean {
+    return permille > 0 && this.deps.random.next() * 1000 < permille;
   }
 
-  private within(delay_ms: number, kind: "duplicated" | "delayed"): number {
+  private randomDelay(delay_ms: number, kind: "duplicated" | "delayed"): number {
     this.faults.count(kind);
-    return randomInt(this.ports.random, delay_ms + 1);
+    return randomInt(this.deps.random, delay_ms + 1);
   }
 
-  private later(messages: readonly Message[], delay_ms: number, deliver: (messages: readonly Message[]) => void): void {
-    if (this.held >= DELAYED_MAX) return;
-    this.held++;
-    this.ports.clock.setTimeout(() => {
-      this.held--;
+  private delay(messages: readonly Message[], delay_ms: number, deliver: (messages: readonly Message[]) => void): void {
+    if (this.delayed >= DELAYED_MAX) return;
+    this.delayed++;
+    this.deps.clock.setTimeout(() => {
+      this.delayed--;
       deliver(messages);
     }, delay_ms);
   }

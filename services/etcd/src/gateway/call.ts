@@ -34,34 +34,34 @@ export class GatewayCall implements CallStream {
   onClose: () => void = ignore;
   onDrain: () => void = ignore;
   private readonly method: JsonMethod;
-  private readonly outlet: ResponseSink;
+  private readonly sink: ResponseSink;
   private readonly texts: JsonSplitter;
-  private readonly answers = new Deframer(MESSAGE_BYTES_MAX);
-  private asked = false;
-  private answered = false;
+  private readonly responses = new Deframer(MESSAGE_BYTES_MAX);
+  private hasRequest = false;
+  private hasResponded = false;
 
   constructor(method: JsonMethod, headers: Headers, session: Session, sink: ResponseSink, chars_max: number) {
     this.method = method;
     this.headers = { ...headers, ":path": method.path };
     this.session = session;
-    this.outlet = sink;
+    this.sink = sink;
     this.texts = new JsonSplitter(chars_max);
   }
 
   get full(): boolean {
-    return this.outlet.full;
+    return this.sink.full;
   }
 
   /** Takes bytes from the client. */
   receive(chunk: Uint8Array): void {
-    this.guarded(() => this.texts.push(chunk, (text) => this.ask(text)));
+    this.guarded(() => this.texts.push(chunk, (text) => this.forward(text)));
   }
 
   /** Called when the client has sent everything. If it sent no request at all, the method gets an empty one. */
   receivedAll(): void {
     this.guarded(() => {
       this.texts.end();
-      if (!this.asked) this.ask("{}");
+      if (!this.hasRequest) this.forward("{}");
       this.onEnd();
     });
   }
@@ -73,10 +73,10 @@ export class GatewayCall implements CallStream {
   write(data: Buffer): void {
     if (this.closed || this.ended) return;
     this.opened = true;
-    this.answers.push(data, (message) => {
+    this.responses.push(data, (message) => {
       const response = this.method.decode(message);
-      this.outlet.send(this.method.streaming ? `${JSON.stringify({ result: response })}\n` : JSON.stringify(response), 200);
-      this.answered = true;
+      this.sink.send(this.method.streaming ? `${JSON.stringify({ result: response })}\n` : JSON.stringify(response), 200);
+      this.hasResponded = true;
     });
   }
 
@@ -84,7 +84,7 @@ export class GatewayCall implements CallStream {
     if (this.closed || this.ended) return;
     this.ended = true;
     if (status) this.sendError(Number(status.code) as Code, decodeMessage(status.message));
-    this.outlet.end();
+    this.sink.end();
     this.close();
   }
 
@@ -104,18 +104,18 @@ export class GatewayCall implements CallStream {
     this.onClose();
   }
 
-  private ask(text: string): void {
+  private forward(text: string): void {
     // Further requests to a unary method are ignored, as in etcd.
-    if (this.asked && !this.method.streaming) return;
-    this.asked = true;
+    if (this.hasRequest && !this.method.streaming) return;
+    this.hasRequest = true;
     this.onData(frame(this.method.encode(text)));
   }
 
   private sendError(code: Code, message: string): void {
     const { code: http, text } = httpStatusOf(code);
-    if (this.answered)
-      this.outlet.send(`${JSON.stringify({ error: { grpc_code: code, http_code: http, message, http_status: text } })}\n`, http);
-    else this.outlet.send(JSON.stringify({ error: message, message, code }), http);
+    if (this.hasResponded)
+      this.sink.send(`${JSON.stringify({ error: { grpc_code: code, http_code: http, message, http_status: text } })}\n`, http);
+    else this.sink.send(JSON.stringify({ error: message, message, code }), http);
   }
 
   private guarded(run: () => void): void {

@@ -123,16 +123,16 @@ test("the member falls back to an older snapshot if one is corrupt, and fails to
   const i = await follower();
   await write(150);
   await cluster.kill(cluster.members[i]!);
-  const folder = join(dataDir(i), "member/snap");
-  const names = readdirSync(folder).sort();
+  const dir = join(dataDir(i), "member/snap");
+  const names = readdirSync(dir).sort();
   assert.equal(names.length, 2);
-  flipBit(join(folder, names[1]!));
+  flipBit(join(dir, names[1]!));
   cluster.run(cluster.members[i]!);
   await allThere();
   assert.match(lastError(i), /snapshot is unreadable, trying the one before.*snapshot is corrupt at offset \d+/);
   await cluster.kill(cluster.members[i]!);
   // names[1] is already corrupt, and a second flip would repair it.
-  for (const name of readdirSync(folder)) if (name !== names[1]) flipBit(join(folder, name));
+  for (const name of readdirSync(dir)) if (name !== names[1]) flipBit(join(dir, name));
   cluster.run(cluster.members[i]!);
   assert.equal(await exitOf(i), DAMAGE);
   assert.match(lastError(i), /\.snap: snapshot is corrupt at offset \d+.*remove the member/);
@@ -165,16 +165,16 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
   const single = await EtcdCluster.start("source", 1, []);
   const [m] = single.members;
   const client = new EtcdClient(m!.clientUrl);
-  const folder = join(single.folder, m!.name);
-  const mount = (...args: string[]) => assert.equal(spawnSync("mount", [...args, folder]).status, 0);
+  const dir = join(single.dir, m!.name);
+  const mount = (...args: string[]) => assert.equal(spawnSync("mount", [...args, dir]).status, 0);
   const acknowledged: string[] = [];
   const exit = () => within(new Promise<number | null>((resolve) => m!.process!.once("exit", resolve)), 180_000);
   try {
     await waitForLeader([client]);
     await single.kill(m!);
     client.close();
-    rmSync(folder, { recursive: true });
-    mkdirSync(folder);
+    rmSync(dir, { recursive: true });
+    mkdirSync(dir);
     mount("-t", "tmpfs", "-o", "size=1m", "tmpfs");
     single.run(m!);
     const ended = exit();
@@ -188,7 +188,7 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
     }
     assert.equal(await ended, DAMAGE);
     assert.ok(acknowledged.length > 50, `${acknowledged.length} writes`);
-    const log = readFileSync(join(single.folder, `${m!.name}.log`), "utf8");
+    const log = readFileSync(join(single.dir, `${m!.name}.log`), "utf8");
     assert.match(log, /no space left on the disk of .*free some space/);
     mount("-o", "remount,size=16m", "tmpfs");
     client.close();
@@ -199,7 +199,7 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
   } finally {
     client.close();
     await Promise.all(single.members.map((x) => single.kill(x)));
-    spawnSync("umount", [folder]);
+    spawnSync("umount", [dir]);
     await single.destroy();
   }
 });
@@ -207,10 +207,10 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
 /** Tells whether the test may mount a file system, which needs Linux, root and the capability. */
 function canMount(): boolean {
   if (process.getuid?.() !== 0) return false;
-  const folder = mkdtempSync(join(tmpdir(), "store-mount-"));
-  const works = spawnSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", folder]).status === 0;
-  if (works) spawnSync("umount", [folder]);
-  rmSync(folder, { recursive: true, force: true });
+  const dir = mkdtempSync(join(tmpdir(), "store-mount-"));
+  const works = spawnSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", dir]).status === 0;
+  if (works) spawnSync("umount", [dir]);
+  rmSync(dir, { recursive: true, force: true });
   return works;
 }
 
@@ -238,12 +238,12 @@ function exitOf(i: number): Promise<number | null> {
   return within(new Promise((resolve) => process!.once("exit", resolve)), 180_000);
 }
 
-const dataDir = (i: number) => join(cluster.folder, cluster.members[i]!.name);
+const dataDir = (i: number) => join(cluster.dir, cluster.members[i]!.name);
 
 /** Returns the path of a killed member's last segment. Its zero padding is truncated, so that corruption hits its records. */
 function lastSegment(i: number): string {
-  const folder = join(dataDir(i), "member/wal");
-  const file = join(folder, readdirSync(folder).sort().at(-1)!);
+  const dir = join(dataDir(i), "member/wal");
+  const file = join(dir, readdirSync(dir).sort().at(-1)!);
   const bytes = readFileSync(file);
   let end = 0;
   for (let record = readRecord(bytes, 0); typeof record === "object"; record = readRecord(bytes, end)) end = record.end;
@@ -253,7 +253,7 @@ function lastSegment(i: number): string {
 
 /** Returns the member's last log line with level error, including its keys. */
 function lastError(i: number): string {
-  const lines = readFileSync(join(cluster.folder, `${cluster.members[i]!.name}.log`), "utf8")
+  const lines = readFileSync(join(cluster.dir, `${cluster.members[i]!.name}.log`), "utf8")
     .trim()
     .split("\n");
   const line = lines.findLast((l) => l.includes('"level":"error"')) ?? "";

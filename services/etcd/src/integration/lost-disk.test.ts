@@ -26,13 +26,13 @@ test("the vote of a member that lost its disk while all others were down cannot 
     await Promise.all(cluster.members.map((m) => cluster.kill(m)));
     for (const c of clients) c.close();
 
-    rmSync(join(cluster.folder, cluster.members[wiped]!.name), { recursive: true });
+    rmSync(join(cluster.dir, cluster.members[wiped]!.name), { recursive: true });
     cluster.run(cluster.members[wiped]!);
     await until(() => within(clients[wiped]!.leads(), 3000).then(() => true));
     const ended = new Promise<number | null>((resolve) => cluster.members[wiped]!.process!.once("exit", resolve));
     cluster.run(cluster.members[behind]!);
     assert.equal(await within(ended, 180_000), 1);
-    const log = readFileSync(join(cluster.folder, `${cluster.members[wiped]!.name}.log`), "utf8");
+    const log = readFileSync(join(cluster.dir, `${cluster.members[wiped]!.name}.log`), "utf8");
     assert.match(log, /another data directory than the one it took part with; remove it from the cluster and add it again/);
 
     cluster.run(cluster.members[leader]!);

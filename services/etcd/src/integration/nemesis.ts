@@ -49,7 +49,7 @@ export class Nemesis {
   readonly random: Random;
   /** Members that exited although no injected fault explains it. */
   readonly unexpected: string[] = [];
-  private readonly mayEnd = new Set<Member>();
+  private readonly mayExit = new Set<Member>();
   private readonly cluster: EtcdCluster;
   private readonly recorder: Recorder;
   private readonly clients: Map<Member, { store: EtcdClient; faults: FaultsClient }>;
@@ -78,12 +78,12 @@ export class Nemesis {
       for (const name of shuffled(names, this.random)) {
         if (this.recorder.now_ms() > until_ms) return;
         await pause(200 + randomInt(this.random, 500));
-        await this.strike(name, 300 + randomInt(this.random, 1700));
+        await this.inject(name, 300 + randomInt(this.random, 1700));
       }
     }
   }
 
-  async strike(name: string, length_ms: number): Promise<void> {
+  async inject(name: string, length_ms: number): Promise<void> {
     try {
       this.recorder.mark(`→ ${name}`);
       const revert = await FAULTS[name]!(this);
@@ -101,17 +101,17 @@ export class Nemesis {
   async heal(): Promise<void> {
     for (const m of this.members) m.process?.kill("SIGCONT");
     const revert = async (m: Member) => {
-      if (hasExited(m)) this.revive(m);
+      if (hasExited(m)) this.restart(m);
       await this.of(m).faults.clear();
     };
     await Promise.all(this.members.map((m) => until(() => within(revert(m), CALL_MS_MAX))));
-    this.mayEnd.clear();
+    this.mayExit.clear();
   }
 
   /** Restarts a member. Reports it if it had exited with an error that no fault explains. */
-  private revive(m: Member): void {
+  private restart(m: Member): void {
     const code = m.process?.exitCode;
-    if (code && !this.mayEnd.has(m)) this.unexpected.push(`${m.name} exited unexpectedly with code ${code}`);
+    if (code && !this.mayExit.has(m)) this.unexpected.push(`${m.name} exited unexpectedly with code ${code}`);
     this.cluster.run(m);
   }
 
@@ -136,7 +136,7 @@ export class Nemesis {
     this.recorder.mark(`${signal} ${names(members)}`);
     await Promise.all(members.map((m) => this.cluster.kill(m, signal)));
     return async () => {
-      for (const m of members) this.revive(m);
+      for (const m of members) this.restart(m);
     };
   }
 
@@ -160,7 +160,7 @@ export class Nemesis {
 
   /** Injects a disk fault that must make the member exit with code 1. Reverting it restarts the member. */
   async fatal(m: Member, disk: Partial<typeof HEALTHY.disk>): Promise<() => Promise<void>> {
-    this.mayEnd.add(m);
+    this.mayExit.add(m);
     const exited = new Promise<number | null>((resolve) => m.process!.once("exit", resolve));
     await this.disk([m], disk);
     return async () => {
@@ -170,8 +170,8 @@ export class Nemesis {
       clearInterval(poke);
       this.recorder.mark(`${m.name} exited with code ${code}`);
       if (code !== 1) throw new Error(`${m.name} kept running with a failed disk`);
-      this.revive(m);
-      this.mayEnd.delete(m);
+      this.restart(m);
+      this.mayExit.delete(m);
     };
   }
 

@@ -135,7 +135,7 @@ class Shell {
   private onOutput = () => {};
 
   constructor(cluster: EtcdCluster, spare: readonly string[]) {
-    const bin = join(cluster.folder, "bin");
+    const bin = join(cluster.dir, "bin");
     mkdirSync(bin);
     writeFileSync(join(bin, "etcdctl"), SHIM, { mode: 0o755 });
     const endpoints = cluster.members.map((m) => new URL(m.clientUrl).host).join(",");
@@ -147,7 +147,7 @@ class Shell {
     for (const [i, address] of spare.entries()) names.push([`SPARE${i}`, address]);
     const etcd = `${process.execPath} ${programOf("etcd")}`;
     this.process = spawn("sh", [], {
-      cwd: cluster.folder,
+      cwd: cluster.dir,
       env: {
         ...process.env,
         ...SHORT_GO_COMMAND,
@@ -206,7 +206,7 @@ class Names {
     for (const m of cluster.members) {
       this.known.push([new URL(m.clientUrl).host, `${m.name}:2379`], [new URL(m.peerUrl).host, `${m.name}:2380`]);
     }
-    this.known.push([cluster.folder, "."]);
+    this.known.push([cluster.dir, "."]);
   }
 
   /** Takes the ids of the cluster and its members from the output of `member list -w json`. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DiskStallDetector, successor } from "./disk-stall.ts";
 
-type NodeView = Parameters<DiskStallDetector["look"]>[1];
+type NodeView = Parameters<DiskStallDetector["check"]>[1];
 type LeaderView = Parameters<typeof successor>[0];
 
 test("a leader steps down when its disk stalls for too long while the others make progress", () => {
@@ -23,7 +23,7 @@ test("a leader steps down when its disk stalls for too long while the others mak
   const watch = new DiskStallDetector(500);
   for (const [now_ms, role, committed, persisted, aside] of rows) {
     const node = { role, log: { committed, persisted } } as unknown as NodeView;
-    assert.equal(watch.look(now_ms, node), aside, `at ${now_ms}`);
+    assert.equal(watch.check(now_ms, node), aside, `at ${now_ms}`);
   }
 });
 

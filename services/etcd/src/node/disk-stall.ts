@@ -19,7 +19,7 @@ export class DiskStallDetector {
   }
 
   /** Called regularly. Returns true if the leader should step down now, but at most once every `stall_ms`. */
-  look(now_ms: number, { role, log }: Pick<RawNode, "role" | "log">): boolean {
+  check(now_ms: number, { role, log }: Pick<RawNode, "role" | "log">): boolean {
     const waits = role === "leader" && log.committed > log.persisted;
     if (!waits || log.persisted !== this.persisted) {
       this.persisted = log.persisted;

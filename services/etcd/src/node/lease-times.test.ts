@@ -31,7 +31,7 @@ function leader() {
     proposeAsLeader: (_kind: string, _payload: Buffer, done: (result: Error) => void) => void proposed.push(done),
   } as unknown as Replica;
   const expiry = new LeaseExpiry(replica, 0);
-  clock.setInterval(() => expiry.look(clock.monotonic()), 200);
+  clock.setInterval(() => expiry.check(clock.monotonic()), 200);
   return { clock, lessor, proposed, renew: async () => (await renewLease(replica, "1", clock)).ttl_s };
 }
 

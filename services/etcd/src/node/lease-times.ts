@@ -24,7 +24,7 @@ export async function renewLease(replica: Replica, id: string, clock: Clock): Pr
   const { lessor } = replica.machine;
   const lease = lessor.get(id);
   // A lease whose revocation has been proposed can no longer be renewed.
-  if (!lease || lease.ending) return { ttl_s: -1, granted_s: 0 };
+  if (!lease || lease.revoking) return { ttl_s: -1, granted_s: 0 };
   return { ttl_s: lessor.renew(id, clock.monotonic()), granted_s: lease.ttl_s };
 }
 
@@ -42,26 +42,26 @@ export async function leaseTimes(replica: Replica, id: string, clock: Clock): Pr
 /** On the leader, proposes to revoke every lease that has expired. */
 export class LeaseExpiry {
   private readonly replica: Replica;
-  private looked_ms: number;
+  private checked_ms: number;
 
   constructor(replica: Replica, now_ms: number) {
     this.replica = replica;
-    this.looked_ms = now_ms;
+    this.checked_ms = now_ms;
   }
 
   /** Has to be called more often than twice a second. */
-  look(now_ms: number): void {
-    const passed_ms = now_ms - this.looked_ms;
+  check(now_ms: number): void {
+    const passed_ms = now_ms - this.checked_ms;
     if (passed_ms < EXPIRY_EVERY_MS) return;
-    this.looked_ms = now_ms;
+    this.checked_ms = now_ms;
     const { lessor } = this.replica.machine;
     // While this process was paused, it couldn't receive renewals. They may be waiting at its sockets now.
     if (passed_ms > 2 * EXPIRY_EVERY_MS) lessor.postpone(passed_ms - EXPIRY_EVERY_MS);
     for (const lease of lessor.expired(now_ms, EXPIRED_PER_ROUND_MAX)) {
-      lease.ending = true;
+      lease.revoking = true;
       const payload = encode(rpc.LeaseRevokeRequest, { ID: lease.id });
       this.replica.proposeAsLeader("lease-expire", payload, () => {
-        lease.ending = false;
+        lease.revoking = false;
       });
     }
   }

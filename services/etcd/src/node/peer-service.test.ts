@@ -32,10 +32,10 @@ test("a removed member that sends nothing learns of its removal", async () => {
   });
   try {
     await until(() => peer.isUp);
-    service.hangUpOnRemoved();
+    service.disconnectRemoved();
     assert.equal(expelled.times, 0);
     removed.add(7);
-    service.hangUpOnRemoved();
+    service.disconnectRemoved();
     await until(() => expelled.times > 0);
   } finally {
     peer.close();

@@ -31,12 +31,12 @@ export interface PeerService {
    * Fails the streams of removed members with a "member removed" error. Otherwise a removed member that has nothing to send would never
    * learn of it, and would keep serving stale data to its clients.
    */
-  hangUpOnRemoved(): void;
+  disconnectRemoved(): void;
 }
 
 /** Serves flotilla.raft.v1.Peer, the peer API. */
-export function servePeers(router: Router, ports: PeerServiceDeps): PeerService {
-  const { replica, clusterId } = ports;
+export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
+  const { replica, clusterId } = deps;
   const checkCluster = (headers: Headers) => {
     if (headers[PEER_HEADERS.cluster] !== clusterId) throw rpcError("clusterIdMismatch");
   };
@@ -46,7 +46,7 @@ export function servePeers(router: Router, ports: PeerServiceDeps): PeerService 
   const exchanges = new Map<StreamCall, NodeId>();
   const checkReachable = ({ session }: { session: Session | undefined }) => {
     const from = session && memberOn.get(session);
-    if (from !== undefined && !ports.hears(from)) throw rpcError("timeout");
+    if (from !== undefined && !deps.hears(from)) throw rpcError("timeout");
   };
   router.streaming(`${PEER_PATH}/Exchange`, (call) => {
     checkCluster(call.headers);
@@ -56,7 +56,7 @@ export function servePeers(router: Router, ports: PeerServiceDeps): PeerService 
     };
     rejectIfRemoved();
     // A member with a different data directory id has lost its disk, and with it its votes and acknowledged entries (Raft paper, figure 2).
-    const known = ports.dataIdOf(from);
+    const known = deps.dataIdOf(from);
     const has = call.headers[PEER_HEADERS.data];
     if (known && has && has !== known) throw rpcError("memberReplaced");
     if (call.session) memberOn.set(call.session, from);
@@ -64,33 +64,33 @@ export function servePeers(router: Router, ports: PeerServiceDeps): PeerService 
     exchanges.set(call, from);
     call.onClose = () => exchanges.delete(call);
     const urls = call.headers[PEER_HEADERS.urls];
-    ports.heardFrom(from, typeof urls === "string" ? urls.split(",") : []);
+    deps.heardFrom(from, typeof urls === "string" ? urls.split(",") : []);
     call.onMessage = (bytes) => {
-      ports.received?.(from, bytes.length);
+      deps.received?.(from, bytes.length);
       // A removed member may not have learned of its removal. Without this error it would keep requesting votes.
       rejectIfRemoved();
-      ports.receive(from, readBatch(bytes));
+      deps.receive(from, readBatch(bytes));
     };
     call.onEnd = () => call.end();
   });
   router.streaming(`${PEER_PATH}/InstallSnapshot`, (call) => {
     checkCluster(call.headers);
     checkReachable(call);
-    ports.receiveSnapshot(call);
+    deps.receiveSnapshot(call);
   });
   router.unary(`${PEER_PATH}/Members`, (_request, call) => {
     call.reply(encodeMembers(clusterId, [...replica.machine.members.values()]));
   });
   router.unary(`${PEER_PATH}/ChangeMembers`, (request, call) => {
     checkReachable(call);
-    ports.changeMembers(decode(ChangeMembersRequest, request).entry).then(
+    deps.changeMembers(decode(ChangeMembersRequest, request).entry).then(
       () => call.reply(Buffer.alloc(0)),
       (error) => call.fail(error),
     );
   });
   const lease = (handler: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
     checkReachable(call);
-    handler(replica, decode(LeaseRequest, request).id, ports.clock).then(
+    handler(replica, decode(LeaseRequest, request).id, deps.clock).then(
       ({ ttl_s, granted_s }) => call.reply(encode(LeaseResponse, { ttl: ttl_s, grantedTtl: granted_s })),
       (error) => call.fail(error),
     );
@@ -98,7 +98,7 @@ export function servePeers(router: Router, ports: PeerServiceDeps): PeerService 
   router.unary(`${PEER_PATH}/LeaseKeepAlive`, lease(renewLease));
   router.unary(`${PEER_PATH}/LeaseTimeToLive`, lease(leaseTimes));
   return {
-    hangUpOnRemoved() {
+    disconnectRemoved() {
       for (const [call, from] of exchanges) if (replica.machine.removed.has(from)) call.fail(rpcError("memberRemoved"));
     },
   };

@@ -72,7 +72,7 @@ test("proposals that a snapshot may contain are never retried", () => {
   p.flush(fake(2, "forwarded"));
   submit(p, out);
   p.flush(fake(4, "forwarded"));
-  p.passedOver(3);
+  p.snapshotInstalled(3);
   assert.match((out[0] as Error).message, /request timed out/);
   assert.equal(out.length, 1, "what was sent in a later term is not in it");
   const later = fake(5, "appended");

@@ -108,7 +108,7 @@ export class Proposals {
    * Called when a snapshot has replaced the entries up to `term`. It may or may not contain the proposals that were sent by then, so they
    * aren't retried, and their clients get an indeterminate error.
    */
-  passedOver(term: number): void {
+  snapshotInstalled(term: number): void {
     for (const p of this.waiting.values()) {
       if (p.sentTerm > term) continue;
       this.waiting.delete(p.sequence);

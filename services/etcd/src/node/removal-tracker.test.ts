@@ -16,23 +16,23 @@ function start(leader: number, ...voters: number[]) {
 test("a removed follower exits immediately", () => {
   const { departure: removal, seen } = start(2, 2, 3);
   removal.removed();
-  removal.refused(3);
+  removal.rejectedBy(3);
   assert.equal(seen.left, 1);
 });
 
 test("a member that hasn't learned of its removal exits when a peer rejects it", () => {
   const { departure: removal, seen } = start(NONE, 1, 2, 3);
-  removal.refused(3);
+  removal.rejectedBy(3);
   assert.equal(seen.left, 1);
 });
 
 test("a removed leader exits when a quorum of the others knows of the removal", () => {
   const { departure: removal, seen } = start(1, 2, 3, 4);
   removal.removed();
-  removal.refused(2);
-  removal.refused(2);
+  removal.rejectedBy(2);
+  removal.rejectedBy(2);
   assert.equal(seen.left, 0);
-  removal.refused(4);
+  removal.rejectedBy(4);
   assert.equal(seen.left, 1);
 });
 

@@ -16,7 +16,7 @@ export class RemovalTracker {
   private readonly clock: Clock;
   private readonly self: NodeId;
   private readonly node: Pick<RawNode, "leader" | "conf">;
-  private readonly leave: () => void;
+  private readonly onExit: () => void;
   /** The peers that reject this member as removed. */
   private readonly informed = new Set<NodeId>();
   private state: "member" | "removed" | "left" = "member";
@@ -26,22 +26,22 @@ export class RemovalTracker {
     this.clock = clock;
     this.self = self;
     this.node = node;
-    this.leave = leave;
+    this.onExit = leave;
   }
 
   /** Called when this member has applied its own removal. */
   removed(): void {
     if (this.state !== "member") return;
     this.state = "removed";
-    this.timer = this.clock.setTimeout(() => this.end(), WAIT_MS_MAX);
+    this.timer = this.clock.setTimeout(() => this.exit(), WAIT_MS_MAX);
     this.check();
   }
 
   /** Called when the member `by` rejects this one as removed. */
-  refused(by: NodeId): void {
+  rejectedBy(by: NodeId): void {
     this.informed.add(by);
     // The id of a removed member is never reused, so a single rejection is conclusive.
-    if (this.state === "member") this.end();
+    if (this.state === "member") this.exit();
     else this.check();
   }
 
@@ -51,16 +51,16 @@ export class RemovalTracker {
     const { leader, conf } = this.node;
     const follows = leader !== NONE && leader !== this.self;
     const informed = conf.voters.filter((id) => this.informed.has(id)).length;
-    if (follows || informed * 2 > conf.voters.length) this.end();
+    if (follows || informed * 2 > conf.voters.length) this.exit();
   }
 
   stop(): void {
     this.timer?.cancel();
   }
 
-  private end(): void {
+  private exit(): void {
     this.timer?.cancel();
     this.state = "left";
-    this.leave();
+    this.onExit();
   }
 }

@@ -31,58 +31,58 @@ export class Replica {
   readonly reads: Reads;
   readonly roles = new RoleHistory();
   events!: ReplicaEvents;
-  private readonly ports: ReplicaDeps;
+  private readonly deps: ReplicaDeps;
   private readonly self: NodeId;
   private scheduled = false;
   private stopped = false;
   private round_ms = 0;
   private candidateRounds = 0;
   /** The leader whose process is known to have exited. */
-  private gone: NodeId = NONE;
+  private deadLeader: NodeId = NONE;
   private leader: NodeId = NONE;
   private leads = false;
   /** When this member last voted for another one (monotonic time). */
   private voted_ms = Number.NEGATIVE_INFINITY;
   private readonly extend_ms: number;
   private campaignTimer: Timer | undefined;
-  private readonly departure: RemovalTracker;
+  private readonly removal: RemovalTracker;
   private readonly outbox = new Outbox((messages) => {
-    for (const id of this.ports.peers.send(messages)) this.node.reportUnreachable(id);
+    for (const id of this.deps.peers.send(messages)) this.node.reportUnreachable(id);
   });
 
-  constructor(ports: ReplicaDeps, boot: number, election_ms: number) {
-    this.ports = ports;
-    this.node = ports.node;
-    this.machine = ports.machine;
-    this.self = ports.node.status().id;
+  constructor(deps: ReplicaDeps, boot: number, election_ms: number) {
+    this.deps = deps;
+    this.node = deps.node;
+    this.machine = deps.machine;
+    this.self = deps.node.status().id;
     this.proposals = new Proposals(this.self, boot);
     this.reads = new Reads(boot);
     this.extend_ms = election_ms;
-    ports.peers.events = {
+    deps.peers.events = {
       up: () => {
-        this.hint();
+        this.maybeCampaignEarly();
         this.schedule();
       },
       down: (id, refused) => {
         this.node.reportUnreachable(id);
-        if (refused && id === this.node.leader && id !== this.gone) this.leaderGone(id);
+        if (refused && id === this.node.leader && id !== this.deadLeader) this.onLeaderExit(id);
       },
-      expelled: (by) => this.departure.refused(by),
+      removed: (by) => this.removal.rejectedBy(by),
     };
-    this.departure = new RemovalTracker(ports.clock, this.self, ports.node, () => this.events.removed());
+    this.removal = new RemovalTracker(deps.clock, this.self, deps.node, () => this.events.removed());
   }
 
   start(): void {
-    this.ports.ticker.start(this.node, (ticks, passed_ms) => this.tick(ticks, passed_ms));
-    this.hint();
+    this.deps.ticker.start(this.node, (ticks, passed_ms) => this.tick(ticks, passed_ms));
+    this.maybeCampaignEarly();
     this.schedule();
   }
 
   stop(): void {
     this.stopped = true;
-    this.ports.ticker.stop();
+    this.deps.ticker.stop();
     this.campaignTimer?.cancel();
-    this.departure.stop();
+    this.removal.stop();
     this.proposals.failAll(rpcError("stopped"));
     this.reads.failAll(rpcError("stopped"));
   }
@@ -98,7 +98,7 @@ export class Replica {
   /** Replicates a command. `done` is called when it has been applied here or has failed. */
   propose(kind: CommandKind, payload: Buffer, decoded: unknown, done: (result: Result | Error) => void): void {
     if (this.stopped) return done(rpcError("stopped"));
-    this.proposals.submit(kind, payload, decoded, this.ports.clock.monotonic(), done);
+    this.proposals.submit(kind, payload, decoded, this.deps.clock.monotonic(), done);
     this.schedule();
   }
 
@@ -108,14 +108,14 @@ export class Replica {
    */
   proposeAsLeader(kind: CommandKind, payload: Buffer, done: (result: Result | Error) => void): void {
     if (this.stopped || this.node.role !== "leader") return done(rpcError("notLeader"));
-    this.proposals.submit(kind, payload, undefined, this.ports.clock.monotonic(), done, this.node.term);
+    this.proposals.submit(kind, payload, undefined, this.deps.clock.monotonic(), done, this.node.term);
     this.schedule();
   }
 
   proposeConf(entry: Omit<ConfEntry, "origin" | "sequence">): Promise<void> {
     return new Promise((resolve, reject) => {
       const done = (result: Result | Error) => (result instanceof Error ? reject(result) : resolve());
-      this.proposals.submitConf(entry, this.ports.clock.monotonic(), done);
+      this.proposals.submitConf(entry, this.deps.clock.monotonic(), done);
       this.schedule();
     });
   }
@@ -123,7 +123,7 @@ export class Replica {
   /** Calls `run` once this member has applied everything that was committed before this call (Raft dissertation, §6.4). */
   linearizable(run: (error: Error | undefined) => void): void {
     if (this.stopped) return run(rpcError("stopped"));
-    this.reads.request(this.ports.clock.monotonic(), run);
+    this.reads.request(this.deps.clock.monotonic(), run);
     this.schedule();
   }
 
@@ -139,7 +139,7 @@ export class Replica {
 
   step(messages: readonly Message[]): void {
     if (this.stopped) return;
-    this.noticePause();
+    this.detectPause();
     for (const m of messages) this.node.step(m);
     this.schedule();
   }
@@ -148,58 +148,58 @@ export class Replica {
   schedule(): void {
     if (this.scheduled || this.stopped) return;
     this.scheduled = true;
-    this.ports.defer(() => this.turn());
+    this.deps.defer(() => this.runOnce());
   }
 
-  private turn(): void {
+  private runOnce(): void {
     this.scheduled = false;
     if (this.stopped) return;
     const { node, machine } = this;
-    this.noticePause();
-    if (this.leaderInReach()) {
+    this.detectPause();
+    if (this.isLeaderReachable()) {
       this.proposals.flush(node);
-      this.reads.flush(node, this.ports.clock.monotonic());
+      this.reads.flush(node, this.deps.clock.monotonic());
     }
     for (let n = 0; n < READYS_PER_TURN_MAX && node.hasReady(); n++) this.handle(node.ready());
-    this.noticeLeader();
+    this.detectLeaderChange();
     machine.watch.publish();
     const lagging = machine.watch.lagging > 0 && machine.watch.catchUp();
     if (lagging || node.hasReady()) this.schedule();
   }
 
   /** Drops the leader's read lease if ticks were missed, because it may have expired unnoticed. */
-  private noticePause(): void {
-    if (this.ports.ticker.wasLate()) this.node.dropLease();
+  private detectPause(): void {
+    if (this.deps.ticker.wasLate()) this.node.dropLease();
   }
 
   /** Whether the leader is reachable. If not, proposals stay queued, because forwarded ones would be lost. */
-  private leaderInReach(): boolean {
-    return this.node.role === "leader" || this.ports.peers.isUp(this.node.leader);
+  private isLeaderReachable(): boolean {
+    return this.node.role === "leader" || this.deps.peers.isUp(this.node.leader);
   }
 
   private handle(ready: Ready): void {
-    const { node, machine, ports } = this;
+    const { node, machine, deps } = this;
     if (ready.snapshot) {
-      machine.become(this.events.takeInstalled(ready.snapshot.index));
-      this.proposals.passedOver(machine.appliedTerm);
-      if (this.leads) machine.lessor.promote(ports.clock.monotonic(), this.extend_ms);
-      ports.peers.sync(machine.members.values());
+      machine.restore(this.events.takeInstalled(ready.snapshot.index));
+      this.proposals.snapshotInstalled(machine.appliedTerm);
+      if (this.leads) machine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
+      deps.peers.sync(machine.members.values());
       this.events.membersChanged();
     }
     this.send(ready.messages);
     this.persist(ready);
     // Messages are sent before entries are applied, so that the followers write to their disks in parallel.
     this.outbox.flush();
-    const from_ms = ports.clock.monotonic();
+    const from_ms = deps.clock.monotonic();
     for (const entry of ready.committed) this.apply(entry);
-    if (ready.committed.length > 0) this.events.applied(ports.clock.monotonic() - from_ms);
+    if (ready.committed.length > 0) this.events.applied(deps.clock.monotonic() - from_ms);
     for (const { id, index } of ready.reads) this.reads.indexed(id, index);
     if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot) this.reads.release(machine.applied);
-    if (ready.reads.length > 0 && this.leaderInReach()) this.reads.flush(node, ports.clock.monotonic());
+    if (ready.reads.length > 0 && this.isLeaderReachable()) this.reads.flush(node, deps.clock.monotonic());
   }
 
   private persist(ready: Ready): void {
-    const { wal } = this.ports;
+    const { wal } = this.deps;
     const done = () => {
       this.node.persisted(ready.token);
       if (ready.afterPersist.length > 0) this.send(ready.afterPersist);
@@ -221,7 +221,7 @@ export class Replica {
     if (messages.length === 0) return;
     const wire = messages.filter((m) => {
       if (m.type === "snapshot") this.events.sendSnapshot(m);
-      if (m.type === "vote-reply" && m.granted) this.voted_ms = this.ports.clock.monotonic();
+      if (m.type === "vote-reply" && m.granted) this.voted_ms = this.deps.clock.monotonic();
       return m.type !== "snapshot";
     });
     this.outbox.add(wire);
@@ -240,21 +240,21 @@ export class Replica {
     const pending = command.origin === this.self ? this.proposals.take(command.sequence) : undefined;
     let result: Result | Error;
     try {
-      result = machine.apply(command, pending?.decoded, this.ports.clock.monotonic());
-      if (command.kind === "publish") this.ports.peers.sync(machine.members.values());
+      result = machine.apply(command, pending?.decoded, this.deps.clock.monotonic());
+      if (command.kind === "publish") this.deps.peers.sync(machine.members.values());
     } catch (error) {
       // Every member rejects the command with the same error, so this counts as its result.
       result = toRpcError(error) as Error;
     }
-    if (pending) this.answer(() => pending.done(result));
+    if (pending) this.runCallback(() => pending.done(result));
   }
 
   /** Runs a client's callback. An exception only affects this client, not the apply loop. */
-  private answer(run: () => void): void {
+  private runCallback(run: () => void): void {
     try {
       run();
     } catch (error) {
-      this.ports.log.error("failed to respond to client", { error });
+      this.deps.log.error("failed to respond to client", { error });
     }
   }
 
@@ -268,74 +268,74 @@ export class Replica {
       pending?.done(error as Error);
       return;
     }
-    this.ports.peers.sync(this.machine.members.values());
+    this.deps.peers.sync(this.machine.members.values());
     this.events.membersChanged();
-    this.ports.log.info("membership changed", { steps: change.steps, voters: this.node.conf.voters });
+    this.deps.log.info("membership changed", { steps: change.steps, voters: this.node.conf.voters });
     pending?.done({ kind: "done" });
-    if (this.machine.removed.has(this.self)) this.departure.removed();
+    if (this.machine.removed.has(this.self)) this.removal.removed();
   }
 
   private tick(ticks: number, passed_ms: number): void {
     for (let n = 0; n < ticks; n++) this.node.tick();
-    const now_ms = this.ports.clock.monotonic();
+    const now_ms = this.deps.clock.monotonic();
     this.events.ticked(now_ms);
     this.round_ms += passed_ms;
     if (this.round_ms >= ROUND_MS) {
       this.round_ms = 0;
-      this.hint();
+      this.maybeCampaignEarly();
       this.proposals.expire(now_ms, this.node.term);
     }
     this.reads.tick(now_ms);
     if (this.machine.store.sweep(SWEEP_VERSIONS) || this.proposals.queued || this.node.hasReady()) this.schedule();
   }
 
-  private noticeLeader(): void {
-    const { node, ports } = this;
-    this.roles.note(node.role, node.term, ports.clock);
+  private detectLeaderChange(): void {
+    const { node, deps } = this;
+    this.roles.record(node.role, node.term, deps.clock);
     const leads = node.role === "leader";
     if (leads !== this.leads) {
       this.leads = leads;
-      if (leads) this.machine.lessor.promote(ports.clock.monotonic(), this.extend_ms);
+      if (leads) this.machine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
       else this.machine.lessor.demote();
     }
     if (node.leader === this.leader) return;
     this.leader = node.leader;
-    this.gone = NONE;
+    this.deadLeader = NONE;
     if (node.leader !== NONE) {
-      ports.log.info("leader elected", { leader: this.machine.members.get(node.leader)?.name ?? node.leader, term: node.term });
+      deps.log.info("leader elected", { leader: this.machine.members.get(node.leader)?.name ?? node.leader, term: node.term });
       this.reads.restart();
-    } else ports.log.info("leader lost", { term: node.term });
+    } else deps.log.info("leader lost", { term: node.term });
     this.events.leaderChanged(node.leader);
-    this.departure.check();
+    this.removal.check();
     this.schedule();
   }
 
-  private leaderGone(id: NodeId): void {
-    const { node, ports } = this;
-    this.gone = id;
+  private onLeaderExit(id: NodeId): void {
+    const { node, deps } = this;
+    this.deadLeader = id;
     if (!node.suspectLeader(id)) return;
-    const delay_ms = campaignDelay_ms(this.self, node.conf, id, ports.random);
-    ports.log.info("leader's process has exited", { leader: this.machine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
+    const delay_ms = campaignDelay_ms(this.self, node.conf, id, deps.random);
+    deps.log.info("leader's process has exited", { leader: this.machine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
     this.campaignIn(delay_ms);
   }
 
   /** Starts an early election if there is no leader but a quorum is connected, after startup or a failed election. */
-  private hint(): void {
-    const { node, ports } = this;
+  private maybeCampaignEarly(): void {
+    const { node, deps } = this;
     if (!node.leaderless) return;
     // Votes may still arrive for two rounds. After that the vote is split, and waiting for the timeout wouldn't help.
     this.candidateRounds = node.role === "candidate" ? this.candidateRounds + 1 : 0;
     if (this.candidateRounds === 1 || this.candidateRounds === 2) return;
-    if (!quorumConnected(this.self, node.conf, (id) => ports.peers.isUp(id))) return;
-    if (!this.campaignTimer) this.campaignIn(campaignDelay_ms(this.self, node.conf, node.leader, ports.random));
+    if (!quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
+    if (!this.campaignTimer) this.campaignIn(campaignDelay_ms(this.self, node.conf, node.leader, deps.random));
   }
 
   private campaignIn(delay_ms: number): void {
     this.campaignTimer?.cancel();
-    this.campaignTimer = this.ports.clock.setTimeout(() => {
+    this.campaignTimer = this.deps.clock.setTimeout(() => {
       this.campaignTimer = undefined;
       // If this member has just voted for another one, it waits, because a new election would depose the winner at once.
-      if (!this.node.leaderless || this.ports.clock.monotonic() - this.voted_ms < ELECTION_MS) return;
+      if (!this.node.leaderless || this.deps.clock.monotonic() - this.voted_ms < ELECTION_MS) return;
       this.node.campaign();
       this.schedule();
     }, delay_ms);

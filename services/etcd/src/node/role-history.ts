@@ -12,7 +12,7 @@ const CHANGES_MAX = 32;
 export class RoleHistory {
   readonly changes: RoleChange[] = [];
 
-  note(role: string, term: number, clock: Clock): void {
+  record(role: string, term: number, clock: Clock): void {
     if (this.changes.at(-1)?.role === role) return;
     this.changes.push({ role, term, at_ms: clock.now() });
     if (this.changes.length > CHANGES_MAX) this.changes.shift();

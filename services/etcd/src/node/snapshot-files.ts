@@ -26,23 +26,23 @@ export class CorruptSnapshotError extends Error {
  */
 export class SnapshotFiles {
   private readonly disk: Disk;
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly log: Logger;
-  private parts = 0;
+  private tempFiles = 0;
 
-  constructor(disk: Disk, folder: string, log: Logger) {
+  constructor(disk: Disk, dir: string, log: Logger) {
     this.disk = disk;
-    this.folder = folder;
+    this.dir = dir;
     this.log = log;
-    disk.mkdir(folder);
-    for (const name of disk.list(folder)) if (TEMP_NAME.test(name)) disk.remove(pathOf(folder, name));
+    disk.mkdir(dir);
+    for (const name of disk.list(dir)) if (TEMP_NAME.test(name)) disk.remove(pathOf(dir, name));
   }
 
   /** Starts to write a file. It takes effect with `commit`, and `abort` removes it. */
   async create(index: number, term: number): Promise<SnapshotWriter> {
-    const path = pathOf(this.folder, `${hex(term)}-${hex(index)}.snap`);
+    const path = pathOf(this.dir, `${hex(term)}-${hex(index)}.snap`);
     // This member's own snapshot and one from the leader may have the same index and be written at the same time.
-    const tempPath = `${path}.${++this.parts}.part`;
+    const tempPath = `${path}.${++this.tempFiles}.part`;
     return new SnapshotWriter(this.disk, await this.disk.open(tempPath, 0), tempPath, path);
   }
 
@@ -66,16 +66,16 @@ export class SnapshotFiles {
   prune(): number {
     const names = this.names();
     const kept = names.slice(-KEPT);
-    for (const name of names.slice(0, -KEPT)) this.disk.remove(pathOf(this.folder, name));
+    for (const name of names.slice(0, -KEPT)) this.disk.remove(pathOf(this.dir, name));
     return kept.length > 0 ? Number.parseInt(kept[0]!.slice(17, 33), 16) : 0;
   }
 
   private names(): string[] {
-    return this.disk.list(this.folder).filter((name) => SNAPSHOT_NAME.test(name));
+    return this.disk.list(this.dir).filter((name) => SNAPSHOT_NAME.test(name));
   }
 
   private load(name: string, ttl_s_min: number, values?: SlabFile): SnapshotImporter | CorruptSnapshotError {
-    const path = pathOf(this.folder, name);
+    const path = pathOf(this.dir, name);
     try {
       const data = this.disk.read(path);
       const importer = new SnapshotImporter(ttl_s_min, values);
@@ -91,13 +91,13 @@ export class SnapshotFiles {
 export class SnapshotWriter {
   private readonly disk: Disk;
   private readonly file: DiskFile;
-  private readonly part: string;
+  private readonly tempPath: string;
   private readonly path: string;
 
   constructor(disk: Disk, file: DiskFile, tempPath: string, path: string) {
     this.disk = disk;
     this.file = file;
-    this.part = tempPath;
+    this.tempPath = tempPath;
     this.path = path;
   }
 
@@ -108,12 +108,12 @@ export class SnapshotWriter {
   async commit(): Promise<void> {
     await this.file.sync();
     await this.file.close();
-    await this.disk.rename(this.part, this.path);
+    await this.disk.rename(this.tempPath, this.path);
   }
 
   async abort(): Promise<void> {
     await this.file.close();
-    this.disk.remove(this.part);
+    this.disk.remove(this.tempPath);
   }
 }
 

@@ -60,9 +60,9 @@ test("a snapshot that isn't read to its end releases the store", () => {
 });
 
 test("loading falls back to an older snapshot if one is corrupt, and old ones are pruned", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "snapshot-test-"));
+  const dir = mkdtempSync(join(tmpdir(), "snapshot-test-"));
   try {
-    const files = new SnapshotFiles(nodeDisk(), folder, silentLogger);
+    const files = new SnapshotFiles(nodeDisk(), dir, silentLogger);
     for (const index of [10, 20, 30]) {
       const file = await files.create(index, 3);
       for (const piece of exportSnapshot(machine(50), meta(index), "5")) await file.write(piece);
@@ -70,14 +70,14 @@ test("loading falls back to an older snapshot if one is corrupt, and old ones ar
     }
     assert.equal(files.prune(), 20);
     assert.equal(files.newest(2)!.header!.meta.index, 30);
-    const newest = join(folder, readdirSync(folder).at(-1)!);
+    const newest = join(dir, readdirSync(dir).at(-1)!);
     const bytes = readFileSync(newest);
     for (const corruption of [() => bytes.subarray(0, bytes.length - 5), () => flip(bytes, bytes.length >> 1)]) {
       writeFileSync(newest, corruption());
       assert.equal(files.newest(2)!.header!.meta.index, 20);
     }
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });
 

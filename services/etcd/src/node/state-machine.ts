@@ -134,7 +134,7 @@ export class StateMachine {
         const op = (decoded as PutOp) ?? putOf(payload);
         authorizer?.put(op);
         this.counts.puts++;
-        this.refuseWhenFull();
+        this.checkNoSpace();
         return { kind, ...put(this, op) };
       }
       case "delete": {
@@ -154,7 +154,7 @@ export class StateMachine {
         this.store.compact(compactOf(payload).revision);
         return { kind: "done" };
       case "lease-grant": {
-        this.refuseWhenFull();
+        this.checkNoSpace();
         const { ID, TTL } = decode(rpc.LeaseGrantRequest, payload);
         const lease = this.lessor.grant(ID, TTL, now_ms);
         this.counts.granted++;
@@ -202,7 +202,7 @@ export class StateMachine {
   }
 
   /** Replaces the entire state with that of a state machine that was loaded from a snapshot. */
-  become(other: StateMachine): void {
+  restore(other: StateMachine): void {
     this.store.discard();
     this.store = other.store;
     this.lessor = other.lessor;
@@ -241,7 +241,7 @@ export class StateMachine {
     else this.alarms.delete(memberId);
   }
 
-  private refuseWhenFull(): void {
+  private checkNoSpace(): void {
     if (this.hasNoSpace) throw rpcError("noSpace");
   }
 }

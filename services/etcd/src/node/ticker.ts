@@ -4,7 +4,7 @@ import type { Clock, Timer } from "@flotilla/base";
 export class Ticker {
   private readonly clock: Clock;
   private readonly tick_ms: number;
-  private readonly calmTicks: number;
+  private readonly batchTicks: number;
   private timer: Timer | undefined;
   private last_ms: number;
   /** How long the present timer should take. */
@@ -19,13 +19,13 @@ export class Ticker {
   constructor(clock: Clock, tick_ms: number, batchTicks: number) {
     this.clock = clock;
     this.tick_ms = tick_ms;
-    this.calmTicks = batchTicks;
+    this.batchTicks = batchTicks;
     this.last_ms = clock.monotonic();
   }
 
   /** @param tick called with the number of ticks that have passed, and with their time */
   start(node: { readonly leaderless: boolean }, tick: (ticks: number, passed_ms: number) => void): void {
-    const ticks = node.leaderless ? 1 : this.calmTicks;
+    const ticks = node.leaderless ? 1 : this.batchTicks;
     const passed_ms = ticks * this.tick_ms;
     this.wait_ms = passed_ms;
     this.timer = this.clock.setTimeout(() => {

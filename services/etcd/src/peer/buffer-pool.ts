@@ -12,7 +12,7 @@ export class BufferPool {
   }
 
   /** Returns a buffer to the pool. */
-  giveBack(memory: Buffer): void {
+  release(memory: Buffer): void {
     if (memory.length === BUFFER_BYTES && this.free.length < KEPT_MAX) this.free.push(memory);
   }
 }

@@ -39,7 +39,7 @@ export interface PeerEvents {
   /** The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's process has exited. */
   down(refused: boolean): void;
   /** Called when the peer reports that this member has been removed from the cluster. */
-  expelled(): void;
+  removed(): void;
 }
 
 type State =
@@ -90,7 +90,7 @@ export class Peer {
     writeBatch(w, messages);
     const framed = sealFrame(w.finish());
     this.traffic.sent_bytes += framed.length;
-    this.state.stream.write(framed, false, () => this.memory.giveBack(memory));
+    this.state.stream.write(framed, false, () => this.memory.release(memory));
     return true;
   }
 
@@ -103,7 +103,7 @@ export class Peer {
   }
 
   /** Called when the peer has just connected to this member. It is reachable, so this reconnects without backoff. */
-  nudge(): void {
+  reconnectNow(): void {
     const { state } = this;
     const now_ms = this.options.clock.monotonic();
     if (state.kind === "waiting") {
@@ -117,10 +117,10 @@ export class Peer {
 
   private checkIn(delay_ms: number): void {
     this.check?.cancel();
-    this.check = this.options.clock.setTimeout(() => this.look(), delay_ms);
+    this.check = this.options.clock.setTimeout(() => this.keepalive(), delay_ms);
   }
 
-  private look(): void {
+  private keepalive(): void {
     const { state } = this;
     const now_ms = this.options.clock.monotonic();
     if (state.kind === "connecting") return state.connection.close();
@@ -137,7 +137,7 @@ export class Peer {
     const url = this.urls[this.next++ % this.urls.length]!;
     const connection = new Http2Connection(url, this.options.tls(), {
       up: () => this.opened(connection),
-      ended: (error) => this.ended(connection, error),
+      ended: (error) => this.onClosed(connection, error),
     });
     this.state = { kind: "connecting", connection, since_ms: this.options.clock.monotonic() };
     this.checkIn(CONNECT_TIMEOUT_MS);
@@ -151,7 +151,7 @@ export class Peer {
         if (error) this.options.log.debug("peer stream ended", { error: error.message });
         if (error && isMemberRemovedError(error)) {
           this.options.log.error("peer permanently rejected this member", { error });
-          this.options.events.expelled();
+          this.options.events.removed();
         }
         connection.close();
       },
@@ -162,7 +162,7 @@ export class Peer {
     this.options.events.up();
   }
 
-  private ended(connection: Http2Connection, error: Error): void {
+  private onClosed(connection: Http2Connection, error: Error): void {
     connection.close();
     const { state } = this;
     if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) return;

@@ -21,7 +21,7 @@ export interface PeersOptions {
 export class Peers implements PeerTransport {
   private readonly peers = new Map<NodeId, { peer: Peer; urls: string }>();
   private readonly options: PeersOptions;
-  events: PeersEvents = { up() {}, down() {}, expelled() {} };
+  events: PeersEvents = { up() {}, down() {}, removed() {} };
 
   constructor(options: PeersOptions) {
     this.options = options;
@@ -47,7 +47,7 @@ export class Peers implements PeerTransport {
       const events = {
         up: () => this.events.up(id),
         down: (refused: boolean) => this.events.down(id, refused),
-        expelled: () => this.events.expelled(id),
+        expelled: () => this.events.removed(id),
       };
       const peer = new Peer(m.peerURLs, { clock, log: log.with({ peer: m.name || id }), tls, headers, events });
       this.peers.set(id, { peer, urls: m.peerURLs.join() });
@@ -56,7 +56,7 @@ export class Peers implements PeerTransport {
 
   /** Called when a member has connected to this one. */
   heardFrom(id: NodeId): void {
-    this.peers.get(id)?.peer.nudge();
+    this.peers.get(id)?.peer.reconnectNow();
   }
 
   /** Returns what was sent to each member. */

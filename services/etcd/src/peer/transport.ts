@@ -7,7 +7,7 @@ export interface PeersEvents {
   /** The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's process has exited. */
   down(id: NodeId, refused: boolean): void;
   /** Called when the member `by` reports that this one has been removed. The local log may not show it yet. */
-  expelled(by: NodeId): void;
+  removed(by: NodeId): void;
 }
 
 /**

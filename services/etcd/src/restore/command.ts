@@ -54,7 +54,7 @@ const TTL_S_MIN = 1;
  * member with the same file.
  * @returns the exit code. Errors are printed in the same way as by etcdctl
  */
-export async function snapshotCommand(argv: readonly string[], ports: RestoreDeps): Promise<number> {
+export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps): Promise<number> {
   try {
     const [verb, ...rest] = argv;
     if (verb !== "restore")
@@ -65,14 +65,14 @@ export async function snapshotCommand(argv: readonly string[], ports: RestoreDep
       FLAGS,
       rest.filter((arg) => arg !== files[0]),
     );
-    await restore(files[0]!, flags, ports);
+    await restore(files[0]!, flags, deps);
     return 0;
   } catch (error) {
     if (error instanceof HelpRequested) {
-      ports.print(helpText(USAGE, "Restores a member's data directory from a snapshot of ours or of etcd's.", FLAGS));
+      deps.print(helpText(USAGE, "Restores a member's data directory from a snapshot of ours or of etcd's.", FLAGS));
       return 0;
     }
-    ports.print(`Error: ${(error as Error).message}\n`);
+    deps.print(`Error: ${(error as Error).message}\n`);
     return 1;
   }
 }
@@ -115,7 +115,7 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
     disk,
     log,
     onFailure,
-    folder: pathOf(dataDir, "member"),
+    dir: pathOf(dataDir, "member"),
     walDir: f["wal-dir"],
   });
   await wal.close();

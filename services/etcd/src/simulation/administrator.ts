@@ -18,13 +18,13 @@ const MEMBERS_MAX = 6;
 
 /** Changes the membership and runs maintenance, as an operator does with etcdctl. */
 export class Administrator {
-  private readonly ports: AdministratorDeps;
+  private readonly deps: AdministratorDeps;
   private stopped = false;
   private changing = false;
   private joined = 0;
 
-  constructor(ports: AdministratorDeps) {
-    this.ports = ports;
+  constructor(deps: AdministratorDeps) {
+    this.deps = deps;
   }
 
   /** Stops optional work. A member whose disk was lost is still removed. */
@@ -33,33 +33,33 @@ export class Administrator {
   }
 
   /** Sends a request as an administrator. The request may fail. */
-  private async ask(member: SimMember, method: string, request: Uint8Array): Promise<Buffer | undefined> {
-    const connection = this.ports.network.connect("adm", member.url);
+  private async send(member: SimMember, method: string, request: Uint8Array): Promise<Buffer | undefined> {
+    const connection = this.deps.network.connect("adm", member.url);
     if (!connection) return undefined;
-    this.ports.simulator.after(8000, () => connection.close());
+    this.deps.simulator.after(8000, () => connection.close());
     return callOnce(connection, `/etcdserverpb.${method}`, request).catch((error) => {
-      this.ports.simulator.note("adm", `${method} at ${member.name}: ${error.message}`);
+      this.deps.simulator.note("adm", `${method} at ${member.name}: ${error.message}`);
       return undefined;
     });
   }
 
   async compact(member: SimMember): Promise<void> {
-    const { simulator, revision } = this.ports;
+    const { simulator, revision } = this.deps;
     const at = Math.max(1, revision() - Math.floor(simulator.between(0, 60)));
     simulator.note("adm", `compacts at ${at} through ${member.name}`);
-    await this.ask(member, "KV/Compact", rpc.CompactionRequest.encode({ revision: at, physical: false }).finish());
+    await this.send(member, "KV/Compact", rpc.CompactionRequest.encode({ revision: at, physical: false }).finish());
   }
 
   async moveLeader(member: SimMember): Promise<void> {
-    const { simulator, members } = this.ports;
+    const { simulator, members } = this.deps;
     const target = simulator.pick(members);
     simulator.note("adm", `moves the lead from ${member.name} to ${target.name}`);
-    await this.ask(member, "Maintenance/MoveLeader", rpc.MoveLeaderRequest.encode({ targetID: String(target.id) }).finish());
+    await this.send(member, "Maintenance/MoveLeader", rpc.MoveLeaderRequest.encode({ targetID: String(target.id) }).finish());
   }
 
   /** Changes the membership, one change at a time. It removes a member, or adds a voter or a learner, which it promotes later. */
   async changeMembers(via: SimMember): Promise<void> {
-    const { simulator, members } = this.ports;
+    const { simulator, members } = this.deps;
     const present = members.filter((m) => m.kind !== "removed");
     if (this.changing) return;
     this.changing = true;
@@ -69,27 +69,31 @@ export class Administrator {
   }
 
   private async join(via: SimMember, isLearner: boolean): Promise<void> {
-    const { simulator } = this.ports;
+    const { simulator } = this.deps;
     const name = `n${++this.joined}`;
     simulator.note("adm", `adds ${name} as ${isLearner ? "learner" : "voter"} through ${via.name}`);
-    const response = await this.ask(via, "Cluster/MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [urlOf(name)], isLearner }).finish());
+    const response = await this.send(
+      via,
+      "Cluster/MemberAdd",
+      rpc.MemberAddRequest.encode({ peerURLs: [urlOf(name)], isLearner }).finish(),
+    );
     // Without a response, the member may still have been added. Its node starts anyway, because the cluster might need it.
-    this.ports.join(name).start();
+    this.deps.join(name).start();
     if (!response) return;
     const { ID } = rpc.MemberAddResponse.decode(response).member!;
     for (let tries = 0; isLearner && tries < 8 && !this.stopped; tries++) {
       await simulator.sleep(RETRY_MS);
-      const promoted = await this.ask(via, "Cluster/MemberPromote", rpc.MemberPromoteRequest.encode({ ID }).finish());
+      const promoted = await this.send(via, "Cluster/MemberPromote", rpc.MemberPromoteRequest.encode({ ID }).finish());
       if (promoted) return simulator.note("adm", `promoted ${name}`);
     }
   }
 
   private async remove(via: SimMember, victim: SimMember): Promise<void> {
-    const { simulator } = this.ports;
+    const { simulator } = this.deps;
     const { id } = victim;
     if (id === 0) return;
     simulator.note("adm", `removes ${victim.name} through ${via.name}`);
-    const response = await this.ask(via, "Cluster/MemberRemove", rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish());
+    const response = await this.send(via, "Cluster/MemberRemove", rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish());
     // A removed member may be partitioned or down and never learn of its removal. It is stopped here after a grace period.
     await simulator.sleep(RETRY_MS);
     if (response) victim.retire();
@@ -100,7 +104,7 @@ export class Administrator {
    * it has lost its votes and acknowledged entries.
    */
   async loseDisk(victim: SimMember): Promise<void> {
-    const { simulator, members } = this.ports;
+    const { simulator, members } = this.deps;
     const { id } = victim;
     if (this.changing || !this.isReplaceable(id)) return;
     // It matters most if the member has acknowledged entries that another one lacks.
@@ -117,7 +121,7 @@ export class Administrator {
       await simulator.sleep(RETRY_MS);
       const via = simulator.pick(members.filter((m) => m !== victim && m.kind !== "removed"));
       removed =
-        (await this.ask(via, "Cluster/MemberRemove", request)) !== undefined || via.running?.replica.machine.removed.has(id) === true;
+        (await this.send(via, "Cluster/MemberRemove", request)) !== undefined || via.running?.replica.machine.removed.has(id) === true;
     }
     simulator.note("adm", `has removed ${victim.name}, which had lost its disk`);
     victim.retire();
@@ -126,7 +130,7 @@ export class Administrator {
 
   /** A lost disk can only be detected if all others know the data directory id, and they must form a quorum without it. */
   private isReplaceable(id: number): boolean {
-    const others = this.ports.members.filter((m) => m.kind !== "removed" && m.id !== id);
+    const others = this.deps.members.filter((m) => m.kind !== "removed" && m.id !== id);
     const knows = (m: SimMember) => m.running?.replica.machine.members.get(id)?.dataId !== undefined;
     return id !== 0 && others.length >= 2 && others.every((m) => knows(m) && m.node!.conf.voters.length === others.length + 1);
   }

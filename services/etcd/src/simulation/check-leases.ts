@@ -10,7 +10,7 @@ export interface HeldLease {
   /** The keys that were put with this lease, even if there was no response. */
   readonly keys: string[];
   /** Set once the client has requested revocation. `revision` is from the response, if there was one. */
-  revoked?: { readonly asked_ms: number; revision?: number };
+  revoked?: { readonly requested_ms: number; revision?: number };
 }
 
 /** Returns the minimum lifetime of a lease. Members' clocks may run fast, so this is less than the TTL. */
@@ -41,7 +41,7 @@ export function checkLeases(
     const { revoked } = lease;
     if (revoked?.revision !== undefined && end > revoked.revision) return `lease ${lease.id} was revoked, but its keys were still there`;
     const ended_ms = writtenAt_ms(end);
-    if (revoked && ended_ms >= revoked.asked_ms) continue;
+    if (revoked && ended_ms >= revoked.requested_ms) continue;
     const last_ms = Math.max(...lease.confirmed_ms);
     if (ended_ms < last_ms + minLifetime_ms(lease)) {
       return `the keys of lease ${lease.id} were deleted ${Math.round(ended_ms - last_ms)} ms after it was renewed for ${lease.ttl_s} s`;

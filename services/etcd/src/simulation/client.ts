@@ -52,7 +52,7 @@ export class SimClient {
   private readonly seen = new Map<string, { value: string | null; mod: number }>();
   answered = 0;
   /** A multiplier for the client's think time between two operations. */
-  calm = 1;
+  thinkFactor = 1;
 
   constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], recording: Recording) {
     this.simulator = simulator;
@@ -68,7 +68,7 @@ export class SimClient {
 
   async run(): Promise<void> {
     while (!this.stopped) {
-      await this.simulator.sleep(this.simulator.between(...THINK_MS) * this.calm);
+      await this.simulator.sleep(this.simulator.between(...THINK_MS) * this.thinkFactor);
       if (!this.connection?.usable) this.connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
       if (this.connection) await this.one(this.connection);
     }

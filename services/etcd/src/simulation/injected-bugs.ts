@@ -26,7 +26,7 @@ const BUGS = {
   "a vote for an older log": { rules: { isUpToDate: () => true }, seed: 11, found: RAFT },
   "an acknowledgment before the fsync": {
     disk: (disk) => {
-      disk.lies = true;
+      disk.fakeSync = true;
     },
     seed: 3,
     found: new RegExp(`${RAFT.source}|is not there|not linearizable|does not agree|does not start|is unreadable`),
@@ -69,12 +69,12 @@ const BUGS = {
   "a leader that forgets renewals": {
     member({ replica }) {
       const { machine } = replica;
-      const become = machine.become.bind(machine);
+      const become = machine.restore.bind(machine);
       const forget = () => {
         machine.lessor.renew = (id) => machine.lessor.get(id)!.ttl_s;
       };
       forget();
-      machine.become = (other) => {
+      machine.restore = (other) => {
         become(other);
         forget();
       };

@@ -23,7 +23,7 @@ export class LeaseHolder {
   readonly name: string;
   private readonly urls: () => readonly string[];
   private readonly recording: Recording;
-  private readonly onWrong: (what: string) => void;
+  private readonly onViolation: (what: string) => void;
   private stopped = false;
   readonly leases: HeldLease[] = [];
 
@@ -40,7 +40,7 @@ export class LeaseHolder {
     this.name = name;
     this.urls = urls;
     this.recording = recording;
-    this.onWrong = onViolation;
+    this.onViolation = onViolation;
   }
 
   stop(): void {
@@ -50,7 +50,7 @@ export class LeaseHolder {
   async run(): Promise<void> {
     while (!this.stopped) {
       const granted_ms = this.simulator.now_ms;
-      const id = await this.atSomeMember(grant);
+      const id = await this.onRandomMember(grant);
       if (id) await this.hold({ id, ttl_s: TTL_S, confirmed_ms: [granted_ms], keys: [] });
       else await this.pause();
     }
@@ -65,7 +65,7 @@ export class LeaseHolder {
       if (lease.keys.length < KEYS && !(await this.put(lease))) return this.lost(lease);
       await this.pause();
       const sent_ms = this.simulator.now_ms;
-      const ttl_s = await this.atSomeMember((connection) => renew(connection, id));
+      const ttl_s = await this.onRandomMember((connection) => renew(connection, id));
       if (ttl_s === 0) return this.lost(lease);
       if (ttl_s !== undefined) lease.confirmed_ms.push(sent_ms);
     }
@@ -76,7 +76,7 @@ export class LeaseHolder {
     const held_ms = Math.round(this.simulator.now_ms - lease.confirmed_ms.at(-1)!);
     this.simulator.note(this.name, `has lost lease ${lease.id} after ${held_ms} ms`);
     if (held_ms >= minLifetime_ms(lease)) return;
-    this.onWrong(`${this.name} has lost lease ${lease.id} of ${lease.ttl_s} s only ${held_ms} ms after it was granted or renewed`);
+    this.onViolation(`${this.name} has lost lease ${lease.id} of ${lease.ttl_s} s only ${held_ms} ms after it was granted or renewed`);
   }
 
   /** Puts a key with the lease. Returns false if a member says that there is no such lease. */
@@ -90,7 +90,7 @@ export class LeaseHolder {
     ).finish();
     const call = recording.tick();
     let isNotFound = false;
-    const revision = await this.atSomeMember(async (connection) => {
+    const revision = await this.onRandomMember(async (connection) => {
       const response = await callOnce(connection, "/etcdserverpb.KV/Put", request).catch((error) => {
         isNotFound = /requested lease not found/.test(error.message);
         throw error;
@@ -110,10 +110,10 @@ export class LeaseHolder {
   }
 
   private async revoke(lease: HeldLease): Promise<void> {
-    const revoked: HeldLease["revoked"] = { asked_ms: this.simulator.now_ms };
+    const revoked: HeldLease["revoked"] = { requested_ms: this.simulator.now_ms };
     lease.revoked = revoked;
     const request = rpc.LeaseRevokeRequest.encode({ ID: lease.id }).finish();
-    revoked.revision = await this.atSomeMember(
+    revoked.revision = await this.onRandomMember(
       async (connection) =>
         rpc.LeaseRevokeResponse.decode(await callOnce(connection, "/etcdserverpb.Lease/LeaseRevoke", request)).header!.revision,
     );
@@ -128,7 +128,7 @@ export class LeaseHolder {
   }
 
   /** Calls a random member. Returns undefined if there is no response. */
-  private async atSomeMember<T>(send: (connection: SimConnection) => Promise<T>): Promise<T | undefined> {
+  private async onRandomMember<T>(send: (connection: SimConnection) => Promise<T>): Promise<T | undefined> {
     const connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
     if (!connection) return undefined;
     const late = this.simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);

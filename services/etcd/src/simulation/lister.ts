@@ -29,7 +29,7 @@ export class Lister {
   private readonly network: SimNetwork;
   readonly name: string;
   private readonly urls: () => readonly string[];
-  private readonly onWrong: (what: string) => void;
+  private readonly onViolation: (what: string) => void;
   private stopped = false;
   readonly pages: Page[] = [];
 
@@ -38,7 +38,7 @@ export class Lister {
     this.network = network;
     this.name = name;
     this.urls = urls;
-    this.onWrong = onViolation;
+    this.onViolation = onViolation;
   }
 
   stop(): void {
@@ -74,7 +74,7 @@ export class Lister {
     });
     const pending = callOnce(connection, "/etcdserverpb.KV/Range", rpc.RangeRequest.encode(request).finish()).catch((error: Error) => {
       // Only a serializable read may be served by a lagging member.
-      if (!serializable && /future revision/.test(error.message)) this.onWrong(`${this.name} read at ${revision}: ${error.message}`);
+      if (!serializable && /future revision/.test(error.message)) this.onViolation(`${this.name} read at ${revision}: ${error.message}`);
       return undefined;
     });
     const response = await Promise.race([pending, simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined)]);

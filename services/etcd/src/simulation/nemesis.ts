@@ -28,76 +28,76 @@ const STORM = [0, 1, 6, 6] as const;
 interface Fault {
   /** The probability per tick (EVERY_MS). */
   readonly share: number;
-  readonly strike: (any: SimMember, leader: SimMember | undefined) => void;
+  readonly inject: (any: SimMember, leader: SimMember | undefined) => void;
 }
 
 /** Injects random faults. */
 export class Nemesis {
-  private readonly ports: NemesisDeps;
+  private readonly deps: NemesisDeps;
   private readonly faults: readonly Fault[];
   private readonly heal: number;
   private stopped = false;
   private readonly administrator: Administrator;
 
-  constructor(ports: NemesisDeps) {
-    this.ports = ports;
-    const { simulator, storm } = ports;
-    this.administrator = new Administrator(ports);
+  constructor(deps: NemesisDeps) {
+    this.deps = deps;
+    const { simulator, storm } = deps;
+    this.administrator = new Administrator(deps);
     this.heal = simulator.pick(HEAL);
     this.faults = this.kinds().map((fault) => ({ ...fault, share: fault.share * (storm ? simulator.pick(STORM) : 1) }));
   }
 
   private kinds(): Fault[] {
-    const { simulator, network, members, watchers, sameClocks } = this.ports;
+    const { simulator, network, members, watchers, sameClocks } = this.deps;
     const often = (leader: SimMember | undefined) => (simulator.chance(0.5) ? leader : undefined);
     // Short pauses are as likely as long ones.
     const pause_ms = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
     return [
-      { share: 0.012, strike: (any) => any.stop("killed", false) },
-      { share: 0.008, strike: (any) => any.stop("power failure", true) },
-      { share: 0.006, strike: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)) },
+      { share: 0.012, inject: (any) => any.stop("killed", false) },
+      { share: 0.008, inject: (any) => any.stop("power failure", true) },
+      { share: 0.006, inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)) },
       {
         share: 0.003,
-        strike() {
+        inject() {
           for (const m of members) m.stop("power failure of all", true);
         },
       },
-      { share: 0.012, strike: (any, leader) => this.cut(often(leader) ?? any) },
-      { share: 0.01, strike: (any) => network.reset(any.url, simulator.pick(members).url) },
-      { share: 0.008, strike: (any, leader) => (often(leader) ?? any).pause(pause_ms()) },
-      { share: 0.008, strike: (any, leader) => (often(leader) ?? any).beBusy(simulator.between(...TURN_MS), pause_ms()) },
-      { share: 0.02, strike: () => this.weather() },
+      { share: 0.012, inject: (any, leader) => this.cut(often(leader) ?? any) },
+      { share: 0.01, inject: (any) => network.reset(any.url, simulator.pick(members).url) },
+      { share: 0.008, inject: (any, leader) => (often(leader) ?? any).pause(pause_ms()) },
+      { share: 0.008, inject: (any, leader) => (often(leader) ?? any).beBusy(simulator.between(...TURN_MS), pause_ms()) },
+      { share: 0.02, inject: () => this.changeNetworkFaults() },
       {
         share: 0.01,
-        strike(any) {
+        inject(any) {
           any.disk.slowness = simulator.pick([1, 1, 20, 200]);
         },
       },
       {
         share: 0.002,
-        strike(any) {
+        inject(any) {
           any.disk.broken = true;
         },
       },
       {
         share: 0.004,
-        strike(any) {
-          any.disk.room_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
-          simulator.note(any.name, `has room for ${any.disk.room_bytes} bytes on its disk`);
+        inject(any) {
+          any.disk.free_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
+          simulator.note(any.name, `has room for ${any.disk.free_bytes} bytes on its disk`);
         },
       },
       {
         share: 0.01,
-        strike(any) {
+        inject(any) {
           const rate = sameClocks ? 1 : simulator.between(CLOCK_RATE_MIN, CLOCK_RATE_MAX);
           any.clock?.drift({ rate, offset_ms: simulator.between(-60_000, 60_000) });
         },
       },
-      { share: 0.01, strike: (any) => void this.administrator.compact(any) },
-      { share: 0.01, strike: (any) => void this.administrator.moveLeader(any) },
-      { share: 0.01, strike: () => simulator.pick(watchers).move() },
-      { share: 0.02, strike: (any) => void this.administrator.changeMembers(any) },
-      { share: 0.01, strike: (any) => void this.administrator.loseDisk(any) },
+      { share: 0.01, inject: (any) => void this.administrator.compact(any) },
+      { share: 0.01, inject: (any) => void this.administrator.moveLeader(any) },
+      { share: 0.01, inject: () => simulator.pick(watchers).move() },
+      { share: 0.02, inject: (any) => void this.administrator.changeMembers(any) },
+      { share: 0.01, inject: (any) => void this.administrator.loseDisk(any) },
     ];
   }
 
@@ -110,30 +110,30 @@ export class Nemesis {
   end(): void {
     this.stopped = true;
     this.administrator.stop();
-    const { members, network } = this.ports;
+    const { members, network } = this.deps;
     network.heal();
     for (const m of members) {
       m.disk.slowness = 1;
       m.disk.broken = false;
-      m.disk.room_bytes = Infinity;
+      m.disk.free_bytes = Infinity;
       m.clock?.drift({ rate: 1, offset_ms: 0 });
     }
   }
 
   private tick(): void {
-    const { simulator, network } = this.ports;
+    const { simulator, network } = this.deps;
     if (this.stopped) return;
     simulator.after(EVERY_MS, () => this.tick());
-    const any = simulator.pick(this.ports.members.filter((m) => m.kind !== "removed"));
-    const leader = this.ports.members.find((m) => m.node?.role === "leader");
-    for (const { share, strike } of this.faults) if (simulator.chance(share)) strike(any, leader);
+    const any = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
+    const leader = this.deps.members.find((m) => m.node?.role === "leader");
+    for (const { share, inject: strike } of this.faults) if (simulator.chance(share)) strike(any, leader);
     if (simulator.chance(this.heal)) network.heal();
-    if (simulator.chance(this.heal)) any.disk.room_bytes = Infinity;
+    if (simulator.chance(this.heal)) any.disk.free_bytes = Infinity;
   }
 
   /** Restarts processes after they exit, like a supervisor, until the end of the run. */
   private supervise(): void {
-    const { simulator, members } = this.ports;
+    const { simulator, members } = this.deps;
     simulator.after(EVERY_MS, () => this.supervise());
     for (const m of members) {
       const share = (this.stopped ? 1 : 0.06) / 2 ** Math.min(m.failedStarts, 5);
@@ -142,8 +142,8 @@ export class Nemesis {
   }
 
   private cut(one: SimMember): void {
-    const { simulator, network } = this.ports;
-    const others = this.ports.members.filter((m) => m !== one);
+    const { simulator, network } = this.deps;
+    const others = this.deps.members.filter((m) => m !== one);
     const kind = simulator.pick(["both ways", "to it", "from it", "some"] as const);
     simulator.note(one.name, `is cut off: ${kind}`);
     for (const other of others) {
@@ -152,8 +152,8 @@ export class Nemesis {
     }
   }
 
-  private weather(): void {
-    const { simulator, network } = this.ports;
+  private changeNetworkFaults(): void {
+    const { simulator, network } = this.deps;
     network.faults = simulator.pick([
       { loss: 0, duplication: 0, delay_ms: [0.1, 0.5] },
       { loss: 0.02, duplication: 0.05, delay_ms: [0.1, 20] },

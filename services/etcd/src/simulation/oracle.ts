@@ -32,7 +32,7 @@ export class Oracle {
     for (let at = history.seek(from + 1), v = history.at(at); v; ) {
       const versions: Version[] = [];
       for (const { mod } = v; v?.mod === mod; v = history.at(++at)) versions.push(v);
-      this.place(member, versions);
+      this.record(member, versions);
     }
   }
 
@@ -44,7 +44,7 @@ export class Oracle {
     return this.revisions.length - 1;
   }
 
-  private place(member: string, versions: readonly Version[]): void {
+  private record(member: string, versions: readonly Version[]): void {
     const { mod } = versions[0]!;
     const known = this.revisions[mod];
     if (!known) {

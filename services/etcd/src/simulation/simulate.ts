@@ -72,7 +72,7 @@ class EtcdSimulation {
   private readonly options: EtcdSimOptions;
   private readonly rules: Partial<Rules>;
   private readonly leaseReads: boolean;
-  private wrong: string | undefined;
+  private violation: string | undefined;
 
   constructor(options: EtcdSimOptions) {
     this.options = options;
@@ -89,7 +89,7 @@ class EtcdSimulation {
     this.clients = Array.from({ length: CLIENTS }, (_, i) => new SimClient(simulator, this.network, `c${i + 1}`, urls, this.recording));
     this.watchers = Array.from({ length: WATCHERS }, (_, i) => new SimWatcher(simulator, this.network, `w${i + 1}`, urls, this.recording));
     const onViolation = (what: string) => {
-      this.wrong ??= what;
+      this.violation ??= what;
     };
     this.lister = new Lister(simulator, this.network, "p1", urls, onViolation);
     this.holders = Array.from(
@@ -118,7 +118,7 @@ class EtcdSimulation {
     this.nemesis.end();
     simulator.note("-", "no faults from here on");
     this.network.faults = QUIET;
-    for (const c of this.clients) c.calm = 8;
+    for (const c of this.clients) c.thinkFactor = 8;
     await this.pass(HEAL_MS);
     for (const h of this.holders) h.stop();
     const before = this.answered;
@@ -126,7 +126,7 @@ class EtcdSimulation {
     if (this.answered === before) throw new ViolationError("liveness: the healed cluster serves no requests");
     for (const c of [...this.clients, this.lister]) c.stop();
     await this.pass(QUIESCE_MS);
-    this.judge();
+    this.validate();
     const terms = Math.max(...this.members.map((m) => m.node?.term ?? 0));
     const { operations } = this.recording;
     return {
@@ -151,8 +151,8 @@ class EtcdSimulation {
       rules: this.rules,
       leaseReads: this.leaseReads,
       plant: (m) => plant?.member?.(m, this.simulator),
-      onWrong: (what) => {
-        this.wrong ??= what;
+      onViolation: (what) => {
+        this.violation ??= what;
       },
     });
     if (plant?.disk) plant.disk(member.disk);
@@ -162,7 +162,7 @@ class EtcdSimulation {
 
   private pass(duration_ms: number): Promise<void> {
     return this.simulator.run(duration_ms, () => {
-      if (this.wrong) throw new ViolationError(this.wrong);
+      if (this.violation) throw new ViolationError(this.violation);
       this.checker.observe(this.members);
       for (const m of this.members) {
         const store = m.running?.replica.machine.store;
@@ -175,7 +175,7 @@ class EtcdSimulation {
    * Checks at the end that the members agree and that all responses to clients were correct.
    * @throws ViolationError
    */
-  private judge(): void {
+  private validate(): void {
     const leader = this.members.find(
       (m) => m.node?.role === "leader" && m.running!.replica.machine.store.revision === this.oracle.revision,
     );

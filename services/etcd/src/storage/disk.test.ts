@@ -8,22 +8,22 @@ import { nodeDisk } from "./node-disk.ts";
 // Found by the simulation: a connection broke while a follower was receiving a snapshot. The rest of the snapshot was then written to the
 // file that reused the descriptor, such as a WAL segment.
 test("a file that was closed during a write corrupts no other file", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "disk-test-"));
+  const dir = mkdtempSync(join(tmpdir(), "disk-test-"));
   try {
     const disk = nodeDisk();
-    const cut = await disk.open(join(folder, "cut"), 0);
+    const cut = await disk.open(join(dir, "cut"), 0);
     const first = cut.append(Buffer.alloc(1 << 20, "x"));
     const closed = cut.close();
     await assert.rejects(cut.append(Buffer.from("late")), /EBADF/);
     await Promise.all([first, closed, cut.close()]);
-    const next = await disk.open(join(folder, "next"), 0);
+    const next = await disk.open(join(dir, "next"), 0);
     await assert.rejects(cut.append(Buffer.from("later")), /EBADF/);
     await assert.rejects(cut.sync(), /EBADF/);
     await next.append(Buffer.from("own"));
     await next.close();
-    assert.equal(readFileSync(join(folder, "next"), "utf8"), "own");
-    assert.equal(readFileSync(join(folder, "cut")).length, 1 << 20);
+    assert.equal(readFileSync(join(dir, "next"), "utf8"), "own");
+    assert.equal(readFileSync(join(dir, "cut")).length, 1 << 20);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });

@@ -17,7 +17,7 @@ function directoryWith(t: TestContext, files: Record<string, Buffer | string>): 
   return directory;
 }
 
-const open = (folder: string) => openWal({ disk: nodeDisk(), folder, onFailure() {} }, 0);
+const open = (dir: string) => openWal({ disk: nodeDisk(), dir, onFailure() {} }, 0);
 
 test("a foreign file in the WAL directory is not touched", async (t) => {
   const directory = directoryWith(t, { "notes.wal": "mine" });
@@ -51,7 +51,7 @@ test("the disk never removes a directory", (t) => {
 test("a restore rejects a WAL directory that is in use", async (t) => {
   const walDir = directoryWith(t, { [segmentName(0, 2)]: "the log of a running member" });
   let printed = "";
-  const ports = { disk: nodeDisk(), log: silentLogger, print: (text: string) => void (printed += text) };
-  assert.equal(await snapshotCommand(["restore", "backup.db", `--data-dir=${walDir}/new`, `--wal-dir=${walDir}`], ports), 1);
+  const deps = { disk: nodeDisk(), log: silentLogger, print: (text: string) => void (printed += text) };
+  assert.equal(await snapshotCommand(["restore", "backup.db", `--data-dir=${walDir}/new`, `--wal-dir=${walDir}`], deps), 1);
   assert.equal(printed, `Error: wal-dir "${walDir}" exists\n`);
 });

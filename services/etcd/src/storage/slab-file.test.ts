@@ -8,9 +8,9 @@ import { openSlabFile } from "./slab-file.ts";
 const quiet = { debug() {}, info() {}, warn() {}, error() {}, with: () => quiet } as never;
 
 test("slabs are read back, their slots are reused, and no file remains", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "slabs-"));
+  const dir = mkdtempSync(join(tmpdir(), "slabs-"));
   try {
-    const file = openSlabFile(folder, quiet);
+    const file = openSlabFile(dir, quiet);
     const put = (byte: number, length: number) =>
       new Promise<number>((resolve) => file.write(new Uint8Array(length).fill(byte), (offset) => resolve(offset!)));
     const [a, b, c] = [await put(1, 1000), await put(2, 3 << 20), await put(3, 1 << 20)];
@@ -25,9 +25,9 @@ test("slabs are read back, their slots are reused, and no file remains", async (
     assert.equal(await put(5, 3 << 20), b, "and so are contiguous slots for a large value");
     assert.deepEqual([...file.read(file.writeNow(Uint8Array.of(6, 7))!, 2)], [6, 7]);
     assert.throws(() => file.read(c + (5 << 20), 1), /missing/);
-    assert.deepEqual(readdirSync(folder), [], "the file has no name");
+    assert.deepEqual(readdirSync(dir), [], "the file has no name");
     file.close();
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });

@@ -13,9 +13,9 @@ const PAUSE_WRITES = 64;
  * restart reads everything from the snapshot and the WAL. For the same reason it is never fsynced, and stays in the page cache as memory
  * allows.
  */
-export function openSlabFile(folder: string, log: Logger): SlabFile & { close(): void } {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const path = join(folder, "values.tmp");
+export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): void } {
+  mkdirSync(dir, { recursive: true, mode: 0o700 });
+  const path = join(dir, "values.tmp");
   const fd = openSync(path, "w+", 0o600);
   rmSync(path);
   const free: number[] = [];

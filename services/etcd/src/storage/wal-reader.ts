@@ -47,10 +47,10 @@ interface ReplayState {
  * @throws CorruptLogError for any corruption except a torn last write
  */
 export async function openWal(options: Omit<WalOptions, "meta">, after: number): Promise<{ wal: Wal; contents: WalContents } | undefined> {
-  const { disk, folder } = options;
-  const all = disk.list(folder).filter(isSegmentName);
+  const { disk, dir } = options;
+  const all = disk.list(dir).filter(isSegmentName);
   if (all.length === 0) return undefined;
-  const read = (name: string) => disk.readInBackground?.(pathOf(folder, name)) ?? disk.read(pathOf(folder, name));
+  const read = (name: string) => disk.readInBackground?.(pathOf(dir, name)) ?? disk.read(pathOf(dir, name));
   const readFrom = async (first: number) => {
     const segments = await Promise.all(all.slice(first).map(read));
     const state: ReplayState = { entries: [], last: after };
@@ -59,7 +59,7 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
       if (i < first) continue;
       if (i > first && sequenceOf(name) !== sequenceOf(all[i - 1]!) + 1)
         throw new CorruptLogError(name, 0, "the segment before is missing");
-      good_bytes = readSegment(segments[i - first]!, pathOf(folder, name), i === all.length - 1, after, state);
+      good_bytes = readSegment(segments[i - first]!, pathOf(dir, name), i === all.length - 1, after, state);
     }
     return { state, good_bytes };
   };
@@ -76,20 +76,16 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   if (!state.meta) {
     // The very first segment is torn, because the process crashed while creating it. So nothing in it was ever acknowledged.
     if (all.length > 1) throw new CorruptLogError(lastName, 0, "no metadata");
-    disk.remove(pathOf(folder, lastName));
+    disk.remove(pathOf(dir, lastName));
     return undefined;
   }
   const { meta, hardState, entries, last } = state;
   const lost = (hardState?.commit ?? 0) > Math.max(after, last);
   if (lost)
-    throw new CorruptLogError(
-      pathOf(folder, lastName),
-      good_bytes,
-      `the log ends at entry ${last}, before the commit ${hardState!.commit},`,
-    );
+    throw new CorruptLogError(pathOf(dir, lastName), good_bytes, `the log ends at entry ${last}, before the commit ${hardState!.commit},`);
   // If the last segment is torn at its very start, it is recreated with the records that every segment begins with.
   const file =
-    good_bytes === 0 ? await createSegment(disk, folder, lastName, meta, hardState) : await disk.open(pathOf(folder, lastName), good_bytes);
+    good_bytes === 0 ? await createSegment(disk, dir, lastName, meta, hardState) : await disk.open(pathOf(dir, lastName), good_bytes);
   await file.sync();
   const at = { sequence: sequenceOf(lastName), size_bytes: good_bytes, last, hardState };
   return { wal: new Wal({ ...options, meta }, file, at), contents: { meta, hardState, entries } };

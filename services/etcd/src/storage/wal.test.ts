@@ -30,7 +30,7 @@ const meta = { memberId: "1", clusterId: "2" };
 const entry = (index: number, term = 1, data = `data ${index}`): Entry => ({ index, term, kind: "normal", data: Buffer.from(data) });
 const write = (wal: Wal, batch: Partial<WalBatch>) =>
   new Promise<void>((resolve) => wal.append({ hardState: undefined, entries: [], restored: undefined, sync: true, ...batch }, resolve));
-const lastFile = (folder: string) => join(folder, readdirSync(folder).sort().at(-1)!);
+const lastFile = (dir: string) => join(dir, readdirSync(dir).sort().at(-1)!);
 
 async function filled(options: ReturnType<typeof fresh>, entries: number, behind = 1, data?: string): Promise<void> {
   const wal = await createWal({ ...options, meta }, 1, undefined);
@@ -97,7 +97,7 @@ test("a write only syncs itself if everything before it is synced already", asyn
     };
     return { ...file, append: noting("append"), appendSynced: noting("appendSynced"), sync: async () => void steps.push("sync") };
   };
-  const wal = await createWal({ ...fresh(), disk: { ...disk, open }, folder: "/wal", meta }, 1, undefined);
+  const wal = await createWal({ ...fresh(), disk: { ...disk, open }, dir: "/wal", meta }, 1, undefined);
   steps.length = 0;
   for (const [i, sync] of [true, false, true, true].entries()) await write(wal, { entries: [entry(i + 1)], sync });
   assert.deepEqual(steps, ["appendSynced", "append", "append", "sync", "appendSynced"]);
@@ -280,10 +280,10 @@ test("after a failed write or sync nothing more is acknowledged or written, and 
     const faults = new Faults();
     const errors: unknown[] = [];
     const plain = fresh();
-    const ports = { clock: systemClock, random: seededRandom(1) };
+    const deps = { clock: systemClock, random: seededRandom(1) };
     const options = {
       ...plain,
-      disk: faultyDisk(plain.disk, faults, ports),
+      disk: faultyDisk(plain.disk, faults, deps),
       onFailure: (e: Error) => void errors.push((e as NodeJS.ErrnoException).code),
     };
     const wal = await createWal({ ...options, meta }, 1, undefined);

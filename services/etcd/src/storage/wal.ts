@@ -57,7 +57,7 @@ interface Pending {
  */
 export class Wal {
   private readonly disk: Disk;
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly meta: WalMeta;
   private readonly segment_bytes_max: number;
   private readonly onFailure: (error: Error) => void;
@@ -80,7 +80,7 @@ export class Wal {
 
   constructor(options: WalOptions, file: DiskFile, at: Position & { sequence: number; size_bytes: number }) {
     this.disk = options.disk;
-    this.folder = options.folder;
+    this.dir = options.dir;
     this.meta = options.meta;
     this.segment_bytes_max = options.segment_bytes_max ?? 64 << 20;
     this.onFailure = options.onFailure;
@@ -121,9 +121,9 @@ export class Wal {
   /** Removes the segments that contain only entries up to `index`. */
   purge(index: number): void {
     // A segment that is just being created may be lost in a power failure. The one before it must stay until that is over.
-    const segments = this.disk.list(this.folder).filter((name) => isSegmentName(name) && sequenceOf(name) <= this.sequence);
+    const segments = this.disk.list(this.dir).filter((name) => isSegmentName(name) && sequenceOf(name) <= this.sequence);
     for (let i = 0; i + 1 < segments.length; i++) {
-      if (firstIndexOf(segments[i + 1]!) <= index + 1) this.disk.remove(pathOf(this.folder, segments[i]!));
+      if (firstIndexOf(segments[i + 1]!) <= index + 1) this.disk.remove(pathOf(this.dir, segments[i]!));
     }
   }
 
@@ -152,7 +152,7 @@ export class Wal {
     if (!dirty) markSyncedBefore(bytes);
     this.dirty = true;
     const inOneStep = sync && !dirty ? file.appendSynced : undefined;
-    const zeros_bytes = this.zerosBehind(bytes);
+    const zeros_bytes = this.padding(bytes);
     if (!inOneStep) await file.append(bytes, zeros_bytes);
     if (sync) {
       const observed = this.onSync();
@@ -169,7 +169,7 @@ export class Wal {
    * which takes about as long as the data itself. The next writes avoid that, because they only overwrite padding. It never extends beyond
    * the segment size limit, so a complete segment has none.
    */
-  private zerosBehind({ length }: Buffer): number {
+  private padding({ length }: Buffer): number {
     const end_bytes = this.size_bytes + length;
     if (end_bytes <= this.zerosEnd_bytes || length > SMALL_WRITE_BYTES_MAX) return 0;
     this.zerosEnd_bytes = Math.min(end_bytes + ZEROS_BYTES, this.segment_bytes_max);
@@ -186,7 +186,7 @@ export class Wal {
     await this.file.close();
     const sequence = this.sequence + 1;
     const name = segmentName(sequence, last + 1);
-    this.file = await createSegment(this.disk, this.folder, name, this.meta, hardState);
+    this.file = await createSegment(this.disk, this.dir, name, this.meta, hardState);
     this.sequence = sequence;
     this.size_bytes = 0;
     this.zerosEnd_bytes = 0;
@@ -195,7 +195,7 @@ export class Wal {
 
 export interface WalOptions {
   disk: Disk;
-  folder: string;
+  dir: string;
   meta: WalMeta;
   segment_bytes_max?: number | undefined;
   /** Called when a write or sync has failed. The member must stop then. */
@@ -203,19 +203,19 @@ export interface WalOptions {
 }
 
 export async function createWal(options: WalOptions, firstIndex: number, hardState: HardState | undefined): Promise<Wal> {
-  options.disk.mkdir(options.folder);
-  const file = await createSegment(options.disk, options.folder, segmentName(0, firstIndex), options.meta, hardState);
+  options.disk.mkdir(options.dir);
+  const file = await createSegment(options.disk, options.dir, segmentName(0, firstIndex), options.meta, hardState);
   return new Wal(options, file, { sequence: 0, size_bytes: 0, last: firstIndex - 1, hardState });
 }
 
 export async function createSegment(
   disk: Disk,
-  folder: string,
+  dir: string,
   name: string,
   meta: WalMeta,
   hardState: HardState | undefined,
 ): Promise<DiskFile> {
-  const file = await disk.open(pathOf(folder, name), 0);
+  const file = await disk.open(pathOf(dir, name), 0);
   await file.append(encodeRecord(WAL.meta, Buffer.from(JSON.stringify(meta))));
   if (hardState) await file.append(encodeRecord(WAL.hardState, encodeHardState(hardState)));
   await file.sync();

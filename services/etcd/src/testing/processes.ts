@@ -28,7 +28,7 @@ export interface Member {
 
 export class EtcdCluster {
   readonly members: Member[];
-  readonly folder: string;
+  readonly dir: string;
   private readonly kind: Kind;
   private readonly flags: readonly string[];
 
@@ -36,7 +36,7 @@ export class EtcdCluster {
     this.kind = kind;
     this.members = members;
     this.flags = flags;
-    this.folder = mkdtempSync(join(tmpdir(), `store-${kind}-`));
+    this.dir = mkdtempSync(join(tmpdir(), `store-${kind}-`));
   }
 
   static async start(kind: Kind, size = 3, flags: readonly string[] = [], scheme = "http"): Promise<EtcdCluster> {
@@ -62,14 +62,14 @@ export class EtcdCluster {
   }
 
   run(m: Member, more: readonly string[] = []): void {
-    const log = openSync(join(this.folder, `${m.name}.log`), "a");
+    const log = openSync(join(this.dir, `${m.name}.log`), "a");
     const [command, ...first] = this.kind === "etcd" ? ["etcd"] : flotillaCommand(this.kind === "bundle");
     const args = [
       ...first,
       "--name",
       m.name,
       "--data-dir",
-      join(this.folder, m.name),
+      join(this.dir, m.name),
       "--listen-client-urls",
       m.clientUrl,
       "--advertise-client-urls",
@@ -96,7 +96,7 @@ export class EtcdCluster {
 
   async destroy(): Promise<void> {
     await Promise.all(this.members.map((m) => this.kill(m)));
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.dir, { recursive: true, force: true });
   }
 }
 

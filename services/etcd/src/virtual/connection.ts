@@ -36,7 +36,7 @@ export class SimConnection implements Connection {
   private closed = false;
   private wire: Wire;
   private readonly router: () => Pick<Router, "handle"> | undefined;
-  private readonly over: () => void;
+  private readonly onClosed: () => void;
   private readonly open = new Set<ClientEnd>();
   /** The session that is shared by all of the server's calls on this connection. */
   private readonly serverSide = { socket: {} as Socket, destroyed: false };
@@ -50,7 +50,7 @@ export class SimConnection implements Connection {
       });
     this.wire = { ...wire, back };
     this.router = router;
-    this.over = onClosed;
+    this.onClosed = onClosed;
   }
 
   /** Starts the handshake: the connection counts as established once the other side has responded. Then `up` is called. */
@@ -93,7 +93,7 @@ export class SimConnection implements Connection {
   close(cause = new Error("read ECONNRESET")): void {
     if (this.closed) return;
     this.closed = true;
-    this.over();
+    this.onClosed();
     const { caller, callee } = this.wire;
     const error = this.established ? cause : new Unsent(cause);
     caller(() => this.onClose(error));
@@ -188,7 +188,7 @@ class ServerEnd implements CallStream {
   open(): void {
     if (this.closed || this.opened) return;
     this.opened = true;
-    this.tell({});
+    this.sendHeaders({});
   }
 
   write(data: Buffer): void {
@@ -220,7 +220,7 @@ class ServerEnd implements CallStream {
     if (this.closed || this.ended) return;
     this.open();
     this.ended = true;
-    this.tell({ ...metadata, "grpc-status": code, "grpc-message": message });
+    this.sendHeaders({ ...metadata, "grpc-status": code, "grpc-message": message });
     this.wire.back(() => this.client.over(undefined));
     this.over();
   }
@@ -231,7 +231,7 @@ class ServerEnd implements CallStream {
     this.onClose();
   }
 
-  private tell(headers: Headers): void {
+  private sendHeaders(headers: Headers): void {
     this.wire.back(() => {
       if (!this.client.closed) this.client.handler.headers(headers);
     });

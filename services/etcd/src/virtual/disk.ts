@@ -22,24 +22,24 @@ const SECTOR_BYTES = 512;
  */
 export class SimDisk {
   private readonly simulator: Simulator;
-  private readonly onWrong: (what: string) => void;
+  private readonly onViolation: (what: string) => void;
   private readonly files = new Map<string, File>();
   /** Removed files whose directory has not been fsynced since. They may reappear after a power failure. */
-  private readonly limbo = new Map<string, File>();
+  private readonly unsyncedRemovals = new Map<string, File>();
   private generation = 0;
   /** How many times slower than a good disk it is. */
   slowness = 1;
   /** An injected bug: fsync returns before the data is durable. */
-  lies = false;
+  fakeSync = false;
   /** True if every sync fails. */
   broken = false;
   /** The free space on the disk. */
-  room_bytes = Infinity;
+  free_bytes = Infinity;
 
   /** @param onViolation called if a process misuses its files */
   constructor(simulator: Simulator, onViolation: (what: string) => void) {
     this.simulator = simulator;
-    this.onWrong = onViolation;
+    this.onViolation = onViolation;
   }
 
   /**
@@ -67,7 +67,7 @@ export class SimDisk {
         const file = fileOf(old);
         await work(SYNC_MS);
         this.files.set(path, file);
-        this.limbo.clear();
+        this.unsyncedRemovals.clear();
         return this.handle(file, work);
       },
       rename: async (from, to) => {
@@ -76,9 +76,9 @@ export class SimDisk {
         if (!file) throw new Error(`ENOENT: no such file, rename '${from}'`);
         this.files.delete(from);
         this.files.set(to, file);
-        this.limbo.set(from, file);
+        this.unsyncedRemovals.set(from, file);
         await work(SYNC_MS);
-        this.limbo.clear();
+        this.unsyncedRemovals.clear();
       },
       remove: (path) => {
         if (alive()) this.remove(path);
@@ -87,13 +87,13 @@ export class SimDisk {
   }
 
   /** Called when the process has exited. Its pending operations never complete. */
-  processEnds(): void {
+  processExits(): void {
     this.generation++;
   }
 
   /** Simulates a power failure, which loses a part of the unsynced data. */
   powerFails(): void {
-    this.processEnds();
+    this.processExits();
     const { simulator } = this;
     for (const file of this.files.values()) {
       const unsynced = file.length - file.durable_bytes;
@@ -110,13 +110,13 @@ export class SimDisk {
       }
       Object.assign(file, fileOf(data));
     }
-    for (const [path, file] of this.limbo) if (simulator.chance(0.5) && !this.files.has(path)) this.files.set(path, file);
-    this.limbo.clear();
+    for (const [path, file] of this.unsyncedRemovals) if (simulator.chance(0.5) && !this.files.has(path)) this.files.set(path, file);
+    this.unsyncedRemovals.clear();
   }
 
   wipe(): void {
     this.files.clear();
-    this.limbo.clear();
+    this.unsyncedRemovals.clear();
   }
 
   /** Returns all files by their paths. Each byte is a character, so that they can be kept as JSON. */
@@ -141,7 +141,7 @@ export class SimDisk {
     for (const [name, file] of this.files) {
       if (name !== path && !name.startsWith(`${path}/`)) continue;
       this.files.delete(name);
-      this.limbo.set(name, file);
+      this.unsyncedRemovals.set(name, file);
     }
   }
 
@@ -150,15 +150,15 @@ export class SimDisk {
     let closed = false;
     const mustBeOpen = () => {
       // A real file descriptor may have been reused by now, and the write would corrupt another file.
-      if (closed) this.onWrong("a closed file is written");
+      if (closed) this.onViolation("a closed file is written");
     };
     const append = async (data: Buffer, zeros_bytes = 0) => {
       mustBeOpen();
       writing++;
       await work(WRITE_MS);
       writing--;
-      const fits = Math.min(data.length, this.room_bytes);
-      this.room_bytes -= fits;
+      const fits = Math.min(data.length, this.free_bytes);
+      this.free_bytes -= fits;
       file.pieces.push(copyOf(data.subarray(0, fits)));
       file.length += fits;
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
@@ -171,7 +171,7 @@ export class SimDisk {
         if (this.broken) throw new Error("EIO: i/o error, fdatasync");
         if (from_bytes <= file.durable_bytes) file.durable_bytes = Math.max(file.durable_bytes, upTo);
       });
-      if (!this.lies) return synced;
+      if (!this.fakeSync) return synced;
       synced.catch(() => {});
     };
     return {
@@ -183,7 +183,7 @@ export class SimDisk {
       },
       sync: () => syncFrom(0),
       close: async () => {
-        if (writing > 0) this.onWrong("a file is closed while it is being written");
+        if (writing > 0) this.onViolation("a file is closed while it is being written");
         closed = true;
       },
     };

@@ -36,7 +36,7 @@ export interface MemberOptions {
   /** Called for each process that starts, so that a bug can be injected into it. */
   readonly plant: (member: Member) => void;
   /** Called on a failure that no injected fault explains. */
-  readonly onWrong: (what: string) => void;
+  readonly onViolation: (what: string) => void;
   /** Whether leaders serve lease-based reads. All clocks must then run at the same rate. */
   readonly leaseReads?: boolean;
   /** When the member cuts WAL segments and takes snapshots. By default very often. */
@@ -76,7 +76,7 @@ export class SimMember {
     this.name = options.name;
     this.limits = options.limits ?? SMALL;
     this.url = urlOf(options.name);
-    this.disk = new SimDisk(simulator, (what) => options.onWrong(`${options.name}: ${what}`));
+    this.disk = new SimDisk(simulator, (what) => options.onViolation(`${options.name}: ${what}`));
     this.log = this.logger();
     this.config = this.configure();
   }
@@ -116,7 +116,7 @@ export class SimMember {
         return this.stop(`could not start: ${error.message}`, false);
       if (this.hasLostDisk && /has already been bootstrapped/.test(error.message))
         return this.stop(`refuses to start: ${error.message}`, false);
-      this.options.onWrong(`${this.name} does not start: ${error.stack}`);
+      this.options.onViolation(`${this.name} does not start: ${error.stack}`);
     });
   }
 
@@ -170,13 +170,13 @@ export class SimMember {
     state.clock.stop();
     state.gate.end();
     this.state = { kind: "down" };
-    this.network.gone(this.url, power);
+    this.network.processExited(this.url, power);
     if (state.kind === "up") {
       state.transport.close();
       state.member.replica.stop();
     }
     if (power) this.disk.powerFails();
-    else this.disk.processEnds();
+    else this.disk.processExits();
     this.disk.broken = false;
   }
 
@@ -216,7 +216,7 @@ export class SimMember {
     const defer = (fn: () => void) => void simulator.after(0, () => gate.enter(fn));
     const exit = (reason: string, error?: Error) => {
       if (!alive()) return;
-      if (error) return options.onWrong(`${this.name}: ${reason}: ${error.stack}`);
+      if (error) return options.onViolation(`${this.name}: ${reason}: ${error.stack}`);
       this.stop(reason, false);
       this.state = { kind: "removed" };
     };
@@ -250,7 +250,7 @@ export class SimMember {
         try {
           member.replica.step(messages);
         } catch (error) {
-          options.onWrong(`${this.name}: ${(error as Error).stack}`);
+          options.onViolation(`${this.name}: ${(error as Error).stack}`);
         }
         return true;
       },
@@ -297,7 +297,7 @@ export class SimMember {
       error: (message, keys) => {
         info(message, keys);
         if (!this.disk.broken && !/ENOSPC/.test(String(keys?.["error"])))
-          this.options.onWrong(`${this.name} logs "${message}": ${(keys?.["error"] as Error | undefined)?.stack}`);
+          this.options.onViolation(`${this.name} logs "${message}": ${(keys?.["error"] as Error | undefined)?.stack}`);
       },
       with: () => log,
     };

@@ -56,7 +56,7 @@ export class SimNetwork {
   }
 
   /** Called when a process has exited. With `silently` its node has lost power, so its connections stay half-open until they time out. */
-  gone(url: string, silently: boolean): void {
+  processExited(url: string, silently: boolean): void {
     this.hosts.delete(url);
     const connections = this.connections.get(url) ?? [];
     this.connections.delete(url);
@@ -123,7 +123,7 @@ export class SimNetwork {
   }
 
   /** Heals a partition in one direction. */
-  mend(from: string, to: string): void {
+  uncut(from: string, to: string): void {
     if (this.cuts.delete(`${from}>${to}`)) for (const t of this.transports) t.healed();
   }
 

@@ -35,14 +35,14 @@ export class Simulator {
   /** A hash of the whole trace, in two halves of 32 bits. */
   private readonly digest: [number, number] = [0xdeadbeef, 0x41c6ce57];
   private readonly print: ((line: string) => void) | undefined;
-  private readonly settle: FlushMicrotasks;
+  private readonly flushMicrotasks: FlushMicrotasks;
   /** The Unix time at which virtual time begins. */
   readonly epoch_ms: number;
 
   constructor(seed: number, print?: (line: string) => void, flushMicrotasks = flushSomeMicrotasks, epoch_ms = EPOCH_MS) {
     this.random = seededRandom(seed);
     this.print = print;
-    this.settle = flushMicrotasks;
+    this.flushMicrotasks = flushMicrotasks;
     this.epoch_ms = epoch_ms;
   }
 
@@ -101,13 +101,13 @@ export class Simulator {
   /** Lets this much virtual time pass. `after` is called after every event. */
   async run(duration_ms: number, after: () => void): Promise<void> {
     const end_us = this.now_us + duration_ms * 1000;
-    await this.settle();
+    await this.flushMicrotasks();
     for (let next = this.heap[0], n = 1; next && next.at_us <= end_us; next = this.heap[0], n++) {
       this.pop();
       if (!next.run) continue;
       this.now_us = next.at_us;
       next.run();
-      await this.settle();
+      await this.flushMicrotasks();
       // Lets real timers run from time to time, such as those of the test runner.
       if (n % 4096 === 0) await new Promise<void>((resolve) => void setImmediate(resolve));
       after();

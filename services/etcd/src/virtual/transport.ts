@@ -27,7 +27,7 @@ type Identity = Pick<InitialState, "self" | "clusterId" | "dataId">;
 
 /** One member's links to the others. It replaces `Peers`, which uses real sockets. */
 export class SimTransport implements PeerTransport {
-  events: PeersEvents = { up() {}, down() {}, expelled() {} };
+  events: PeersEvents = { up() {}, down() {}, removed() {} };
   private readonly network: SimNetwork;
   private readonly self: NodeId;
   private readonly url: string;
@@ -55,7 +55,7 @@ export class SimTransport implements PeerTransport {
     for (const m of members) if (m.id !== this.self) wanted.set(m.id, m.peerURLs[0]!);
     for (const [id, link] of this.links) {
       if (wanted.get(id) === link.url) continue;
-      this.hangUp(link);
+      this.disconnect(link);
       this.links.delete(id);
     }
     for (const [id, url] of wanted) {
@@ -91,7 +91,7 @@ export class SimTransport implements PeerTransport {
         host.enter(() => {
           if (host.receive(this.self, readBatch(bytes)) || link.connection !== connection) return;
           // Over real sockets, the Exchange call fails with a "member removed" error. Here the member is notified directly.
-          this.network.datagram(link.url, this.url, () => this.enter(() => this.events.expelled(m.to)));
+          this.network.datagram(link.url, this.url, () => this.enter(() => this.events.removed(m.to)));
         });
       };
       const go = () => this.network.datagram(this.url, link.url, deliver);
@@ -104,7 +104,7 @@ export class SimTransport implements PeerTransport {
   heardFrom(): void {}
 
   close(): void {
-    for (const link of this.links.values()) this.hangUp(link);
+    for (const link of this.links.values()) this.disconnect(link);
     this.links.clear();
     this.network.detach(this);
   }
@@ -158,7 +158,7 @@ export class SimTransport implements PeerTransport {
     startCall(connection, callHeaders(connection, `${PEER_PATH}/Exchange`, this.headers), {
       message() {},
       ended: (error) => {
-        if (error && isMemberRemovedError(error)) this.events.expelled(id);
+        if (error && isMemberRemovedError(error)) this.events.removed(id);
         this.broken(id, link, connection);
       },
     });
@@ -181,7 +181,7 @@ export class SimTransport implements PeerTransport {
     this.connect(id, link);
   }
 
-  private hangUp(link: SimLink): void {
+  private disconnect(link: SimLink): void {
     link.state = "closed";
     link.connection?.close();
   }

@@ -51,7 +51,7 @@ const server: ContainerProgram = {
     const onWrong = (what: string) => process.errors.write(`${what}\n`);
     const initialCluster = `${name}=http://${name}:2380`;
     const member = new SimMember(components.simulator, components, {
-      ...{ name, initialCluster, state: "new", rules: {}, plant() {}, onWrong, limits: LIMITS },
+      ...{ name, initialCluster, state: "new", rules: {}, plant() {}, onViolation: onWrong, limits: LIMITS },
     });
     const folder = process.path(flags["data-dir"] ?? "default.etcd");
     member.disk.load(dataIn(files.folder(folder), `/${name}`));
