@@ -32,7 +32,7 @@ export interface NodeStart {
 export async function startNode(
   layout: HostLayout,
   { node, configuration, flags = [], dist }: NodeStart,
-  { terminal, supervise: supervise }: Pick<HostDeps, "terminal" | "supervise">,
+  { terminal, supervise }: Pick<HostDeps, "terminal" | "supervise">,
 ): Promise<void> {
   const { manifests, pki, cniConf, kubelet, cri, podLogs, logs, run } = layout.host;
   for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run]) mkdirSync(dir, { recursive: true });
