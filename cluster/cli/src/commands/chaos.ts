@@ -25,7 +25,7 @@ const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.c
 /** The command that runs an experiment on this cluster, without the file argument. */
 const runCommand = ({ name }: Settings, { hostEnv }: Context): string =>
   `${hostEnv.command} chaos run${name === DEFAULT_NAME ? "" : ` --name ${name}`}`;
-const examplesOf = ({ hostEnv: hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
+const examplesOf = ({ hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
 const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
 
 /** Adds `flotilla chaos` with its subcommands. */
