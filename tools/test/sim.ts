@@ -46,9 +46,9 @@ const modeFlags = values.core ? ["--core"] : values.cluster ? ["--cluster"] : []
 const firstLine = (error: unknown) => messageOf(error).split("\n")[0];
 
 async function etcdSimulation(): Promise<Simulation> {
-  const { simulateStore } = await import("../../services/etcd/src/simulation/simulate.ts");
+  const { simulateEtcd } = await import("../../services/etcd/src/simulation/simulate.ts");
   return async (seed, print) => {
-    const { answered, operations, revisions, terms } = await simulateStore({ seed, print });
+    const { answered, operations, revisions, terms } = await simulateEtcd({ seed, print });
     return `${operations} operations, ${answered} completed; ${revisions} revisions, ${terms} terms`;
   };
 }

@@ -47,7 +47,7 @@ export class Lessor {
     if (ttl_s > LEASE_TTL_S_MAX) throw new StoreError("lease-ttl-too-large");
     if (this.leases.has(id)) throw new StoreError("lease-exists");
     const granted = Math.max(ttl_s, this.ttl_s_min);
-    const lease = { id, ttl_s: granted, keys: new Set<Bytes>(), expires_ms: this.deadline(granted, now_ms), ending: false };
+    const lease = { id, ttl_s: granted, keys: new Set<Bytes>(), expires_ms: this.deadline(granted, now_ms), revoking: false };
     this.leases.set(id, lease);
     return lease;
   }

@@ -23,7 +23,7 @@ export type StoreOptions = ValuesOptions;
  * 2. `index` maps each key to its newest version. Deleted keys have a tombstone there until they are compacted.
  * 3. What a reader sees at a revision >= `compacted` never changes.
  *
- * `compact` takes effect at once for all readers, while `sweep` removes the old versions in small steps, so that it never blocks
+ * `compact` takes effect immediately for all readers, while `sweep` removes the old versions in small steps, so that it never blocks
  * for long.
  */
 export class Store {
@@ -59,7 +59,7 @@ export class Store {
     this.sub = 0;
   }
 
-  /** The revision that reads and responses of the present transaction show. */
+  /** The revision that reads and responses of the current transaction show. */
   get current(): number {
     return this.sub > 0 ? this.revision + 1 : this.revision;
   }
@@ -125,7 +125,7 @@ export class Store {
     });
   }
 
-  /** Returns the present versions of all keys in the range, in the order of the keys. */
+  /** Returns the current versions of all keys in the range, in the order of the keys. */
   latest(range: KeyRange): Version[] {
     const out: Version[] = [];
     this.forEach(range, 0, (v) => {

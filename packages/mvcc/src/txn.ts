@@ -123,7 +123,7 @@ function writeDelete({ store, lessor }: KvSpace, op: DeleteOp): Version[] {
   return deleted;
 }
 
-/** Tells whether a comparison holds. On a range, it must hold for every key. For a missing key, all numbers count as 0. */
+/** Returns whether a comparison holds. On a range, it must hold for every key. For a missing key, all numbers count as 0. */
 function holds(store: Store, c: Compare): boolean {
   if (c.end === undefined) return test(store.get(c.key), c);
   let all = true;

@@ -43,7 +43,7 @@ export interface Slab {
   /** The position in the file, once the slab has been written there. */
   offset: number | undefined;
   /** Whether the slab may be spilled to the file. It may not during a write, or after a failed one. */
-  state: "movable" | "writing" | "refused";
+  state: "movable" | "writing" | "failed";
   readonly owner: Values;
 }
 
@@ -210,7 +210,7 @@ export class Values {
 
   /** Called when a write fails, e.g. on a full disk. The slab stays in memory until another write has succeeded. */
   private spillFailed(slab: Slab): void {
-    slab.state = "refused";
+    slab.state = "failed";
     if (slab.live_bytes === 0) this.drop(slab);
   }
 
@@ -219,7 +219,7 @@ export class Values {
     slab.offset = offset;
     this.spilled.add(slab);
     if (slab.live_bytes === 0) this.forget(slab);
-    for (const other of this.full) if (other.state === "refused") other.state = "movable";
+    for (const other of this.full) if (other.state === "failed") other.state = "movable";
   }
 
   /** Releases a slab in memory of which nothing is in use any more. */

@@ -48,7 +48,7 @@ export class Version implements VersionFields {
     this.at = this.slab.used_bytes - this.size;
   }
 
-  /** Returns a view of the value. It must be used at once, because the next write may move the value. */
+  /** Returns a view of the value. It must be used immediately, because the next write may move the value. */
   bytes(): Uint8Array {
     return this.size === 0 ? EMPTY : this.slab.owner.read(this.slab, this.at, this.size);
   }

@@ -25,7 +25,7 @@ export interface Watcher {
   /** Every matching event below this revision has been delivered. */
   next: number;
   state: "synced" | "behind" | "cancelled";
-  /** The matching versions that the present `publish` has collected. */
+  /** The matching versions that the current `publish` has collected. */
   batch: Version[];
 }
 
@@ -104,7 +104,7 @@ export class WatchHub {
     }
   }
 
-  /** Moves each lagging watcher forward by one limited step. Returns true if at least one of them can continue at once. */
+  /** Moves each lagging watcher forward by one limited step. Returns true if at least one of them can continue immediately. */
   catchUp(): boolean {
     let more = false;
     for (const w of this.behind) {

@@ -74,7 +74,7 @@ test("RequestVote 1: a candidate with an older term is rejected and learns the n
 test("RequestVote 2: a member that has voted in this term votes for no other candidate (§5.2)", () => {
   const node = member(5, [], { vote: 3 });
   assert.equal((step(node, vote(5, 9, 5)) as { granted?: boolean }[])[0]!.granted, false);
-  assert.equal((step(node, vote(5, 9, 5, 3)) as { granted?: boolean }[])[0]!.granted, true, "the same candidate gets the same answer");
+  assert.equal((step(node, vote(5, 9, 5, 3)) as { granted?: boolean }[])[0]!.granted, true, "the same candidate gets the same response");
 });
 
 for (const { log, candidate, granted } of [
@@ -83,7 +83,7 @@ for (const { log, candidate, granted } of [
   { log: [entry(2, 1), entry(3, 2)], candidate: [9, 1], granted: false },
   { log: [entry(2, 1), entry(3, 2)], candidate: [2, 2], granted: false },
 ] as const) {
-  test(`RequestVote 2: a log that ends with 3/2 ${granted ? "votes for" : "refuses"} one that ends with ${candidate.join("/")} (§5.4.1)`, () => {
+  test(`RequestVote 2: a log that ends with 3/2 ${granted ? "votes for" : "rejects"} one that ends with ${candidate.join("/")} (§5.4.1)`, () => {
     const [reply] = step(member(2, [...log]), vote(5, candidate[0], candidate[1])) as { granted?: boolean }[];
     assert.equal(reply!.granted, granted);
   });
@@ -261,7 +261,7 @@ test("leaders: after a rejection they probe with earlier entries until the logs 
 test("leaders: commit entries of their own term that a quorum has, together with all earlier ones (§5.3, §5.4.2)", () => {
   const node = leader(2, [entry(2, 2)]);
   step(node, { type: "append-reply", term: 3, index: 2, rejected: false, hintIndex: 0, hintTerm: 0 });
-  assert.equal(node.log.committed, 1, "an older term's entry on a majority is not committed by that");
+  assert.equal(node.log.committed, 1, "an older term's entry is not committed by counting replicas");
   step(node, { type: "append-reply", term: 3, index: 3, rejected: false, hintIndex: 0, hintTerm: 0 });
   assert.equal(node.log.committed, 3);
 });

@@ -108,7 +108,7 @@ export function resetElection(core: Core): void {
 }
 
 /**
- * Tells whether this member may start an election. Learners and removed members may not (dissertation §4.2.1, §4.2.2), and
+ * Returns whether this member may start an election. Learners and removed members may not (dissertation §4.2.1, §4.2.2), and
  * neither may a member that still has to apply a committed membership change.
  */
 export function mayCampaign(core: Core): boolean {

@@ -5,20 +5,20 @@ import type { NodeId } from "./message.ts";
  * else uses `RULES`.
  */
 export interface Rules {
-  /** Tells whether a member may vote for this candidate. Its one vote per term goes to the first candidate (paper §5.2). */
+  /** Returns whether a member may vote for this candidate. Its one vote per term goes to the first candidate (paper §5.2). */
   mayVote(votedFor: NodeId, candidate: NodeId): boolean;
   /**
-   * Tells whether the candidate's log is at least as recent as this member's: the last term counts first, then the length (paper
+   * Returns whether the candidate's log is at least as recent as this member's: the last term counts first, then the length (paper
    * §5.4.1).
    */
   isUpToDate(candidate: LogEnd, own: LogEnd): boolean;
   /**
-   * Tells whether a leader may commit this entry by counting replicas. This holds only for entries of its own term, and earlier
+   * Returns whether a leader may commit this entry by counting replicas. This holds only for entries of its own term, and earlier
    * ones are committed with them (paper §5.4.2).
    */
   mayCommit(entryTerm: number, currentTerm: number): boolean;
   /**
-   * Tells whether a leader may serve reads at its commit index. It must have committed an entry of its own term first
+   * Returns whether a leader may serve reads at its commit index. It must have committed an entry of its own term first
    * (dissertation §6.4, step 1).
    */
   mayServeReads(committedTerm: number | undefined, currentTerm: number): boolean;

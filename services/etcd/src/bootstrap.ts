@@ -62,7 +62,7 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
   const files = new SnapshotFiles(disk, pathOf(member, "snap"), log);
   const walOptions = {
     disk,
-    folder: config.walDir || pathOf(member, "wal"),
+    dir: config.walDir || pathOf(member, "wal"),
     onFailure: deps.onDiskFailure,
     segment_bytes_max: deps.segment_bytes_max,
   };
@@ -92,7 +92,7 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
   }
   if (snapshot.index > BOOTSTRAP.index) {
     throw new Error(
-      `${walOptions.folder} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
+      `${walOptions.dir} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
     );
   }
   if (config.initialClusterState === "existing") return join(config, deps, ttl_s_min, files, walOptions);
@@ -110,7 +110,7 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
     disk,
     log,
     onFailure,
-    folder: member,
+    dir: member,
     walDir: config.walDir,
     segment_bytes_max,
     dataId: freshDataId(deps.random),
@@ -150,11 +150,11 @@ export async function bootstrapCluster(
   machine.applied = first.index;
   machine.appliedTerm = first.term;
   const file = await files.create(first.index, first.term);
-  for (const piece of exportSnapshot(machine, first, clusterId)) await file.write(piece);
+  for (const chunk of exportSnapshot(machine, first, clusterId)) await file.write(chunk);
   await file.commit();
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
-  const walOptions = { disk, folder: walDir || pathOf(dir, "wal"), onFailure, segment_bytes_max, meta };
+  const walOptions = { disk, dir: walDir || pathOf(dir, "wal"), onFailure, segment_bytes_max, meta };
   const wal = await createWal(walOptions, first.index + 1, hardState);
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
   return { self: self.id, clusterId, machine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };

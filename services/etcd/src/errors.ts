@@ -61,7 +61,7 @@ export const ERRORS = {
   noInflightDowngrade: [Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"],
   memberReplaced: [
     Code.FAILED_PRECONDITION,
-    "the member has another data directory than the one it took part with; remove it from the cluster and add it again",
+    "the member's data directory is not the one it joined with; remove it from the cluster and add it again",
   ],
   clusterIdMismatch: [Code.FAILED_PRECONDITION, "etcdserver: request cluster ID mismatch"],
 } as const satisfies Record<string, readonly [Code, string]>;
@@ -83,5 +83,5 @@ const STORE_ERRORS: Record<StoreErrorCode, keyof typeof ERRORS> = {
   "key-not-found": "keyNotFound",
 };
 
-/** Turns an error of the store into the one that clients get. Other errors are returned unchanged. */
+/** Turns an MVCC store error into the one that clients get. Other errors are returned unchanged. */
 export const toRpcError = (error: unknown): unknown => (error instanceof StoreError ? rpcError(STORE_ERRORS[error.code]) : error);

@@ -89,7 +89,7 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
   const components: Components = { replica, peers, snapshots: createSnapshots(deps, config, start, replica, peers) };
   const clients = serveClients(deps, config, start, components);
   const members = servePeerApi(deps, start, components);
-  replica.events = replicaEvents(deps, config, components, () => members.hangUpOnRemoved());
+  replica.events = replicaEvents(deps, config, components, () => members.disconnectRemoved());
   let compaction: { cancel(): void } | undefined;
   return {
     replica,
@@ -217,7 +217,7 @@ function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialSta
     changeMembers: async (entry) => proposeChange(replica, JSON.parse(entry.toString())),
   });
   serveRole(router, replica);
-  return { router, hangUpOnRemoved: () => service.disconnectRemoved() };
+  return { router, disconnectRemoved: () => service.disconnectRemoved() };
 }
 
 /** Transfers leadership, because this member's disk is stalled. */

@@ -41,7 +41,7 @@ test("a learner joins and is promoted, and the leader is removed, without losing
     const id = members.find((m) => m.clientURLs.includes(gone.clientUrl))!.ID;
     // This call goes through the leader that is being removed, so its response may be lost, as in etcd.
     await follower.call(`${CLUSTER}/MemberRemove`, rpc.MemberRemoveRequest.encode({ ID: id }).finish()).catch(lostWithLeader);
-    assert.equal(await exited, 1, "a removed member ends");
+    assert.equal(await exited, 1, "a removed member exits");
     await until(() => fourth.put("after", "x").then(() => true));
     await until(async () => (await list(fourth)).members.length === 3);
     const rest = clients.filter((_, i) => i !== leader);

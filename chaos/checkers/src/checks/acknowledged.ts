@@ -10,7 +10,7 @@ type KvOperation = Operation<KvInput, KvOutput>;
  *
  * - an acknowledged write that is missing or differs from what was acknowledged
  * - a write that took effect twice, or that no client has made
- * - revisions that contradict real time: an operation that began after another had been answered, but got an older revision
+ * - revisions that contradict real time: an operation that began after another had returned, but got an older revision
  *
  * Returns a description of the first problem, or undefined if there is none.
  */

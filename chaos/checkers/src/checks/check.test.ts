@@ -13,7 +13,7 @@ type Op = Operation<KvInput, KvOutput>;
  *   delete a 1           how many keys were deleted
  *   cas a 1 2 ok|no      compare-and-swap from 1 to 2
  *
- * `@r` adds the revision of the answer's header, and `?` means an unknown outcome.
+ * `@r` adds the revision of the response header, and `?` means an unknown outcome.
  */
 function history(text: string): Op[] {
   return text
@@ -69,7 +69,7 @@ const GOOD: Record<string, string> = {
     a 0 9 put x 1
     b 1 2 get x -
     c 3 4 get x 1`,
-  "a write that was never answered shows late": `
+  "a write without a response takes effect late": `
     a 0 1 put x 1
     b 2 0 put x 2 ?
     a 3 4 get x 1
@@ -163,7 +163,7 @@ for (const [name, text] of Object.entries(GOOD)) {
 }
 
 for (const [name, text] of Object.entries(BAD)) {
-  test(`refused: ${name}`, () => {
+  test(`rejected: ${name}`, () => {
     assert.equal(checkLinearizable(kvModel, history(text)).verdict, "violation");
   });
 }

@@ -166,7 +166,7 @@ function see(entry: Entry | undefined, seen: Seen): Entry | undefined | false {
   return mod === entry.mod && create === entry.create ? entry : { ...entry, mod, create };
 }
 
-/** Tells whether the comparison holds. Returns undefined if this depends on an unknown revision. */
+/** Returns whether the comparison holds. Returns undefined if this depends on an unknown revision. */
 function compare({ entries }: KvState, { key, target, result = "equal", operand }: KvCompare): boolean | undefined {
   const entry = entries.get(key);
   if (target === "value" && !entry) return false;

@@ -21,17 +21,17 @@ const put = (mod: number, key: string, value: string, prev?: string | null): Wat
   value,
   ...(prev === undefined ? {} : { prev }),
 });
-const gone = (mod: number, key: string): WatchedEvent => ({ type: "delete", mod, key });
+const deleted = (mod: number, key: string): WatchedEvent => ({ type: "delete", mod, key });
 
 /** In this history, revision 4 has written two keys. */
-const HISTORY = [put(2, "a", "1"), put(3, "b", "1"), put(4, "a", "2"), put(4, "b", "2"), gone(5, "a"), put(6, "c", "1")];
+const HISTORY = [put(2, "a", "1"), put(3, "b", "1"), put(4, "a", "2"), put(4, "b", "2"), deleted(5, "a"), put(6, "c", "1")];
 
-const stream = (answers: WatchedEvent[][], more: Partial<WatchStream> = {}): WatchStream => ({
+const stream = (responses: WatchedEvent[][], more: Partial<WatchStream> = {}): WatchStream => ({
   name: "w",
   key: "a",
   end: "\0",
   start: 2,
-  responses: answers.map((events) => ({ revision: events.at(-1)?.mod ?? 6, events })),
+  responses: responses.map((events) => ({ revision: events.at(-1)?.mod ?? 6, events })),
   until: 6,
   ...more,
 });
@@ -48,9 +48,13 @@ const CASES: { name: string; watch: WatchStream; wrong: RegExp | undefined }[] =
   { name: "the last one dropped", watch: stream([ALL.slice(0, 5)]), wrong: /put c=1 at 6 was never delivered/ },
   { name: "an event twice", watch: stream([ALL.slice(0, 2), ALL.slice(1)]), wrong: /put b=1 at 3 was delivered twice/ },
   { name: "two exchanged", watch: stream([[ALL[1]!], [ALL[0]!], ALL.slice(2)]), wrong: /put a=1 at 2 is missing/ },
-  { name: "out of order in one answer", watch: stream([[ALL[1]!, ALL[0]!, ...ALL.slice(2)]]), wrong: /out of order/ },
+  { name: "out of order in one response", watch: stream([[ALL[1]!, ALL[0]!, ...ALL.slice(2)]]), wrong: /out of order/ },
   { name: "another value", watch: stream([[put(2, "a", "7"), ...ALL.slice(1)]]), wrong: /put a=7 at 2 was delivered instead of put a=1/ },
-  { name: "something nobody wrote", watch: stream([[...ALL, put(7, "d", "1")]], { until: 7 }), wrong: /delivered but never written/ },
+  {
+    name: "an event that was never written",
+    watch: stream([[...ALL, put(7, "d", "1")]], { until: 7 }),
+    wrong: /delivered but never written/,
+  },
   { name: "before its start", watch: stream([ALL], { start: 3 }), wrong: /is missing: put a=1 at 2 was delivered instead/ },
   { name: "half a revision", watch: stream([ALL.slice(0, 3), ALL.slice(3)]), wrong: /revision 4 was split across two responses/ },
   { name: "told too early", watch: stream([ALL.slice(0, 4), [], ALL.slice(4)]), wrong: /progress of 6 was reported before delete a at 5/ },

@@ -165,7 +165,7 @@ class SimCluster {
     const ids = this.members.map((m) => m.id);
     const one = ids[randomInt(this.random, ids.length)]!;
     const rest = ids.filter((id) => id !== one);
-    this.note(one, "is cut off, one way or both");
+    this.note(one, "is partitioned, in one or both directions");
     if (this.random.next() < 0.5) this.network.partition([one], rest);
     else for (const other of rest) this.network.cut(this.random.next() < 0.5 ? one : other, this.random.next() < 0.5 ? other : one);
   }

@@ -56,7 +56,7 @@ const MUTATIONS: { bug: string; options: Partial<SimOptions>; found: RegExp }[] 
   { bug: "acknowledges before the disk has it", options: { ackBeforeSync: true }, found: /completeness|safety|committed|commit/ },
   { bug: "a new leader reads before it knows what is committed", options: { rules: { mayServeReads: () => true } }, found: /stale read/ },
   {
-    bug: "a lease outlives the election time-out",
+    bug: "a lease outlives the election timeout",
     options: { leaseReads: true, rules: { leaseTicks: (t) => 3 * t } },
     found: /stale read/,
   },

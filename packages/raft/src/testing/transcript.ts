@@ -138,7 +138,7 @@ export class TranscriptCluster {
     }
   }
 
-  /** Replaces the description of the snapshot by that of the sender's present state. */
+  /** Replaces the description of the snapshot by that of the sender's current state. */
   private carry(node: RawNode, m: InstallSnapshot): InstallSnapshot {
     const index = node.log.applied;
     return { ...m, snapshot: { index, term: node.log.termAt(index)!, conf: node.conf } };

@@ -124,11 +124,11 @@ function isCaughtUp(replica: Replica, id: number): boolean {
   return match >= replica.node.log.lastIndex * LEARNER_READY_RATIO;
 }
 
-/** Tells whether the leader has heard from this member lately. */
+/** Returns whether the leader has heard from this member lately. */
 const isActive = (replica: Replica, id: number) =>
   id === replica.node.status().id || replica.node.progress?.get(id)?.recentlyActive === true;
 
-/** Tells whether the member has ever run: a member publishes its name when it starts. */
+/** Returns whether the member has ever run: a member publishes its name when it starts. */
 const isStarted = (replica: Replica, id: number) => replica.machine.members.get(id)?.name !== "";
 
 /**

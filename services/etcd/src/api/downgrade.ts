@@ -10,7 +10,7 @@ const VALIDATE = 0;
 const CANCEL = 2;
 
 /**
- * Serves Maintenance.Downgrade, which announces that members of the previous minor version will replace the present ones. As in
+ * Serves Maintenance.Downgrade, which announces that members of the previous minor version will replace the current ones. As in
  * etcd 3.5, it only records the announcement: the cluster's version changes when the last member has been replaced.
  */
 export async function downgrade(c: ApiContext, request: Buffer, call: UnaryCall, who: AuthInfo): Promise<void> {

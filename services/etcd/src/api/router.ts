@@ -13,7 +13,7 @@ const STATUS = "/etcdserverpb.Maintenance/Status";
 const SNAPSHOT = "/etcdserverpb.Maintenance/Snapshot";
 const HEALTH = "/grpc.health.v1.Health/";
 
-/** Tells whether the client wants an error if the member has no leader (WithRequireLeader of etcd's client). */
+/** Returns whether the client wants an error if the member has no leader (WithRequireLeader of etcd's client). */
 const needsLeader = (headers: Headers) => headers["hasleader"] === "true";
 
 /**

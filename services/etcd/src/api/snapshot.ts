@@ -47,10 +47,10 @@ async function stream(c: ApiContext, call: StreamCall, client: { gone: boolean; 
     const buckets = bucketsOf(machine, versionsByRevision(machine.store));
     const hash = createHash("sha256");
     let remaining = boltSize(buckets);
-    for (const piece of writeBolt(buckets)) {
-      hash.update(piece);
-      remaining -= piece.length;
-      await send(piece, remaining);
+    for (const chunk of writeBolt(buckets)) {
+      hash.update(chunk);
+      remaining -= chunk.length;
+      await send(chunk, remaining);
       if (client.gone) return;
     }
     await send(hash.digest(), 0);

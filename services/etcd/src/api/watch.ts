@@ -173,7 +173,7 @@ class WatchSession implements WatchSink {
     this.send(id, this.c.replica.machine.store.revision, (w) => w.bool(0x20, true));
   }
 
-  /** Sends the present revision if every watch of the stream has received all events up to it. Otherwise it sends nothing. */
+  /** Sends the current revision if every watch of the stream has received all events up to it. Otherwise it sends nothing. */
   private progress(): void {
     const { store, watch } = this.c.replica.machine;
     watch.publish();

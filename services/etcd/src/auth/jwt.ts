@@ -28,7 +28,7 @@ const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1"
 
 /**
  * JSON Web Tokens (RFC 7519), which hold the signed user name and the auth store's revision. They are not part of the replicated
- * state. Reads and commands refuse a token that was issued at an older revision.
+ * state. Reads and commands reject a token that was issued at an older revision.
  *
  * Verification is asynchronous, so valid tokens are cached: only the first request with a token waits for it.
  */

@@ -24,7 +24,7 @@ export function mergePermissions(permissions: Iterable<Permission>): RangePermis
   return { read: merge(read), write: merge(write) };
 }
 
-/** Tells whether one of the intervals contains the whole range. */
+/** Returns whether one of the intervals contains the whole range. */
 export function covers(intervals: readonly Interval[], range: KeyRange): boolean {
   const { from, end } = intervalOf(range);
   return intervals.some((i) => i.from <= from && !endsBefore(i.end, end));
@@ -50,5 +50,5 @@ function merge(intervals: Interval[]): Interval[] {
   return out;
 }
 
-/** Tells whether a permission may have this range: its key must not be empty, and neither must the range. */
+/** Returns whether a permission may have this range: its key must not be empty, and neither must the range. */
 export const isGrantable = ({ key, end }: KeyRange) => key.length > 0 && (end === undefined || end === NO_END || key < end);

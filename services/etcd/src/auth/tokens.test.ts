@@ -70,9 +70,9 @@ for (const [method, keys] of Object.entries(KEYS)) {
 
 test("a member that has only the public key can check tokens but not issue them", async () => {
   const clock = new FakeClock();
-  const whole = new JwtTokens(clock, { ...rsa, method: "RS256", ttl_ms: 60_000 });
+  const complete = new JwtTokens(clock, { ...rsa, method: "RS256", ttl_ms: 60_000 });
   const half = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttl_ms: 60_000 });
-  assert.deepEqual(await half.verify(await whole.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
+  assert.deepEqual(await half.verify(await complete.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
   await assert.rejects(half.issue({ user: "a", revision: 1 }), /priv-key/);
 });
 

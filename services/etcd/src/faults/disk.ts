@@ -7,7 +7,7 @@ export interface DiskFaultDeps {
   readonly random: Random;
 }
 
-/** A delayed call checks the configured delay this often, so that it ends at once when the fault is cleared. */
+/** A delayed call checks the configured delay this often, so that it ends immediately when the fault is cleared. */
 const DELAY_STEP_MS = 50;
 
 /** Wraps a disk and makes it slow, full or unable to sync while such a fault is set. */

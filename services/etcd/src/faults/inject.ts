@@ -26,7 +26,7 @@ export interface Injection {
   transport(inner: PeerTransport, nameOf: (id: NodeId) => string | undefined): PeerTransport;
   /** Passes received messages on to `step`, unless a fault drops or delays them. */
   receive(from: NodeId, messages: readonly Message[], step: Step): void;
-  /** Tells whether calls from this member get through. */
+  /** Returns whether calls from this member get through. */
   hears(from: NodeId): boolean;
   serve(router: Router): void;
 }

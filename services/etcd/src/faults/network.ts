@@ -27,12 +27,12 @@ export class NetworkFaults {
     this.deps = deps;
   }
 
-  /** Tells whether the link to this member is cut in this direction. */
+  /** Returns whether the link to this member is cut in this direction. */
   isCut(direction: "in" | "out", peer: NodeId): boolean {
     return this.matching(direction, peer).some((f) => f.cut);
   }
 
-  /** Calls `deliver` at once with the messages that get through on time, and later again for each delayed one. */
+  /** Calls `deliver` immediately with the messages that get through on time, and later again for each delayed one. */
   pass(direction: "in" | "out", peer: NodeId, messages: readonly Message[], deliver: (messages: readonly Message[]) => void): void {
     const links = this.matching(direction, peer);
     if (links.length === 0) return deliver(messages);

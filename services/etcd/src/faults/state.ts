@@ -54,7 +54,7 @@ export const LINK_OK: LinkFault = {
 export const FAULT_KINDS = ["sync-delayed", "sync-failed", "disk-full", "cut", "dropped", "duplicated", "delayed"] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
-/** Holds the present faults and counts how often each kind took effect. */
+/** Holds the current faults and counts how often each kind took effect. */
 export class Faults {
   private now: FaultSet = HEALTHY;
   private readonly counts = new Map<FaultKind, number>();

@@ -57,7 +57,7 @@ const ROUTES: Record<string, string> = {
 const VERSIONS = /^\/(?:v3|v3beta)\/(.*)$/;
 const known = new Map<string, JsonMethod>();
 
-/** Tells whether the path belongs to the gateway, even if there is no method behind it. */
+/** Returns whether the path belongs to the gateway, even if there is no method behind it. */
 export const isGatewayPath = (path: string): boolean => VERSIONS.test(path);
 
 /** Returns the method for a path such as "/v3/kv/range", or undefined if there is none. */

@@ -204,7 +204,7 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
   }
 });
 
-/** Tells whether the test may mount a file system, which needs Linux, root and the capability. */
+/** Returns whether the test may mount a file system, which needs Linux, root and the capability. */
 function canMount(): boolean {
   if (process.getuid?.() !== 0) return false;
   const dir = mkdtempSync(join(tmpdir(), "store-mount-"));

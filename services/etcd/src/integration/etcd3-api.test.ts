@@ -62,8 +62,8 @@ test("a nested transaction is applied together with the outer one", async () => 
   });
   const outer = rpc.TxnRequest.create({ success: [op("nested/a", "outer"), { request: { $case: "requestTxn", value: inner } }] });
   const result = await callUnary(kv, kv.txn as Method<rpc.TxnRequest, rpc.TxnResponse>, outer);
-  const answer = result.responses[1]!.response!;
-  assert.ok(answer.$case === "responseTxn" && answer.value.succeeded, "conditions hold for the state before");
+  const response = result.responses[1]!.response!;
+  assert.ok(response.$case === "responseTxn" && response.value.succeeded, "conditions hold for the state before");
   const { kvs } = await range(kv, { key: b("nested/"), rangeEnd: b("nested0") });
   assert.deepEqual(
     kvs.map((k) => [k.value.toString(), k.modRevision]),

@@ -110,7 +110,7 @@ test("the gRPC health service reports that the server is serving", async () => {
         (x: Buffer) => x,
         (x) => x,
         service ? Buffer.concat([Buffer.from([0x0a, service.length]), b(service)]) : Buffer.alloc(0),
-        (error, answer) => (error ? reject(error) : resolve(answer!)),
+        (error, response) => (error ? reject(error) : resolve(response!)),
       ),
     );
   assert.deepEqual(await check(""), Buffer.from([0x08, 1]));
@@ -148,7 +148,7 @@ test("without a leader, clients that require one fail immediately, and their str
       ),
       "noLeader",
     );
-    assert.equal((await range(kv, { key: b("k"), serializable: true })).count, 1, "who does not ask for it is served");
+    assert.equal((await range(kv, { key: b("k"), serializable: true })).count, 1, "a client that doesn't require a leader is served");
     for (const c of [...stores, watches, kv]) c.close();
   } finally {
     await alone.destroy();

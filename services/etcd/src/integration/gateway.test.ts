@@ -78,13 +78,13 @@ const CALLS: [string, string, number][] = [
 
 test("every JSON call has the same response as from etcd's gateway", async () => {
   for (const [path, body, code] of CALLS) {
-    const answers: string[] = [];
+    const responses: string[] = [];
     for (const { url } of stores.values()) {
       const response = await post(url, path, body);
       assert.equal(response.status, code, `${path} ${body}`);
-      answers.push(`${response.headers.get("content-type")} ${neutral(await response.text())}`);
+      responses.push(`${response.headers.get("content-type")} ${neutral(await response.text())}`);
     }
-    for (const answer of answers) assert.equal(answer, answers[0], `${path} ${body}`);
+    for (const answer of responses) assert.equal(answer, responses[0], `${path} ${body}`);
   }
 });
 

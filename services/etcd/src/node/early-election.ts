@@ -24,7 +24,7 @@ export function campaignDelay_ms(self: NodeId, conf: Conf, deadLeader: NodeId, r
   return Math.max(0, rank) * STEP_MS + randomInt(random, SPREAD_MS);
 }
 
-/** Tells whether enough voters are connected to win an election. */
+/** Returns whether enough voters are connected to win an election. */
 export function quorumConnected(self: NodeId, conf: Conf, isUp: (id: NodeId) => boolean): boolean {
   const reaches = (voters: readonly NodeId[]) =>
     voters.length === 0 || voters.filter((id) => id === self || isUp(id)).length * 2 > voters.length;

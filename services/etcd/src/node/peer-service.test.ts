@@ -20,8 +20,8 @@ test("a removed member that sends nothing learns of its removal", async () => {
   } as unknown as PeerServiceDeps);
   const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
   await listener.listen(0, "127.0.0.1");
-  const expelled = { times: 0 };
-  const events = { up() {}, down() {}, expelled: () => expelled.times++ };
+  const notified = { times: 0 };
+  const events = { up() {}, down() {}, removed: () => notified.times++ };
   const headers = { [PEER_HEADERS.cluster]: "5", [PEER_HEADERS.member]: "7" };
   const peer = new Peer([`http://127.0.0.1:${listener.port}`], {
     clock: systemClock,
@@ -33,10 +33,10 @@ test("a removed member that sends nothing learns of its removal", async () => {
   try {
     await until(() => peer.isUp);
     service.disconnectRemoved();
-    assert.equal(expelled.times, 0);
+    assert.equal(notified.times, 0);
     removed.add(7);
     service.disconnectRemoved();
-    await until(() => expelled.times > 0);
+    await until(() => notified.times > 0);
   } finally {
     peer.close();
     await listener.close();

@@ -47,7 +47,7 @@ export class Proposals {
     return this.queue.length + this.waiting.size;
   }
 
-  /** Tells whether proposals are waiting to be handed to Raft. */
+  /** Returns whether proposals are waiting to be handed to Raft. */
   get queued(): boolean {
     return this.queue.length > 0;
   }

@@ -14,48 +14,48 @@ function fake() {
 function setup() {
   const reads = new Reads(0);
   const node = fake();
-  const answers: string[] = [];
-  const read = (name: string, now_ms: number) => reads.request(now_ms, (error) => answers.push(`${name}: ${error?.message ?? "served"}`));
-  return { reads, node, answers, read };
+  const responses: string[] = [];
+  const read = (name: string, now_ms: number) => reads.request(now_ms, (error) => responses.push(`${name}: ${error?.message ?? "served"}`));
+  return { reads, node, answers: responses, read };
 }
 
 test("reads that arrive during a round wait for the next one", () => {
-  const { reads, node, answers, read } = setup();
+  const { reads, node, answers: responses, read } = setup();
   read("a", 0);
   reads.flush(node, 0);
   read("b", 1);
   reads.flush(node, 1);
   reads.indexed(node.asked[0]!, 5);
   reads.release(4);
-  assert.deepEqual(answers, []);
+  assert.deepEqual(responses, []);
   reads.release(5);
-  assert.deepEqual(answers, ["a: served"]);
+  assert.deepEqual(responses, ["a: served"]);
   reads.flush(node, 2);
   reads.indexed(node.asked[1]!, 5);
   reads.release(5);
-  assert.deepEqual(answers, ["a: served", "b: served"]);
+  assert.deepEqual(responses, ["a: served", "b: served"]);
 });
 
 test("a confirmed read fails at its deadline if the entries that it waits for never arrive", () => {
-  const { reads, node, answers, read } = setup();
+  const { reads, node, answers: responses, read } = setup();
   read("early", 0);
   read("late", 1000);
   reads.flush(node, 1000);
   reads.indexed(node.asked[0]!, 5);
   reads.tick(REQUEST_TIMEOUT_MS - 1);
-  assert.deepEqual(answers, []);
+  assert.deepEqual(responses, []);
   reads.tick(REQUEST_TIMEOUT_MS);
-  assert.deepEqual(answers, ["early: etcdserver: request timed out"]);
+  assert.deepEqual(responses, ["early: etcdserver: request timed out"]);
   reads.release(5);
-  assert.deepEqual(answers, ["early: etcdserver: request timed out", "late: served"]);
+  assert.deepEqual(responses, ["early: etcdserver: request timed out", "late: served"]);
 });
 
 test("a read that starts when another one fails is served", () => {
-  const { reads, node, answers, read } = setup();
+  const { reads, node, answers: responses, read } = setup();
   reads.request(0, () => read("again", REQUEST_TIMEOUT_MS));
   reads.tick(REQUEST_TIMEOUT_MS);
   reads.flush(node, REQUEST_TIMEOUT_MS);
   reads.indexed(node.asked[0]!, 1);
   reads.release(1);
-  assert.deepEqual(answers, ["again: served"]);
+  assert.deepEqual(responses, ["again: served"]);
 });

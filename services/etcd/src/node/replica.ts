@@ -334,7 +334,7 @@ export class Replica {
     this.campaignTimer?.cancel();
     this.campaignTimer = this.deps.clock.setTimeout(() => {
       this.campaignTimer = undefined;
-      // If this member has just voted for another one, it waits, because a new election would depose the winner at once.
+      // If this member has just voted for another one, it waits, because a new election would depose the winner immediately.
       if (!this.node.leaderless || this.deps.clock.monotonic() - this.voted_ms < ELECTION_MS) return;
       this.node.campaign();
       this.schedule();

@@ -26,7 +26,7 @@ function machine(writes: number): StateMachine {
 
 function read(chunks: Iterable<Buffer>): SnapshotImporter {
   const importer = new SnapshotImporter(2);
-  for (const piece of chunks) for (let at = importer.read(piece, 0); at !== 0; ) at = importer.read(piece, at);
+  for (const chunk of chunks) for (let at = importer.read(chunk, 0); at !== 0; ) at = importer.read(chunk, at);
   return importer;
 }
 
@@ -36,8 +36,8 @@ test("a snapshot restores everything, without writes that happened during its ex
   const { revision } = original.store;
   const chunks = exportSnapshot(original, meta(9), "5");
   const collected: Buffer[] = [];
-  for (const piece of chunks) {
-    collected.push(piece);
+  for (const chunk of chunks) {
+    collected.push(chunk);
     put(original, op("key/3", "later"));
     put(original, op("zzz", "new"));
     original.store.sweep(100);
@@ -65,7 +65,7 @@ test("loading falls back to an older snapshot if one is corrupt, and old ones ar
     const files = new SnapshotFiles(nodeDisk(), dir, silentLogger);
     for (const index of [10, 20, 30]) {
       const file = await files.create(index, 3);
-      for (const piece of exportSnapshot(machine(50), meta(index), "5")) await file.write(piece);
+      for (const chunk of exportSnapshot(machine(50), meta(index), "5")) await file.write(chunk);
       await file.commit();
     }
     assert.equal(files.prune(), 20);

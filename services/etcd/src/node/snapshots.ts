@@ -95,8 +95,8 @@ export class Snapshots {
 
   private async copy(chunks: Generator<Buffer>, file: SnapshotWriter): Promise<void> {
     try {
-      for (const piece of chunks) {
-        await file.write(piece);
+      for (const chunk of chunks) {
+        await file.write(chunk);
         await this.yield();
       }
       await file.commit();
@@ -148,13 +148,13 @@ export class Snapshots {
     head.message(0x0a, () => writeMessage(head, message));
     call.write(frame(head.finish()), false);
     const chunks = exportSnapshot(replica.machine, message.snapshot, clusterId);
-    for (const piece of chunks) {
+    for (const chunk of chunks) {
       if (closed) {
         chunks.return(undefined);
         break;
       }
       // Backpressure: the next chunk is encoded only after this one has been sent, so that a slow follower costs no memory.
-      const framed = frame(new Writer(piece.length + 16).bytes(0x12, piece).finish());
+      const framed = frame(new Writer(chunk.length + 16).bytes(0x12, chunk).finish());
       await new Promise<void>((taken) => call.write(framed, false, taken));
       await this.yield();
     }
@@ -179,9 +179,9 @@ export class Snapshots {
     };
     call.onMessage = (bytes) => {
       // The connection reuses the memory of the frame, so the chunk is copied.
-      const piece = Buffer.from(bytes);
+      const chunk = Buffer.from(bytes);
       then(async () => {
-        const r = new Reader(piece);
+        const r = new Reader(chunk);
         for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
           if (tag === 0x0a) {
             const m = readMessage(r.message());

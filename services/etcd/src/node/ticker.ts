@@ -7,7 +7,7 @@ export class Ticker {
   private readonly batchTicks: number;
   private timer: Timer | undefined;
   private last_ms: number;
-  /** How long the present timer should take. */
+  /** How long the current timer should take. */
   private wait_ms = 0;
   /** How much more time has passed than the ticks stand for. */
   private lag_ms = 0;

@@ -15,7 +15,7 @@ function open(port: number, happened: string[]): Peer {
   const events = {
     up: () => void happened.push("up"),
     down: (refused: boolean) => void happened.push(refused ? "refused" : "down"),
-    expelled: () => void happened.push("expelled"),
+    removed: () => void happened.push("removed"),
   };
   return new Peer([`http://127.0.0.1:${port}`], { clock: systemClock, log: silentLogger, tls: () => undefined, headers: {}, events });
 }
@@ -61,7 +61,7 @@ test("a member that missed its removal learns of it from another member", async 
   try {
     await until(() => peer.isUp);
     peer.send([message]);
-    await until(() => happened.includes("expelled"));
+    await until(() => happened.includes("removed"));
   } finally {
     peer.close();
     await listener.close();

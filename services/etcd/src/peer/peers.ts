@@ -47,7 +47,7 @@ export class Peers implements PeerTransport {
       const events = {
         up: () => this.events.up(id),
         down: (refused: boolean) => this.events.down(id, refused),
-        expelled: () => this.events.removed(id),
+        removed: () => this.events.removed(id),
       };
       const peer = new Peer(m.peerURLs, { clock, log: log.with({ peer: m.name || id }), tls, headers, events });
       this.peers.set(id, { peer, urls: m.peerURLs.join() });

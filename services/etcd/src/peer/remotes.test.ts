@@ -16,7 +16,7 @@ const member = (id: number, url = `http://m${id}:2380`): Member => ({
 function recording(): PeerTransport & { linked: string[] } {
   const transport = {
     linked: [] as string[],
-    events: { up() {}, down() {}, expelled() {} },
+    events: { up() {}, down() {}, removed() {} },
     sync: (members: Iterable<Member>) => {
       transport.linked = [...members].map((m) => `${m.id} ${m.peerURLs[0]}`);
     },

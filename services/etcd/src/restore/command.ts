@@ -77,7 +77,7 @@ export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps
   }
 }
 
-/** Tells whether the argument is a flag whose value is the next argument. */
+/** Returns whether the argument is a flag whose value is the next argument. */
 function takesNext(arg: string | undefined): boolean {
   const name = /^--([^=]+)$/.exec(arg ?? "")?.[1] as keyof typeof FLAGS | undefined;
   return name !== undefined && FLAGS[name]?.type !== "bool";

@@ -58,10 +58,10 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
   ]);
   fc.assert(
     fc.property(fc.nat(intact.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, bits, cut) => {
-      const damaged = cut ? intact.subarray(0, at) : Buffer.from(intact);
-      if (!cut) damaged[at]! ^= bits;
+      const corrupted = cut ? intact.subarray(0, at) : Buffer.from(intact);
+      if (!cut) corrupted[at]! ^= bits;
       try {
-        const reader = new BoltReader(damaged);
+        const reader = new BoltReader(corrupted);
         for (const name of reader.buckets()) reader.forEach(name, () => {});
       } catch (error) {
         assert.ok(error instanceof Error && !(error instanceof TypeError), String(error));

@@ -32,7 +32,7 @@ export function checkLeases(
     for (const key of lease.keys) {
       const [put, end] = events.get(key) ?? [];
       if (!put) continue;
-      if (end?.type !== "delete") return `${key} was not deleted, although its lease has ended`;
+      if (end?.type !== "delete") return `${key} was not deleted, although its lease has expired or was revoked`;
       ends.add(end.mod);
     }
     if (ends.size > 1) return `the keys of lease ${lease.id} were deleted one after the other, at ${[...ends].join(" and ")}`;

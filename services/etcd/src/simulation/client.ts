@@ -85,7 +85,7 @@ export class SimClient {
     recording.operations.push({ client: this.name, call, return: output ? recording.tick() : Infinity, input, output });
     simulator.note(
       this.name,
-      `${input.kind} ${"key" in input ? input.key : input.compare[0]!.key} ${output ? `at ${output.revision}` : "unanswered"}`,
+      `${input.kind} ${"key" in input ? input.key : input.compare[0]!.key} ${output ? `at ${output.revision}` : "indeterminate"}`,
     );
     if (!output) {
       connection.close();
@@ -201,7 +201,7 @@ export class SimWatcher {
     const last = r.events.at(-1)?.kv?.modRevision;
     if (last === undefined) this.next = Math.max(this.next, revision + 1);
     else if (!r.fragment) this.next = Math.max(this.next, last + 1);
-    this.simulator.note(this.name, r.events.length > 0 ? `sees up to ${last}` : `is told that it has seen all up to ${revision}`);
+    this.simulator.note(this.name, r.events.length > 0 ? `sees up to ${last}` : `gets a progress notification at ${revision}`);
   }
 }
 

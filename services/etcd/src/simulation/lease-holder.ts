@@ -105,7 +105,7 @@ export class LeaseHolder {
       input: { kind: "put", key, value },
       output,
     });
-    simulator.note(this.name, `put ${key} ${output ? `at ${revision}` : "unanswered"}`);
+    simulator.note(this.name, `put ${key} ${output ? `at ${revision}` : "indeterminate"}`);
     return !isNotFound;
   }
 
@@ -119,7 +119,7 @@ export class LeaseHolder {
     );
     this.simulator.note(
       this.name,
-      `revokes lease ${lease.id} ${revoked.revision === undefined ? "without an answer" : `by ${revoked.revision}`}`,
+      `revokes lease ${lease.id} ${revoked.revision === undefined ? "without a response" : `by ${revoked.revision}`}`,
     );
   }
 
@@ -148,7 +148,7 @@ function renew(connection: SimConnection, id: string): Promise<number> {
   return new Promise((resolve, reject) => {
     const call = startCall(connection, callHeaders(connection, "/etcdserverpb.Lease/LeaseKeepAlive", {}), {
       message: (m) => resolve(rpc.LeaseKeepAliveResponse.decode(m).TTL),
-      ended: () => reject(new Error("ended without an answer")),
+      ended: () => reject(new Error("stream closed without a response")),
     });
     call.write(frame(rpc.LeaseKeepAliveRequest.encode({ ID: id }).finish()), true);
   });

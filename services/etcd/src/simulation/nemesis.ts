@@ -83,7 +83,7 @@ export class Nemesis {
         share: 0.004,
         inject(any) {
           any.disk.free_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
-          simulator.note(any.name, `has room for ${any.disk.free_bytes} bytes on its disk`);
+          simulator.note(any.name, `has ${any.disk.free_bytes} bytes free on its disk`);
         },
       },
       {
@@ -145,7 +145,7 @@ export class Nemesis {
     const { simulator, network } = this.deps;
     const others = this.deps.members.filter((m) => m !== one);
     const kind = simulator.pick(["both ways", "to it", "from it", "some"] as const);
-    simulator.note(one.name, `is cut off: ${kind}`);
+    simulator.note(one.name, `is partitioned: ${kind}`);
     for (const other of others) {
       if (kind !== "from it" && (kind !== "some" || simulator.chance(0.5))) network.cut(other.url, one.url);
       if (kind !== "to it" && (kind !== "some" || simulator.chance(0.5))) network.cut(one.url, other.url);

@@ -71,7 +71,7 @@ const sameVersion = (a: Version, b: Version) =>
   a.size === b.size &&
   Buffer.compare(a.bytes(), b.bytes()) === 0;
 
-const show = (v: Version) => `${v.value || "(gone)"} created ${v.create} version ${v.version} lease ${v.lease}`;
+const show = (v: Version) => `${v.value || "(deleted)"} created ${v.create} version ${v.version} lease ${v.lease}`;
 
 function eventOf(v: Version): WatchedEvent {
   const prev = v.prev && !isTombstone(v.prev) ? v.prev.value : null;

@@ -14,7 +14,7 @@ export function testSeeds(from: number, count: number): void {
     test(`etcd keeps its guarantees under faults: seeds ${first} to ${first + SEEDS_PER_TEST - 1}`, async () => {
       let answered = 0;
       for (let seed = first; seed < first + SEEDS_PER_TEST; seed++) answered += (await simulateEtcd({ seed })).answered;
-      assert.ok(answered > SEEDS_PER_TEST * 40, `the clusters got work done: ${answered} answers`);
+      assert.ok(answered > SEEDS_PER_TEST * 40, `the clusters got work done: ${answered} responses`);
     });
   }
 }

@@ -15,7 +15,7 @@ const RUNS = 400;
 const DIR = "/wal";
 const options = (disk: ReturnType<typeof memoryDisk>) => ({
   disk,
-  folder: DIR,
+  dir: DIR,
   segment_bytes_max: 900,
   onFailure: (error: Error) => assert.fail(error),
 });
@@ -55,9 +55,9 @@ const upTo = (n: number) => Array.from({ length: n }, (_, i) => i + 1);
 test("a WAL that is truncated anywhere in its last segment is read up to there, or rejected if more was committed", async () => {
   const files = await filled();
   const last = [...files.keys()].sort().at(-1)!;
-  const whole = files.get(last)!;
-  for (let length = 0; length <= whole.length; length++) {
-    const got = await read(new Map(files).set(last, whole.subarray(0, length)));
+  const complete = files.get(last)!;
+  for (let length = 0; length <= complete.length; length++) {
+    const got = await read(new Map(files).set(last, complete.subarray(0, length)));
     if (got === "CorruptLogError") continue;
     assert.deepEqual(got, upTo(got.length), `cut at ${length}`);
   }
@@ -114,22 +114,22 @@ function snapshotPieces(): Buffer[] {
 }
 
 test("a corrupt snapshot stream is rejected", () => {
-  const pieces = snapshotPieces();
-  const whole = Buffer.concat(pieces);
+  const chunks = snapshotPieces();
+  const complete = Buffer.concat(chunks);
   const load = (bytes: Buffer) => {
     const importer = new SnapshotImporter(2);
     for (let at = importer.read(bytes, 0); at !== 0; ) at = importer.read(bytes, at);
     return importer.complete ? importer.machine.store.revision : "incomplete";
   };
-  assert.equal(load(whole), 13);
-  fuzz(load, [whole], { errors: ["Error"] });
+  assert.equal(load(complete), 13);
+  fuzz(load, [complete], { errors: ["Error"] });
 });
 
 test("valid records in any order are either read as a snapshot or rejected", () => {
-  const pieces = snapshotPieces();
+  const chunks = snapshotPieces();
   const forged = fc.tuple(fc.constantFrom(101, 102, 103, 104, 105), fc.uint8Array({ maxLength: 40 })).map(([t, p]) => encodeRecord(t, p));
   fc.assert(
-    fc.property(fc.array(fc.oneof(fc.constantFrom(...pieces), forged), { maxLength: 8 }), (chosen) => {
+    fc.property(fc.array(fc.oneof(fc.constantFrom(...chunks), forged), { maxLength: 8 }), (chosen) => {
       const bytes = Buffer.concat(chosen);
       const importer = new SnapshotImporter(2);
       try {
@@ -143,10 +143,10 @@ test("valid records in any order are either read as a snapshot or rejected", () 
 });
 
 test("a corrupt snapshot file is not loaded", async () => {
-  const whole = Buffer.concat(snapshotPieces());
+  const complete = Buffer.concat(snapshotPieces());
   const name = `/snap/${"2".padStart(16, "0")}-${"9".padStart(16, "0")}.snap`;
   fc.assert(
-    fc.property(damaged([whole]), (bytes) => {
+    fc.property(damaged([complete]), (bytes) => {
       const files = new SnapshotFiles(memoryDisk(new Map([[name, bytes]])), "/snap", silentLogger);
       try {
         const newest = files.newest(2);

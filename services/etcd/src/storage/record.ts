@@ -80,13 +80,13 @@ export function hasSyncedRecordAfter(data: Buffer, offset: number): boolean {
   return false;
 }
 
-/** Tells whether a part of the range [from, to) looks as if it was never written. */
+/** Returns whether a part of the range [from, to) looks as if it was never written. */
 function isUnfinished(data: Buffer, from: number, to: number): boolean {
   const endsInZeros = to < data.length && data.subarray(to - 1).every((byte) => byte === 0);
   return endsInZeros || hasEmptySector(data, from, to);
 }
 
-/** Tells whether the range [from, to) contains a disk sector, or its part of one, that consists only of zeros. */
+/** Returns whether the range [from, to) contains a disk sector, or its part of one, that consists only of zeros. */
 function hasEmptySector(data: Buffer, from: number, to: number): boolean {
   for (let start = from; start < to; ) {
     const end = Math.min(to, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES);

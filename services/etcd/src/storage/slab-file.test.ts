@@ -19,7 +19,7 @@ test("slabs are read back, their slots are reused, and no file remains", async (
     assert.deepEqual([...file.read(c + 5, 2)], [3, 3]);
     file.free(b);
     const again = await put(4, 10);
-    assert.ok(again > a && again < c, "a place in between is taken again");
+    assert.ok(again > a && again < c, "a freed slot in between is reused");
     assert.deepEqual([...file.read(c, 1), ...file.read(again, 1)], [3, 4]);
     file.free(again);
     assert.equal(await put(5, 3 << 20), b, "and so are contiguous slots for a large value");

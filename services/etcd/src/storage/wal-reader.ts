@@ -129,7 +129,7 @@ function replayRecord(state: ReplayState, { type, payload }: DiskRecord, after: 
  */
 function restore(state: ReplayState, index: number, after: number, file: string, offset: number): void {
   if (index > after)
-    throw new CorruptLogError(file, offset, `the snapshot of entry ${index} is missing or damaged: the log goes on behind it`);
+    throw new CorruptLogError(file, offset, `the snapshot of entry ${index} is missing or corrupt: the WAL continues after it`);
   state.entries.length = 0;
   state.last = after;
 }

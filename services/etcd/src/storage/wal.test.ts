@@ -20,7 +20,7 @@ let count = 0;
 
 const fresh = (segment_bytes_max?: number) => ({
   disk: nodeDisk(),
-  folder: join(root, String(count++)),
+  dir: join(root, String(count++)),
   segment_bytes_max,
   onFailure: (error: Error) => {
     throw error;
@@ -43,7 +43,7 @@ async function filled(options: ReturnType<typeof fresh>, entries: number, behind
 test("a log with several segments is read as it was written", async () => {
   const options = fresh(300);
   await filled(options, 20);
-  assert.ok(readdirSync(options.folder).length > 3);
+  assert.ok(readdirSync(options.dir).length > 3);
   const { contents, wal } = (await openWal(options, 0))!;
   assert.deepEqual(contents.meta, meta);
   assert.deepEqual(contents.hardState, { term: 1, vote: 1, commit: 19 });
@@ -73,7 +73,7 @@ test("a log can be read after each of its writes, also if the next entries are a
     };
     return { ...file, append };
   };
-  const options = { ...fresh(200), disk: { ...disk, open }, folder: "/wal" };
+  const options = { ...fresh(200), disk: { ...disk, open }, dir: "/wal" };
   const wal = await createWal({ ...options, meta }, 1, undefined);
   const written = [];
   for (let i = 1; i <= 20; i++) {
@@ -124,12 +124,12 @@ test("a later entry replaces an earlier one with the same index, and all that fo
 test("a torn tail of any length is truncated, and nothing before it is lost", async () => {
   const options = fresh();
   await filled(options, 3);
-  const whole = readFileSync(lastFile(options.folder));
+  const complete = readFileSync(lastFile(options.dir));
   const { contents } = await reopen(options);
   assert.equal(contents.entries.length, 3);
-  const lastRecordAt = whole.length - 16 - 24 - 16 - 17 - "data 3".length;
-  for (let length = lastRecordAt; length < whole.length; length++) {
-    writeFileSync(lastFile(options.folder), whole.subarray(0, length));
+  const lastRecordAt = complete.length - 16 - 24 - 16 - 17 - "data 3".length;
+  for (let length = lastRecordAt; length < complete.length; length++) {
+    writeFileSync(lastFile(options.dir), complete.subarray(0, length));
     const read = await reopen(options);
     assert.ok(read.contents.entries.length >= 2, `cut to ${length} bytes`);
   }
@@ -138,7 +138,7 @@ test("a torn tail of any length is truncated, and nothing before it is lost", as
 test("new entries can be appended after a torn tail was truncated", async () => {
   const options = fresh();
   await filled(options, 3);
-  truncateSync(lastFile(options.folder), readFileSync(lastFile(options.folder)).length - 45);
+  truncateSync(lastFile(options.dir), readFileSync(lastFile(options.dir)).length - 45);
   const { wal, contents } = (await openWal(options, 0))!;
   assert.equal(contents.entries.length, 2);
   await write(wal, { entries: [entry(3, 2)] });
@@ -152,7 +152,7 @@ test("new entries can be appended after a torn tail was truncated", async () => 
 test("sectors that never reached the disk count as a torn tail", async () => {
   const options = fresh();
   await filled(options, 2);
-  appendFileSync(lastFile(options.folder), Buffer.alloc(4096));
+  appendFileSync(lastFile(options.dir), Buffer.alloc(4096));
   assert.equal((await reopen(options)).contents.entries.length, 2);
 });
 
@@ -160,19 +160,19 @@ test("sectors that never reached the disk count as a torn tail", async () => {
 async function leftOpen(options: ReturnType<typeof fresh>): Promise<{ left: Buffer; length: number }> {
   const wal = await createWal({ ...options, meta }, 1, undefined);
   await write(wal, { entries: [entry(1)] });
-  const first = readFileSync(lastFile(options.folder));
+  const first = readFileSync(lastFile(options.dir));
   for (const index of [2, 3]) await write(wal, { entries: [entry(index)] });
-  const left = readFileSync(lastFile(options.folder));
+  const left = readFileSync(lastFile(options.dir));
   assert.equal(left.length, first.length, "small writes don't make the file grow");
   await wal.close();
-  return { left, length: readFileSync(lastFile(options.folder)).length };
+  return { left, length: readFileSync(lastFile(options.dir)).length };
 }
 
 test("a write that has only partly overwritten the zero padding is truncated", async () => {
   const options = fresh();
   const { left, length } = await leftOpen(options);
   for (let written = length - 16 - 17 - "data 3".length; written <= length; written++) {
-    writeFileSync(lastFile(options.folder), Buffer.from(left).fill(0, written));
+    writeFileSync(lastFile(options.dir), Buffer.from(left).fill(0, written));
     assert.equal((await reopen(options)).contents.entries.length, written === length ? 3 : 2, `${written} bytes`);
   }
 });
@@ -181,9 +181,9 @@ test("a bit flip is also rejected if zero padding follows the records", async ()
   const options = fresh();
   const { left, length } = await leftOpen(options);
   for (let at = 0; at < length; at += 3) {
-    const damaged = Buffer.from(left);
-    damaged[at]! ^= 0x10;
-    writeFileSync(lastFile(options.folder), damaged);
+    const corrupted = Buffer.from(left);
+    corrupted[at]! ^= 0x10;
+    writeFileSync(lastFile(options.dir), corrupted);
     await assert.rejects(openWal(options, 0), CorruptLogError, `byte ${at}`);
   }
 });
@@ -191,12 +191,12 @@ test("a bit flip is also rejected if zero padding follows the records", async ()
 test("a bit flip anywhere is rejected with the file and the offset", async () => {
   const options = fresh();
   await filled(options, 3);
-  const file = lastFile(options.folder);
-  const whole = readFileSync(file);
-  for (let at = 0; at < whole.length; at += 7) {
-    const damaged = Buffer.from(whole);
-    damaged[at]! ^= 0x10;
-    writeFileSync(file, damaged);
+  const file = lastFile(options.dir);
+  const complete = readFileSync(file);
+  for (let at = 0; at < complete.length; at += 7) {
+    const corrupted = Buffer.from(complete);
+    corrupted[at]! ^= 0x10;
+    writeFileSync(file, corrupted);
     await assert.rejects(
       openWal(options, 0),
       (e) => e instanceof CorruptLogError && e.message.includes(file) && /offset \d+/.test(e.message),
@@ -208,15 +208,15 @@ test("a bit flip anywhere is rejected with the file and the offset", async () =>
 test("a torn record is rejected if something was written after it and a sync", async () => {
   const zeros = "\0".repeat(1000) + "x".repeat(1000);
   const damages: [string, (log: Buffer) => void][] = [
-    ["a sector is gone", (log) => void log.fill(0, 1536, 2048)],
+    ["a sector is zeroed", (log) => void log.fill(0, 1536, 2048)],
     ["a bit is flipped in a record that holds an empty sector", (log) => void (log[80]! ^= 1)],
-    ["the beginning is gone", (log) => void log.fill(0, 0, 512)],
+    ["the beginning is zeroed", (log) => void log.fill(0, 0, 512)],
     ["a length is wrong", (log) => void log.writeUInt32LE(1 << 20, log.indexOf(zeros) - 17 - 16)],
   ];
   for (const [what, damage] of damages) {
     const options = fresh();
     await filled(options, 4, 1, zeros);
-    const file = lastFile(options.folder);
+    const file = lastFile(options.dir);
     const log = readFileSync(file);
     damage(log);
     writeFileSync(file, log);
@@ -227,10 +227,10 @@ test("a torn record is rejected if something was written after it and a sync", a
 test("a segment that is torn at its very start is recreated", async () => {
   const options = fresh(300);
   await filled(options, 20);
-  const last = lastFile(options.folder);
-  const whole = readFileSync(last);
+  const last = lastFile(options.dir);
+  const complete = readFileSync(last);
   for (let length = 0; length < 100; length += 9) {
-    writeFileSync(last, whole.subarray(0, length));
+    writeFileSync(last, complete.subarray(0, length));
     const { wal, contents } = (await openWal(options, 0))!;
     const next = contents.entries.length + 1;
     await write(wal, { entries: [entry(next)] });
@@ -246,8 +246,8 @@ test("a segment that is torn at its very start is recreated", async () => {
 test("a member recovers its vote if a snapshot covers everything before a segment that is torn at its start", async () => {
   const options = fresh(300);
   await filled(options, 20);
-  const names = readdirSync(options.folder).sort();
-  const last = lastFile(options.folder);
+  const names = readdirSync(options.dir).sort();
+  const last = lastFile(options.dir);
   const bytes = readFileSync(last);
   const snapshot = firstIndexOf(names.at(-1)!) - 1;
   for (const length of [0, 10, 60, 100]) {

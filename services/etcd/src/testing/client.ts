@@ -33,7 +33,7 @@ export class EtcdClient extends MemberClient {
     return undefined;
   }
 
-  /** Tells whether this member is the leader. */
+  /** Returns whether this member is the leader. */
   async leads(): Promise<boolean> {
     const r = new Reader(await this.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
     let leader = "0";
@@ -84,7 +84,7 @@ export async function waitForEachMember(clients: readonly EtcdClient[], timeout_
   const until = performance.now() + timeout_ms;
   for (const c of clients) {
     while (!(await c.get("-").catch(() => undefined))) {
-      if (performance.now() > until) throw new Error(`${c.url} does not answer`);
+      if (performance.now() > until) throw new Error(`${c.url} does not respond`);
       await new Promise((resolve) => setTimeout(resolve, 10));
     }
   }

@@ -1,6 +1,6 @@
 import type { Disk } from "../storage/disk.ts";
 
-/** A disk in memory for tests. Everything that is written is durable at once. */
+/** A disk in memory for tests. Everything that is written is durable immediately. */
 export function memoryDisk(files = new Map<string, Buffer>()): Disk & { files: Map<string, Buffer> } {
   const handle = (path: string) => ({
     append: async (data: Buffer) => void files.set(path, Buffer.concat([files.get(path)!, data])),

@@ -36,7 +36,7 @@ export class EtcdCluster {
     this.kind = kind;
     this.members = members;
     this.flags = flags;
-    this.dir = mkdtempSync(join(tmpdir(), `store-${kind}-`));
+    this.dir = mkdtempSync(join(tmpdir(), `etcd-${kind}-`));
   }
 
   static async start(kind: Kind, size = 3, flags: readonly string[] = [], scheme = "http"): Promise<EtcdCluster> {

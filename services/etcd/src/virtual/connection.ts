@@ -148,7 +148,7 @@ class ClientEnd implements OpenStream {
     this.over(undefined);
   }
 
-  /** Does nothing, because simulated clients always read at once. */
+  /** Does nothing, because simulated clients always read immediately. */
   pause(): void {}
   resume(): void {}
 

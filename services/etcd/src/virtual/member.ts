@@ -135,7 +135,7 @@ export class SimMember {
     state.gate.pause();
     if (duration_ms === undefined) return;
     this.simulator.after(duration_ms, () => {
-      if (state.gate.kind === "paused") this.simulator.note(this.name, "goes on");
+      if (state.gate.kind === "paused") this.simulator.note(this.name, "resumes");
       state.gate.resume();
     });
   }
@@ -166,7 +166,7 @@ export class SimMember {
   stop(why: string, power: boolean): void {
     const { state } = this;
     if (state.kind === "down" || state.kind === "removed") return;
-    this.simulator.note(this.name, power ? `loses power: ${why}` : `ends: ${why}`);
+    this.simulator.note(this.name, power ? `loses power: ${why}` : `exits: ${why}`);
     state.clock.stop();
     state.gate.end();
     this.state = { kind: "down" };
@@ -182,7 +182,7 @@ export class SimMember {
 
   /** The node fails and returns with an empty disk. The member can't rejoin the cluster. */
   loseDisk(): void {
-    this.stop("its disk is gone", true);
+    this.stop("its disk is lost", true);
     this.disk.wipe();
     this.hasLostDisk = true;
   }
@@ -259,7 +259,7 @@ export class SimMember {
   }
 
   private nameOf(id: number): string {
-    return id === 0 ? "nobody" : (this.running?.replica.machine.members.get(id)?.name ?? String(id));
+    return id === 0 ? "no leader" : (this.running?.replica.machine.members.get(id)?.name ?? String(id));
   }
 
   private configure(): EtcdConfig {

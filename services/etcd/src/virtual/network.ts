@@ -117,7 +117,7 @@ export class SimNetwork {
     });
   }
 
-  /** Breaks the members' connections between these two at once. They can connect again. */
+  /** Breaks the members' connections between these two immediately. They can connect again. */
   reset(one: string, other: string): void {
     for (const t of this.transports) t.silent(one, other);
   }

@@ -177,7 +177,7 @@ export class SimulatorClock implements Clock {
   private readonly simulator: Timeline;
   private readonly timers = new Set<Timer>();
   private fault: ClockFault = { rate: 1, offset_ms: 0 };
-  /** The moment at which the present rate began, in the time of this clock and in virtual time. */
+  /** The moment at which the current rate began, in the time of this clock and in virtual time. */
   private base_ms: number;
   private baseSimulated_ms: number;
   private hasStopped = false;

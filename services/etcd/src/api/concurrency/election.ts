@@ -86,17 +86,17 @@ async function campaign(session: Session, name: Buffer, requested: string, value
 }
 
 async function proclaim(session: Session, { key, rev, lease }: pb.LeaderKey, value: string): Promise<void> {
-  const own = key.toString("latin1");
-  const { succeeded } = await session.txn(ifCreatedAt(own, rev, { yes: [{ put: own, value, lease }] }));
+  const ownKey = key.toString("latin1");
+  const { succeeded } = await session.txn(ifCreatedAt(ownKey, rev, { yes: [{ put: ownKey, value, lease }] }));
   if (!succeeded) throw notLeader();
 }
 
 async function resign(session: Session, { key, rev }: pb.LeaderKey): Promise<void> {
-  const own = key.toString("latin1");
-  await session.txn(ifCreatedAt(own, rev, { yes: [{ delete: own }] }));
+  const ownKey = key.toString("latin1");
+  await session.txn(ifCreatedAt(ownKey, rev, { yes: [{ delete: ownKey }] }));
 }
 
-/** Sends the present leader, then everything that it and its successors proclaim, until the call ends. */
+/** Sends the current leader, then everything that it and its successors proclaim, until the call ends. */
 async function observe(session: Session, prefix: string, call: StreamCall): Promise<void> {
   const send = (kv: Version) => call.send(encode(pb.LeaderResponse, { header: headerOf(session.c), kv: toWire(kv) }));
   const { machine } = session.c.replica;

@@ -34,14 +34,14 @@ export function serveLock(router: Router, c: ApiContext): void {
 async function acquire(session: Session, prefix: string, requested: string): Promise<string> {
   const lease = await session.lease(requested);
   const key = contenderKey(prefix, lease);
-  const own = await session.txn(
+  const result = await session.txn(
     ifCreatedAt(key, 0, {
       yes: [{ put: key, value: "", lease }, { first: prefix }],
       no: [{ get: key }, { first: prefix }],
     }),
   );
-  const [mine, first] = own.responses;
-  const created = own.succeeded || mine?.kind !== "range" ? own.revision : mine.range.kvs[0]!.create;
+  const [mine, first] = result.responses;
+  const created = result.succeeded || mine?.kind !== "range" ? result.revision : mine.range.kvs[0]!.create;
   if (first?.kind === "range" && first.range.kvs[0]?.create === created) return key;
   try {
     await waitForTurn(session, prefix, created);

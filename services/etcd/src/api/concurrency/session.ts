@@ -47,11 +47,11 @@ export class Session {
   async txn(request: Buffer): Promise<TxnResult> {
     txnOf(request);
     const result = await proposed(this.c, this.who, "txn", request);
-    if (result.kind !== "txn") throw new Error("a transaction was answered with something else");
+    if (result.kind !== "txn") throw new Error("unexpected result type for a transaction");
     return result.txn;
   }
 
-  /** Reads the present version of one key. */
+  /** Reads the current version of one key. */
   async get(key: Bytes): Promise<Version | undefined> {
     return (await this.range({ key, end: undefined }, 0, false))[0];
   }
@@ -118,9 +118,9 @@ export class Session {
  *
  *   first ◄─ second ◄─ third
  */
-export async function waitForTurn(session: Session, prefix: Bytes, own: number): Promise<void> {
+export async function waitForTurn(session: Session, prefix: Bytes, ownRevision: number): Promise<void> {
   for (;;) {
-    const before = await session.newestUpTo(prefix, own - 1);
+    const before = await session.newestUpTo(prefix, ownRevision - 1);
     if (!before) return;
     await session.next({ key: before.key, end: undefined }, before.mod + 1, "delete");
   }

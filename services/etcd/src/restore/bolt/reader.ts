@@ -29,7 +29,7 @@ export class BoltReader {
   private readonly data: Buffer;
   private readonly page_bytes: number;
   private readonly root: number;
-  /** How many pages the present walk has visited. If it exceeds the number of pages in the file, the tree has a loop. */
+  /** How many pages the current walk has visited. If it exceeds the number of pages in the file, the tree has a loop. */
   private seen = 0;
 
   constructor(data: Buffer) {
